@@ -120,8 +120,8 @@ class MendsTest {
     shows(
         VoteForOneTakenOut.class,
         VoteForUnknown.class,
-        "voted for c: false, kept: none",
-        "voted for c: true, kept: c");
+        "voted for c: false, for b: true, kept: b",
+        "voted for c: true, for b: false, kept: c");
   }
 
   @Test

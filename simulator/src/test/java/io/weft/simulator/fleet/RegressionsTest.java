@@ -142,6 +142,8 @@ class RegressionsTest {
    *       offer went on being repeated and counted as old (INV-NET-1).
    *   <li>seed-394: a leader left a joiner alone for half a minute as often as it began anew, since
    *       its engine had been away for some seconds (INV-MEM-5).
+   *   <li>seed-630982457232: a voter gave its vote to one that was not in its configuration, and
+   *       its engine threw when a second candidate asked in that term.
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
    *       (INV-MEM-5).
@@ -178,6 +180,7 @@ class RegressionsTest {
         "seed-92000871",
         "seed-93001667",
         "seed-394",
+        "seed-630982457232",
         "disk-lost-in-a-long-partition",
         "wrong-clock-then-leads",
         "voters-restart-with-clocks-set-forward",

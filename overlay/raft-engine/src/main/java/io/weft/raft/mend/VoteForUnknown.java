@@ -11,6 +11,9 @@ import java.lang.constant.MethodTypeDesc;
  * leaves in good order, c has the longer log and needs the vote of the former leader, which refused
  * it for ever. Raft paper, section 6: a server answers candidates whatever its configuration says.
  * Who may ask at all is decided before. Found by the simulator, seed 30000202.
+ *
+ * <p>Atomix also looks up whom it has voted for, to name it in its log, whenever another asks in
+ * the same term; that one need be no member either (seed 630982457232).
  */
 public final class VoteForUnknown extends ClassMend {
   private static final String ACTIVE_ROLE = Atomix.ROLES + "ActiveRole";
@@ -25,12 +28,14 @@ public final class VoteForUnknown extends ClassMend {
 
   @Override
   int expectedHits(String className) {
-    return 1;
+    return className.equals(ACTIVE_ROLE) ? 3 : 1;
   }
 
   @Override
   ClassTransform transform(String className, Hits hits) {
-    return className.equals(ACTIVE_ROLE) ? anyCandidate(hits) : anyVote(hits);
+    return className.equals(ACTIVE_ROLE)
+        ? anyCandidate(hits).andThen(anyMember("handleVote", hits))
+        : anyMember("setLastVotedFor", hits);
   }
 
   /** The candidate counts as one of those that are known. */
@@ -47,10 +52,10 @@ public final class VoteForUnknown extends ClassMend {
         });
   }
 
-  /** A vote is written down also when its candidate is no member yet. */
-  private static ClassTransform anyVote(Hits hits) {
+  /** Whoever has the vote is found in that method, also when it is no member. */
+  private static ClassTransform anyMember(String methodName, Hits hits) {
     return inMethods(
-        method -> method.methodName().equalsString("setLastVotedFor"),
+        method -> method.methodName().equalsString(methodName),
         (code, element) -> {
           if (element instanceof InvokeInstruction call && call.name().equalsString("getMember")) {
             hits.hit();
