@@ -81,7 +81,8 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
 
   @Override
   public int compareTo(PeerAddress other) {
-    int byIp = Arrays.compareUnsigned(ip.getAddress(), other.ip.getAddress());
+    int byIp =
+        ip.equals(other.ip) ? 0 : Arrays.compareUnsigned(ip.getAddress(), other.ip.getAddress());
     return byIp != 0 ? byIp : Integer.compare(port, other.port);
   }
 

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -243,27 +243,31 @@ public final class GossipCore {
    * values are copies.
    */
   public SortedMap<NodeId, SortedMap<String, byte[]>> records(String keyPrefix) {
-    return records(keyPrefix, this::counts);
-  }
-
-  /** As {@link #records}, and what members had when they failed; not of those that have left. */
-  public SortedMap<NodeId, SortedMap<String, byte[]>> lastRecords(String keyPrefix) {
-    return records(keyPrefix, owner -> counts(owner) || hasFailed(owner));
-  }
-
-  private SortedMap<NodeId, SortedMap<String, byte[]>> records(
-      String keyPrefix, Predicate<NodeId> whose) {
     TreeMap<NodeId, SortedMap<String, byte[]>> result = new TreeMap<>();
     for (OwnerRecords records : store.all()) {
-      if (whose.test(records.owner)) {
-        SortedMap<String, byte[]> values = records.visible(keyPrefix);
-        values.keySet().removeIf(key -> key.charAt(0) == '@');
-        if (!values.isEmpty()) {
-          result.put(records.owner, values);
-        }
+      if (counts(records.owner)) {
+        result.put(records.owner, lastRecords(records.owner, keyPrefix));
       }
     }
+    result.values().removeIf(Map::isEmpty);
     return result;
+  }
+
+  /** As {@link #records} of one owner, also of one that has failed; none of one that has left. */
+  public SortedMap<String, byte[]> lastRecords(NodeId owner, String keyPrefix) {
+    OwnerRecords records = store.get(owner);
+    SortedMap<String, byte[]> values =
+        records == null ? new TreeMap<>() : records.visible(keyPrefix);
+    values.keySet().removeIf(key -> key.charAt(0) == '@');
+    return values;
+  }
+
+  /**
+   * Tells of each owner that has not left a number that stays the same only while its {@link
+   * #lastRecords} do: whoever has read them need not again.
+   */
+  public void revisions(ObjLongConsumer<NodeId> each) {
+    store.all().forEach(records -> each.accept(records.owner, records.revision));
   }
 
   /** A copy of one record of {@link #records}; empty where there is none. */
@@ -278,11 +282,6 @@ public final class GossipCore {
   public boolean isWhole(NodeId owner) {
     OwnerRecords records = store.get(owner);
     return records != null && !records.behind();
-  }
-
-  private boolean hasFailed(NodeId owner) {
-    MemberEntry entry = members.get(owner);
-    return entry != null && entry.item.state() == MemberState.FAILED;
   }
 
   private boolean counts(NodeId owner) {

@@ -44,23 +44,23 @@ final class History {
     return size == 0 ? null : held[size - 1].item();
   }
 
-  /** All of them; a copy. */
+  /** All of them; not to be kept beyond the next change, nor are the lists below. */
   List<Held> all() {
     return from(0);
   }
 
-  /** Those above a version; a copy. */
+  /** Those above a version. */
   List<Held> above(long version) {
     return from(upTo(version));
   }
 
   private List<Held> from(int index) {
-    return new ArrayList<>(Arrays.asList(held).subList(index, size));
+    return Arrays.asList(held).subList(index, size);
   }
 
-  /** Those at and below a version; a copy. */
+  /** Those at and below a version. */
   List<Held> upToAndAt(long version) {
-    return new ArrayList<>(Arrays.asList(held).subList(0, upTo(version)));
+    return Arrays.asList(held).subList(0, upTo(version));
   }
 
   @Nullable RecordItem get(String key) {

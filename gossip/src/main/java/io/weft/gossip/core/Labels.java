@@ -1,14 +1,14 @@
 package io.weft.gossip.core;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Labels as the owner record {@code @labels}: count, then each key and value as a 16-bit length and
@@ -42,25 +42,30 @@ final class Labels {
   /** What can be read of them: a peer's bad labels are cut, never an error. */
   static SortedMap<String, String> decode(byte[] value) {
     TreeMap<String, String> labels = new TreeMap<>();
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(value))) {
-      int count = Math.min(in.readUnsignedShort(), GossipInput.MAX_LABELS);
-      for (int i = 0; i < count; i++) {
-        String key = read(in);
-        labels.put(key, read(in));
+    ByteBuffer in = ByteBuffer.wrap(value);
+    for (int left = Math.min(number(in), GossipInput.MAX_LABELS); left > 0; left--) {
+      String key = text(in);
+      String text = text(in);
+      if (key == null || text == null) {
+        break;
       }
-    } catch (IOException e) {
-      return labels;
+      labels.put(key, text);
     }
     return labels;
   }
 
-  private static String read(DataInputStream in) throws IOException {
-    int length = in.readUnsignedShort();
-    if (length > GossipInput.MAX_LABEL_BYTES) {
-      throw new IOException("a label of " + length + " bytes");
+  /** Sixteen bits; -1 where they are missing. */
+  private static int number(ByteBuffer in) {
+    return in.remaining() < Short.BYTES ? -1 : Short.toUnsignedInt(in.getShort());
+  }
+
+  private static @Nullable String text(ByteBuffer in) {
+    int length = number(in);
+    if (length < 0 || length > Math.min(GossipInput.MAX_LABEL_BYTES, in.remaining())) {
+      return null;
     }
     byte[] bytes = new byte[length];
-    in.readFully(bytes);
+    in.get(bytes);
     return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -143,11 +143,13 @@ final class Members {
       return;
     }
     int order = heard.precedence(entry.item);
-    NodeId accuser = witness(heard);
     if (order > 0) {
       replace(turn, entry, heard, cause(heard, teller));
-    } else if (order == 0 && accuser != null && roster.confirm(entry, accuser, turn.nowNanos())) {
-      news.member(heard);
+    } else if (order == 0 && heard.state() == MemberState.SUSPECT) {
+      NodeId accuser = witness(heard);
+      if (accuser != null && roster.confirm(entry, accuser, turn.nowNanos())) {
+        news.member(heard);
+      }
     }
   }
 

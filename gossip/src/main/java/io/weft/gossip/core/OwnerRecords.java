@@ -76,6 +76,9 @@ final class OwnerRecords {
 
   int tracked;
 
+  /** Another after each change, and never one that these or former records had; by the store. */
+  long revision;
+
   OwnerRecords(NodeId owner, long generation, RecordStore store) {
     this.owner = owner;
     this.generation = generation;
@@ -225,7 +228,7 @@ final class OwnerRecords {
 
   /** The owner begins a new generation with the same values. */
   void rebirth(long nowNanos, long newGeneration) {
-    List<Held> before = history.all();
+    List<Held> before = List.copyOf(history.all());
     clear(newGeneration);
     leftovers.clear();
     for (Held held : before) {

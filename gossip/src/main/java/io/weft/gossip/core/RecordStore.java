@@ -26,6 +26,7 @@ final class RecordStore {
   private final TreeMap<NodeId, OwnerRecords> behind = new TreeMap<>();
   private final TreeMap<NodeId, OwnerRecords> aging = new TreeMap<>();
   private final TreeMap<NodeId, OwnerRecords> superseded = new TreeMap<>();
+  private long revisions;
 
   /**
    * Without any.
@@ -124,6 +125,7 @@ final class RecordStore {
 
   /** Told by the records themselves after each change. */
   void changed(OwnerRecords records) {
+    records.revision = ++revisions;
     boolean leftovers = records.leftoverDeadlineNanos() != Long.MAX_VALUE;
     track(behind, records, BEHIND, records.behind());
     track(aging, records, AGING, leftovers || records.passingTombstones() > 0);

@@ -137,14 +137,14 @@ final class Roster {
   /** Whether the member is suspected and this accuser is a new one that still counts. */
   boolean confirm(MemberEntry entry, NodeId accuser, long nowNanos) {
     Suspicion suspicion = entry.suspicion();
-    if (suspicion == null) {
+    if (suspicion == null || !suspicion.counts(accuser)) {
       return false;
     }
     suspected.remove(entry); // it stands there by its deadline, which may change
-    boolean counts = suspicion.confirm(accuser, nowNanos);
+    suspicion.confirm(accuser, nowNanos);
     suspected.add(entry);
     reckon();
-    return counts;
+    return true;
   }
 
   /** Those suspected on hearsay who should be asked by now; the first to be failed first. */

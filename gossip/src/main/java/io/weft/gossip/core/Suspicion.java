@@ -1,7 +1,8 @@
 package io.weft.gossip.core;
 
 import io.weft.security.identity.NodeId;
-import java.util.TreeSet;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ final class Suspicion implements Plight {
   private final int witnesses;
   private final long floorNanos;
   private final long refutationNanos;
-  private final TreeSet<NodeId> accusers = new TreeSet<>();
+  private final List<NodeId> accusers = new ArrayList<>();
   private long deadlineNanos;
 
   private long askNanos;
@@ -57,17 +58,19 @@ final class Suspicion implements Plight {
   }
 
   /** Whether this accuser is a new one that still counts: then it is worth telling on. */
-  boolean confirm(NodeId accuser, long nowNanos) {
-    int counting = witnesses > 0 ? witnesses : expected + 1;
-    if (accusers.size() >= counting || !accusers.add(accuser)) {
-      return false;
-    }
+  boolean counts(NodeId accuser) {
+    return accusers.size() < (witnesses > 0 ? witnesses : expected + 1)
+        && !accusers.contains(accuser);
+  }
+
+  /** One more that {@link #counts} has found the same. */
+  void confirm(NodeId accuser, long nowNanos) {
+    accusers.add(accuser);
     long next =
         accusers.size() == witnesses
             ? Math.max(startNanos + floorNanos, nowNanos + refutationNanos)
             : decayed();
     deadlineNanos = Math.min(deadlineNanos, next);
-    return true;
   }
 
   /** Whether it stands on hearsay, and this node should ask the suspect itself by now. */

@@ -91,19 +91,18 @@ final class Sync {
 
   /** Tells a member all that is known here in these buckets, in digest. */
   private void digest(Turn turn, MemberEntry peer, long mask) {
-    List<MemberItem> items = new ArrayList<>();
-    for (MemberEntry e : members.others()) {
-      if (Buckets.in(e.id(), mask)) {
-        items.add(e.item);
-      }
-    }
-    if (Buckets.in(members.self().id(), mask)) {
-      items.add(members.self());
-    }
     Draft draft = outbox.draft(peer.id(), new Body.Digest(List.of(), true, mask));
     boolean complete = true;
-    // A whole digest may not fit: begin somewhere else each time.
-    for (MemberItem item : Shuffle.rotated(items, random)) {
+    // A whole digest may not fit: begin somewhere else each time, and look at no more than does.
+    List<MemberEntry> others = members.others();
+    int count = others.size() + 1;
+    int begin = count - random.nextInt(count);
+    for (int i = 0; i < count; i++) {
+      int place = (begin + i) % count;
+      MemberItem item = place < others.size() ? others.get(place).item : members.self();
+      if (!Buckets.in(item.id(), mask)) {
+        continue;
+      }
       OwnerRecords records = store.get(item.id());
       if (!draft.add(item) || (records != null && !draft.add(records.digest()))) {
         complete = false;

@@ -10,13 +10,14 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import io.weft.security.identity.NodeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,17 +56,14 @@ public final class GossipCodec {
   /** Longer ones are not remembered: they seldom come again, and take room. */
   private static final int MAX_REMEMBERED_BYTES = 512;
 
-  /** Tag and length, and four bytes of the id, which is a hash itself. */
-  private static final int HASHED_BYTES = 6;
-
   private static final int NESTED = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
   /** An item and how it is written. */
   private record Written(MemberItem item, ByteString bytes) {}
 
-  private final Recent<NodeId, Written> written;
-  private final Recent<ByteString, MemberItem> members;
-  private final Recent<ByteString, OwnerDelta> deltas;
+  private final Recent<MemberItem, Written> written;
+  private final Recent<ByteBuffer, MemberItem> members;
+  private final Recent<ByteBuffer, OwnerDelta> deltas;
 
   /** A codec for one node. */
   public GossipCodec() {
@@ -74,9 +72,9 @@ public final class GossipCodec {
 
   /** A codec that remembers 2 to this power of members, and as many changes of records. */
   public GossipCodec(int memoryBits) {
-    this.written = new Recent<>(memoryBits, NodeId::hashCode);
-    this.members = new Recent<>(memoryBits, GossipCodec::beginning);
-    this.deltas = new Recent<>(memoryBits, GossipCodec::beginning);
+    this.written = new Recent<>(memoryBits, GossipCodec::hash);
+    this.members = new Recent<>(memoryBits, GossipCodec::hash);
+    this.deltas = new Recent<>(memoryBits, GossipCodec::hash);
   }
 
   /** Writes a message. */
@@ -133,10 +131,10 @@ public final class GossipCodec {
 
   /** Writes an item, to be put into a message. */
   public ByteString encode(MemberItem item) {
-    Written known = written.get(item.id());
-    if (known == null || !Objects.equals(known.item(), item)) {
+    Written known = written.get(item);
+    if (known == null) {
       known = new Written(item, ToProto.member(item).toByteString());
-      written.put(item.id(), known);
+      written.put(item, known);
     }
     return known.bytes();
   }
@@ -178,15 +176,15 @@ public final class GossipCodec {
       int field = WireFormat.getTagWireType(tag) == NESTED ? WireFormat.getTagFieldNumber(tag) : 0;
       switch (field) {
         case SENDER_FIELD_NUMBER -> {
-          sender = once(sender, member(in.readBytes()));
+          sender = once(sender, member(nested(in, bytes)));
         }
         case MEMBERS_FIELD_NUMBER -> {
           items = items.isEmpty() ? new ArrayList<>() : items;
-          items.add(member(in.readBytes()));
+          items.add(member(nested(in, bytes)));
         }
         case DELTAS_FIELD_NUMBER -> {
           changes = changes.isEmpty() ? new ArrayList<>() : changes;
-          changes.add(delta(in.readBytes()));
+          changes.add(delta(nested(in, bytes)));
         }
         case USERS_FIELD_NUMBER -> {
           users = users.isEmpty() ? new ArrayList<>() : users;
@@ -217,7 +215,7 @@ public final class GossipCodec {
     return now;
   }
 
-  private MemberItem member(ByteString bytes)
+  private MemberItem member(ByteBuffer bytes)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
     return known(
         members,
@@ -227,37 +225,50 @@ public final class GossipCodec {
 
   /** The very item that was written, if this one is equal: that they are is seen at once then. */
   private MemberItem asWritten(MemberItem read) {
-    Written known = written.get(read.id());
-    return known != null && known.item().equals(read) ? known.item() : read;
+    Written known = written.get(read);
+    return known != null ? known.item() : read;
   }
 
-  private OwnerDelta delta(ByteString bytes)
+  private OwnerDelta delta(ByteBuffer bytes)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
     return known(
         deltas, bytes, b -> FromProto.delta(io.weft.gossip.wire.proto.OwnerDelta.parseFrom(b)));
   }
 
-  /** A hash of the first bytes of the id that an item and a delta begin with. */
-  private static int beginning(ByteString bytes) {
-    int hash = 0;
-    for (int i = 0; i < Math.min(HASHED_BYTES, bytes.size()); i++) {
-      hash = hash << Byte.SIZE ^ hash >>> (Integer.SIZE - Byte.SIZE) ^ bytes.byteAt(i);
-    }
-    return hash;
+  /** Several words about one member go round at a time, so each has a place of its own. */
+  private static int hash(MemberItem item) {
+    int life = 31 * Long.hashCode(item.incarnation()) + item.state().name().hashCode();
+    return item.id().hashCode() + 31 * Objects.hashCode(item.accuser()) + life;
+  }
+
+  private static int hash(ByteBuffer bytes) {
+    CRC32C sum = new CRC32C();
+    sum.update(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+    return (int) sum.getValue();
+  }
+
+  /** The field whose tag was just read, where it lies in the message. */
+  private static ByteBuffer nested(CodedInputStream in, byte[] message) throws IOException {
+    int length = in.readRawVarint32();
+    int begin = HEADER_BYTES + in.getTotalBytesRead();
+    in.skipRawBytes(length);
+    return ByteBuffer.wrap(message, begin, length);
   }
 
   private interface Reader<T> {
-    T read(ByteString bytes) throws InvalidProtocolBufferException, FromProto.BadFieldException;
+    T read(byte[] bytes) throws InvalidProtocolBufferException, FromProto.BadFieldException;
   }
 
   /** What the bytes are, read unless they are remembered. */
-  private static <T> T known(Recent<ByteString, T> recent, ByteString bytes, Reader<T> reader)
+  private static <T> T known(Recent<ByteBuffer, T> recent, ByteBuffer bytes, Reader<T> reader)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
     T known = recent.get(bytes);
     if (known == null) {
-      known = reader.read(bytes);
-      if (bytes.size() <= MAX_REMEMBERED_BYTES) {
-        recent.put(bytes, known);
+      byte[] copy = new byte[bytes.remaining()];
+      bytes.get(copy);
+      known = reader.read(copy);
+      if (copy.length <= MAX_REMEMBERED_BYTES) {
+        recent.put(ByteBuffer.wrap(copy), known);
       }
     }
     return known;

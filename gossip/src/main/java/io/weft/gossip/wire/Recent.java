@@ -1,5 +1,6 @@
 package io.weft.gossip.wire;
 
+import java.util.Objects;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ final class Recent<K, V> {
   @SuppressWarnings("unchecked") // only put() writes
   @Nullable V get(K key) {
     int place = place(key);
-    return key.equals(pairs[place]) ? (V) pairs[place + 1] : null;
+    return Objects.equals(key, pairs[place]) ? (V) pairs[place + 1] : null;
   }
 
   void put(K key, V value) {

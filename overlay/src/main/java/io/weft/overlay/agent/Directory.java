@@ -11,8 +11,8 @@ import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,9 +33,12 @@ final class Directory {
   private final TreeSet<NodeId> expelled = new TreeSet<>();
 
   /** What was read when the endpoints were last asked for; most of them have not changed since. */
-  private TreeMap<NodeId, TreeMap<String, Read>> read = new TreeMap<>();
+  private TreeMap<NodeId, Owned> read = new TreeMap<>();
 
   private long malformed;
+
+  /** One owner's endpoint records at a revision, by key, and those that could be read. */
+  private record Owned(long revision, Map<String, Read> records, List<EndpointRecord> endpoints) {}
 
   /** One endpoint record, and what it says: null when it cannot be read. */
   private static final class Read {
@@ -55,11 +58,9 @@ final class Directory {
 
   /** Reads the host records anew; a member that is forgotten, or has left, loses its own. */
   void refresh() {
-    SortedMap<NodeId, SortedMap<String, byte[]>> shown = gossip.records(HostRecord.KEY);
     TreeMap<NodeId, HostRecord> known = new TreeMap<>();
     for (Member member : others()) {
-      byte[] bytes =
-          shown.getOrDefault(member.id(), Collections.emptySortedMap()).get(HostRecord.KEY);
+      byte[] bytes = gossip.record(member.id(), HostRecord.KEY).orElse(null);
       HostRecord parsed = bytes == null ? null : parse(RecordCodec.host(bytes));
       HostRecord host = parsed != null ? parsed : hosts.get(member.id());
       if (host != null && member.state() != MemberState.LEFT) {
@@ -132,29 +133,38 @@ final class Directory {
 
   /** These, and those that failed members had. */
   SortedMap<NodeId, List<EndpointRecord>> lastEndpoints() {
-    TreeMap<NodeId, TreeMap<String, Read>> now = new TreeMap<>();
+    TreeMap<NodeId, Owned> now = new TreeMap<>();
     TreeMap<NodeId, List<EndpointRecord>> found = new TreeMap<>();
-    gossip
-        .lastRecords(EndpointRecord.KEY_PREFIX)
-        .forEach(
-            (owner, records) -> {
-              TreeMap<String, Read> before = read.getOrDefault(owner, new TreeMap<>());
-              TreeMap<String, Read> owned = new TreeMap<>();
-              List<EndpointRecord> parsed = new ArrayList<>();
-              records.forEach(
-                  (key, bytes) -> {
-                    Read one = readOnce(before.get(key), key, bytes);
-                    owned.put(key, one);
-                    if (one.endpoint != null) {
-                      parsed.add(one.endpoint);
-                    }
-                  });
-              now.put(owner, owned);
-              found.put(owner, parsed);
-            });
+    gossip.revisions(
+        (owner, revision) -> {
+          Owned owned = owned(owner, revision);
+          now.put(owner, owned);
+          if (!owned.records().isEmpty() && !expelled.contains(owner)) {
+            found.put(owner, owned.endpoints());
+          }
+        });
     read = now;
-    found.keySet().removeAll(expelled);
     return found;
+  }
+
+  private Owned owned(NodeId owner, long revision) {
+    Owned before = read.get(owner);
+    if (before != null && before.revision() == revision) {
+      return before;
+    }
+    Map<String, Read> records = new TreeMap<>();
+    List<EndpointRecord> endpoints = new ArrayList<>();
+    gossip
+        .lastRecords(owner, EndpointRecord.KEY_PREFIX)
+        .forEach(
+            (key, bytes) -> {
+              Read one = readOnce(before == null ? null : before.records().get(key), key, bytes);
+              records.put(key, one);
+              if (one.endpoint != null) {
+                endpoints.add(one.endpoint);
+              }
+            });
+    return new Owned(revision, records, List.copyOf(endpoints));
   }
 
   private Read readOnce(@Nullable Read before, String key, byte[] bytes) {

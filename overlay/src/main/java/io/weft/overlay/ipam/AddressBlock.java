@@ -1,7 +1,6 @@
 package io.weft.overlay.ipam;
 
 import java.math.BigInteger;
-import java.util.Comparator;
 
 /**
  * A CIDR block of IPv4 or IPv6 addresses, such as {@code 10.32.0.0/16}.
@@ -10,8 +9,6 @@ import java.util.Comparator;
  * @param length bits of the prefix, 0 to {@code base.bits()}
  */
 public record AddressBlock(IpAddress base, int length) implements Comparable<AddressBlock> {
-  private static final Comparator<AddressBlock> ORDER =
-      Comparator.comparing(AddressBlock::base).thenComparingInt(AddressBlock::length);
 
   /** Checks that the base is the block's first address. */
   public AddressBlock {
@@ -100,7 +97,8 @@ public record AddressBlock(IpAddress base, int length) implements Comparable<Add
 
   @Override
   public int compareTo(AddressBlock other) {
-    return ORDER.compare(this, other);
+    int order = base.compareTo(other.base);
+    return order != 0 ? order : Integer.compare(length, other.length);
   }
 
   @Override

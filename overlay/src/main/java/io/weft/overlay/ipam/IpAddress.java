@@ -5,7 +5,6 @@ import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Comparator;
 
 /**
  * An IPv4 or IPv6 address as a number that can be counted with. IPv4 sorts before IPv6.
@@ -19,9 +18,6 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
 
   /** Bits of an IPv6 address. */
   public static final int IPV6_BITS = 128;
-
-  private static final Comparator<IpAddress> ORDER =
-      Comparator.comparingInt(IpAddress::bits).thenComparing(IpAddress::value);
 
   /** Checks the range. */
   public IpAddress {
@@ -99,7 +95,8 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
 
   @Override
   public int compareTo(IpAddress other) {
-    return ORDER.compare(this, other);
+    int order = Integer.compare(bits, other.bits);
+    return order != 0 ? order : value.compareTo(other.value);
   }
 
   @Override

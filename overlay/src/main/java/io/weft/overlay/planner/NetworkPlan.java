@@ -17,7 +17,9 @@ import io.weft.vxlan.desired.RemoteEndpoint;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,9 +39,9 @@ final class NetworkPlan {
   private final List<Finding> findings;
 
   /** Who has each address and each MAC, strongest claim first. */
-  private final SortedMap<IpAddress, Claimant> byIp = new TreeMap<>();
+  private final Map<InetAddress, Claimant> byIp = new LinkedHashMap<>();
 
-  private final SortedMap<MacAddress, Claimant> byMac = new TreeMap<>();
+  private final Map<MacAddress, Claimant> byMac = new LinkedHashMap<>();
 
   NetworkPlan(
       PlannerInput input,
@@ -133,7 +135,8 @@ final class NetworkPlan {
       long fence = lease.map(Lease::fence).orElse(endpoint.fence());
       highest = Math.max(highest, fence);
       any = true;
-      byIp.merge(ip, new Claimant(host, present, endpoint, fence), (a, b) -> strongerIp(ip, a, b));
+      byIp.merge(
+          address, new Claimant(host, present, endpoint, fence), (a, b) -> strongerIp(ip, a, b));
     }
     if (any) {
       MacAddress mac = endpoint.mac();
@@ -187,12 +190,13 @@ final class NetworkPlan {
     if (!wins(byMac.get(endpoint.mac()), host, endpoint)) {
       return Optional.empty();
     }
-    List<InetAddress> ips =
-        endpoint.ips().stream()
-            .filter(ip -> wins(byIp.get(IpAddress.of(ip)), host, endpoint))
-            .distinct()
-            .sorted(AddressOrder.BY_OCTETS)
-            .toList();
+    List<InetAddress> ips = new ArrayList<>(endpoint.ips().size());
+    for (InetAddress ip : endpoint.ips()) {
+      if (wins(byIp.get(ip), host, endpoint) && !ips.contains(ip)) {
+        ips.add(ip);
+      }
+    }
+    ips.sort(AddressOrder.BY_OCTETS);
     return ips.isEmpty()
         ? Optional.empty()
         : Optional.of(new RemoteEndpoint(endpoint.mac(), ips, vtep));

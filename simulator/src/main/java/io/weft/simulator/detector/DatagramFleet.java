@@ -8,9 +8,9 @@ import io.weft.gossip.wire.GossipCodec;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,8 +42,8 @@ final class DatagramFleet implements AnomalyHost.Surroundings {
   private final List<AnomalyHost> hosts = new ArrayList<>();
   private final List<NodeId> ids = new ArrayList<>();
   private final List<PeerAddress> addresses = new ArrayList<>();
-  private final Map<NodeId, Integer> numberOf = new TreeMap<>();
-  private final Map<PeerAddress, Integer> numberAt = new TreeMap<>();
+  private final Map<NodeId, Integer> numberOf = new LinkedHashMap<>();
+  private final Map<PeerAddress, Integer> numberAt = new LinkedHashMap<>();
 
   DatagramFleet(World world, Experiment experiment, int members, GossipConfig config) {
     this.world = world;

@@ -117,7 +117,7 @@ final class HostKernel {
     checkGuarded();
     ReconcileReport devices = reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired);
     checkGuarded();
-    KernelState after = kernel.dump();
+    KernelState after = dump();
     if (devices.converged()) {
       var again = reconciler.plan(desired, after);
       if (!again.changes().isEmpty()) {

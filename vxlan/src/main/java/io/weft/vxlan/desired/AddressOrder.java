@@ -10,9 +10,15 @@ import java.util.Comparator;
 public final class AddressOrder {
 
   /** The order. */
-  public static final Comparator<InetAddress> BY_OCTETS =
-      Comparator.<InetAddress>comparingInt(address -> address.getAddress().length)
-          .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned);
+  public static final Comparator<InetAddress> BY_OCTETS = AddressOrder::compare;
 
   private AddressOrder() {}
+
+  private static int compare(InetAddress a, InetAddress b) {
+    byte[] first = a.getAddress();
+    byte[] second = b.getAddress();
+    return first.length != second.length
+        ? Integer.compare(first.length, second.length)
+        : Arrays.compareUnsigned(first, second);
+  }
 }

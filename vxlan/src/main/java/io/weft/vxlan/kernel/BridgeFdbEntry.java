@@ -1,7 +1,6 @@
 package io.weft.vxlan.kernel;
 
 import io.weft.vxlan.desired.MacAddress;
-import java.util.Comparator;
 
 /**
  * An entry of a bridge's forwarding database: {@code mac} is behind {@code port}. Those that Weft
@@ -14,13 +13,10 @@ import java.util.Comparator;
 public record BridgeFdbEntry(String port, MacAddress mac, boolean fixed)
     implements Comparable<BridgeFdbEntry> {
 
-  private static final Comparator<BridgeFdbEntry> ORDER =
-      Comparator.comparing(BridgeFdbEntry::port)
-          .thenComparing(BridgeFdbEntry::mac)
-          .thenComparing(BridgeFdbEntry::fixed);
-
   @Override
   public int compareTo(BridgeFdbEntry other) {
-    return ORDER.compare(this, other);
+    int order = port.compareTo(other.port);
+    order = order != 0 ? order : mac.compareTo(other.mac);
+    return order != 0 ? order : Boolean.compare(fixed, other.fixed);
   }
 }

@@ -3,7 +3,6 @@ package io.weft.vxlan.kernel;
 import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.MacAddress;
 import java.net.InetAddress;
-import java.util.Comparator;
 
 /**
  * An entry of a VXLAN device's own forwarding database: frames to {@code mac} go to {@code vtep}.
@@ -16,13 +15,10 @@ import java.util.Comparator;
 public record FdbEntry(String device, MacAddress mac, InetAddress vtep)
     implements Comparable<FdbEntry> {
 
-  private static final Comparator<FdbEntry> ORDER =
-      Comparator.comparing(FdbEntry::device)
-          .thenComparing(FdbEntry::mac)
-          .thenComparing(FdbEntry::vtep, AddressOrder.BY_OCTETS);
-
   @Override
   public int compareTo(FdbEntry other) {
-    return ORDER.compare(this, other);
+    int order = device.compareTo(other.device);
+    order = order != 0 ? order : mac.compareTo(other.mac);
+    return order != 0 ? order : AddressOrder.BY_OCTETS.compare(vtep, other.vtep);
   }
 }

@@ -27,6 +27,11 @@ public record KernelState(
 
   /** The device of that name. */
   public Optional<LinkState> link(String name) {
-    return links.stream().filter(link -> link.name().equals(name)).findFirst();
+    for (LinkState link : links) {
+      if (link.name().equals(name)) {
+        return Optional.of(link);
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -3,7 +3,6 @@ package io.weft.vxlan.kernel;
 import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.MacAddress;
 import java.net.InetAddress;
-import java.util.Comparator;
 
 /**
  * A permanent neighbour (ARP or ND) of a device.
@@ -15,13 +14,10 @@ import java.util.Comparator;
 public record Neighbour(String device, InetAddress ip, MacAddress mac)
     implements Comparable<Neighbour> {
 
-  private static final Comparator<Neighbour> ORDER =
-      Comparator.comparing(Neighbour::device)
-          .thenComparing(Neighbour::ip, AddressOrder.BY_OCTETS)
-          .thenComparing(Neighbour::mac);
-
   @Override
   public int compareTo(Neighbour other) {
-    return ORDER.compare(this, other);
+    int order = device.compareTo(other.device);
+    order = order != 0 ? order : AddressOrder.BY_OCTETS.compare(ip, other.ip);
+    return order != 0 ? order : mac.compareTo(other.mac);
   }
 }

@@ -1,6 +1,5 @@
 package io.weft.vxlan.reconcile;
 
-import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.RemoteEndpoint;
@@ -11,25 +10,26 @@ import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Neighbour;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The difference in the entries of one network: neighbours and both forwarding databases. */
+/**
+ * The difference in the entries of one network: neighbours and both forwarding databases. Nearly
+ * all entries are as they should be, so they are found by hash and kept in the order they came in.
+ */
 final class EntryPlan {
-
   private final String device;
   private final Predicate<InetAddress> settled;
-  private final NavigableSet<FdbEntry> wantedFdb = new TreeSet<>();
-  private final NavigableSet<FdbEntry> actualFdb = new TreeSet<>();
+  private final Set<FdbEntry> wantedFdb = new LinkedHashSet<>();
+  private final Set<FdbEntry> actualFdb = new LinkedHashSet<>();
 
   /** One station is in one place: of two claims to a MAC, the last one planned stands. */
-  private final NavigableMap<MacAddress, InetAddress> wantedPlaces = new TreeMap<>();
+  private final Map<MacAddress, InetAddress> wantedPlaces = new LinkedHashMap<>();
 
   /** Stations whose former place the kernel drops by itself, as it is told the new one. */
   private final Set<MacAddress> moved = new TreeSet<>();
@@ -37,11 +37,9 @@ final class EntryPlan {
   /** Stations that are on this host now, wherever they were before. */
   private final Set<MacAddress> here = new TreeSet<>();
 
-  private final NavigableSet<BridgeFdbEntry> actualStations = new TreeSet<>();
-  private final Map<InetAddress, MacAddress> wantedNeighbours =
-      new TreeMap<>(AddressOrder.BY_OCTETS);
-  private final Map<InetAddress, MacAddress> actualNeighbours =
-      new TreeMap<>(AddressOrder.BY_OCTETS);
+  private final Set<BridgeFdbEntry> actualStations = new LinkedHashSet<>();
+  private final Map<InetAddress, MacAddress> wantedNeighbours = new LinkedHashMap<>();
+  private final Map<InetAddress, MacAddress> actualNeighbours = new LinkedHashMap<>();
 
   /**
    * Gathers both sides.
@@ -59,10 +57,10 @@ final class EntryPlan {
       wantedPlaces.put(remote.mac(), remote.vtep());
       remote.ips().forEach(ip -> wantedNeighbours.put(ip, remote.mac()));
     }
-    wantedPlaces.forEach((mac, vtep) -> wantedFdb.add(new FdbEntry(device, mac, vtep)));
     for (InetAddress vtep : network.floodTo()) {
       wantedFdb.add(new FdbEntry(device, MacAddress.ZERO, vtep));
     }
+    wantedPlaces.forEach((mac, vtep) -> wantedFdb.add(new FdbEntry(device, mac, vtep)));
     if (!fresh) {
       actual.link(device).ifPresent(link -> gather(actual, link, network.bridgeName()));
     }
