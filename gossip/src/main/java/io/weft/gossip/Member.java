@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param rttMillis the lesser of the last two round trips of direct probes, in milliseconds; -1
  *     while unknown
  * @param labels the member's labels
+ * @param degraded whether it is present, but answers this node's probes by TCP only
  */
 public record Member(
     NodeId id,
@@ -29,7 +30,11 @@ public record Member(
     long generation,
     long version,
     double rttMillis,
-    SortedMap<String, String> labels) {
+    SortedMap<String, String> labels,
+    boolean degraded) {
+
+  /** What it means that one is degraded, for people. */
+  public static final String DEGRADED_CAUSE = "answers over its link only: its UDP seems blocked";
 
   public Member {
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));

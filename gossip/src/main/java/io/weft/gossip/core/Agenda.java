@@ -30,6 +30,9 @@ final class Agenda {
   /** When the first open query ends; {@link Questions}'. */
   long questionNanos = Long.MAX_VALUE;
 
+  /** When the next comparison that had to wait may begin; {@link Reunions}'. */
+  long reunionNanos = Long.MAX_VALUE;
+
   /** How many accusations and suspects wait for the prober; {@link Tips}'. */
   int tips;
 
@@ -61,7 +64,7 @@ final class Agenda {
 
   /** When the first part is due that works whether or not this node is leaving. */
   long nextNanos() {
-    return Math.min(suspicionNanos, Math.min(leftoverNanos, questionNanos));
+    return Math.min(Math.min(suspicionNanos, reunionNanos), Math.min(leftoverNanos, questionNanos));
   }
 
   /** When the prober and its relays are due: at once while there are tips. */

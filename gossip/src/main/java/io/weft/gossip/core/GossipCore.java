@@ -49,6 +49,7 @@ public final class GossipCore {
   private final Contacts contacts;
   private final Pulls pulls;
   private final Sync sync;
+  private final Reunions reunions;
   private final UserTraffic users;
   private final CatchUp catchUp;
   private final Receiver receiver;
@@ -104,7 +105,7 @@ public final class GossipCore {
     Notary notary = new Notary(signer);
     long patienceNanos = config.supersededMillis() * Turn.NANOS_PER_MILLI;
     this.store = new RecordStore(signer, patienceNanos, buckets, agenda);
-    this.news = new News(config, store, broadcasts, agenda);
+    this.news = new News(config, self, store, broadcasts, agenda);
     LocalHealth health =
         new LocalHealth(config.detector().localHealth() ? config.localHealthMax() : 0);
     MemberItem item = new MemberItem(self, name, address, MemberState.ALIVE, 0, generation, null);
@@ -119,6 +120,7 @@ public final class GossipCore {
     this.contacts = new Contacts(config, members, prober, random);
     this.pulls = new Pulls(config, members, store, outbox, notary, random);
     this.sync = new Sync(config, members, store, buckets, news, outbox, notary, pulls, random);
+    this.reunions = new Reunions(config, sync, agenda, random);
     this.users = new UserTraffic(config, members, outbox, broadcasts, agenda);
     this.catchUp = new CatchUp(config, members, outbox, broadcasts, random);
     this.receiver =
@@ -128,6 +130,7 @@ public final class GossipCore {
             prober,
             contacts,
             sync,
+            reunions,
             users,
             catchUp,
             broadcasts,
@@ -346,7 +349,7 @@ public final class GossipCore {
     } else if (!entry.present()) {
       contacts.greet(turn, entry);
     } else if (members.self().id().compareTo(peer) < 0) {
-      sync.digest(turn, entry);
+      reunions.met(turn, entry);
     }
   }
 
@@ -383,6 +386,9 @@ public final class GossipCore {
     }
     if (agenda.leftoverNanos <= turn.nowNanos()) {
       sync.collect(turn);
+    }
+    while (agenda.reunionNanos <= turn.nowNanos()) {
+      reunions.runDue(turn);
     }
     if (nextSyncNanos <= turn.nowNanos()) {
       nextSyncNanos = turn.in(config.syncIntervalMillis());

@@ -46,7 +46,7 @@ public sealed interface GossipEvent {
    */
   record MemberRenewed(Member member, String cause) implements GossipEvent {}
 
-  /** It left long ago and is not remembered any more. */
+  /** Not remembered any more: it left long ago, or was gone longest when room was needed. */
   record MemberForgotten(Member member, String cause) implements GossipEvent {}
 
   /**

@@ -1,5 +1,7 @@
 package io.weft.gossip.core;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.Query;
 import io.weft.gossip.QueryFilter;
@@ -101,6 +103,15 @@ public sealed interface GossipInput {
       if (labels.size() > MAX_LABELS) {
         throw new IllegalArgumentException(labels.size() + " labels; at most " + MAX_LABELS);
       }
+      labels.forEach(
+          (key, value) -> {
+            if (Math.max(key.getBytes(UTF_8).length, value.getBytes(UTF_8).length)
+                > MAX_LABEL_BYTES) {
+              throw new IllegalArgumentException(
+                  "label '%.40s' is too long: its key and its value have at most %d bytes each"
+                      .formatted(key, MAX_LABEL_BYTES));
+            }
+          });
       labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
   }
@@ -208,7 +219,7 @@ public sealed interface GossipInput {
   }
 
   private static void checkKey(String key) {
-    int length = key.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
+    int length = key.getBytes(UTF_8).length;
     if (length == 0 || length > MAX_KEY_BYTES || key.charAt(0) == '@') {
       throw new IllegalArgumentException(
           "record key '"

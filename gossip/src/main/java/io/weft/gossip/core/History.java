@@ -19,11 +19,20 @@ final class History {
 
   private static final Held[] NONE = {};
 
-  /** One change, and since when it is held here. */
-  record Held(RecordItem item, long sinceNanos) {}
+  /** One change, and since when it is held: a tombstone anywhere, another one here. */
+  record Held(RecordItem item, long sinceNanos) {
+    /** As it is told on: a tombstone with its age, so that its life does not begin anew. */
+    RecordItem aged(long nowNanos) {
+      int age = Math.clamp((nowNanos - sinceNanos) / Turn.NANOS_PER_SECOND, 0, Integer.MAX_VALUE);
+      return item.value() != null
+          ? item
+          : new RecordItem(item.key(), item.version(), null, item.signature(), age);
+    }
+  }
 
   private Held[] held = NONE;
   private int size;
+  private int bytes;
   private @Nullable TreeMap<String, Held> byKey;
 
   History() {}
@@ -32,11 +41,22 @@ final class History {
   History(History other) {
     held = other.held.clone();
     size = other.size;
+    bytes = other.bytes;
     byKey = other.byKey == null ? null : new TreeMap<>(other.byKey);
   }
 
   int size() {
     return size;
+  }
+
+  /** The bytes of all values, were this change added. */
+  int bytesWith(RecordItem item) {
+    return bytes + bytes(item) - bytes(get(item.key()));
+  }
+
+  private static int bytes(@Nullable RecordItem item) {
+    byte[] value = item == null ? null : item.value();
+    return value == null ? 0 : value.length;
   }
 
   /** The one with the highest version. */
@@ -82,6 +102,7 @@ final class History {
 
   /** Adds a change above all versions; the key's earlier one goes, and is returned. */
   @Nullable RecordItem add(RecordItem item, long sinceNanos) {
+    bytes = bytesWith(item);
     Held before = find(item.key());
     if (before != null) {
       int index = upTo(before.item().version()) - 1;
@@ -111,6 +132,7 @@ final class History {
     for (int i = 0; i < size; i++) {
       if (i < end && removed.size() < atMost && filter.test(held[i])) {
         removed.add(held[i].item());
+        bytes -= bytes(held[i].item());
         if (byKey != null) {
           byKey.remove(held[i].item().key());
         }
@@ -126,6 +148,7 @@ final class History {
   void clear() {
     held = NONE;
     size = 0;
+    bytes = 0;
     byKey = null;
   }
 

@@ -22,7 +22,7 @@ final class MemberViews {
   }
 
   Member of(MemberEntry entry) {
-    return of(entry.item, micros(entry.wayMillis()));
+    return of(entry.item, micros(entry.wayMillis()), entry.linkOnly && entry.present());
   }
 
   /**
@@ -30,7 +30,7 @@ final class MemberViews {
    *
    * @param rttMillis -1 where there is none
    */
-  Member of(MemberItem item, double rttMillis) {
+  Member of(MemberItem item, double rttMillis, boolean degraded) {
     OwnerRecords records = store.get(item.id());
     long version = records == null ? 0 : records.head();
     byte[] labels = records == null ? null : records.value(Labels.KEY);
@@ -44,6 +44,7 @@ final class MemberViews {
         item.generation(),
         version,
         rttMillis,
-        decoded);
+        decoded,
+        degraded);
   }
 }

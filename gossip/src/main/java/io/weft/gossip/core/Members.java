@@ -3,10 +3,11 @@ package io.weft.gossip.core;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.gossip.core.Plausibility.Word;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
+import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,33 +31,22 @@ final class Members {
   /** The most members, gone ones included. */
   static final int MAX_MEMBERS = 16_384;
 
-  /**
-   * The most departed and forgotten members whose last life is kept, so that old hearsay does not
-   * bring them back.
-   */
-  static final int MAX_DEPARTED = 4_096;
-
   /** A member that was heard of within this many probe intervals is not suspected on hearsay. */
   static final int EVIDENCE_INTERVALS = 4;
-
-  /**
-   * A generation is at least the wall clock's milliseconds: one that is 139 years later than any
-   * known is nobody's.
-   */
-  static final long MAX_GENERATION_STEP = 1L << 42;
 
   private final GossipConfig config;
   private final RecordStore store;
   private final News news;
   private final IdTable<MemberEntry> table = new IdTable<>();
   private final Roster roster;
-  private final TreeMap<NodeId, MemberItem> departed = new TreeMap<>();
+  private final Departed departed = new Departed();
+  private final Plausibility plausibility;
   private final SuspicionTimes times;
   private final Tips tips;
   private final Restraint restraint;
   private final MemberViews views;
   private final OwnMember own;
-  private long implausible;
+  private long turnedAway;
 
   Members(
       GossipConfig config,
@@ -70,6 +60,7 @@ final class Members {
       Agenda agenda) {
     this.config = config;
     this.times = new SuspicionTimes(config);
+    this.plausibility = new Plausibility(item.generation());
     this.tips = tips;
     this.roster = new Roster(buckets, agenda);
     this.store = store;
@@ -113,27 +104,37 @@ final class Members {
     return 1 + roster.presentCount();
   }
 
-  /** How many items told of a life that is too late to be one. */
-  long implausible() {
-    return implausible;
+  /** Which counters are believed. */
+  Plausibility plausibility() {
+    return plausibility;
+  }
+
+  /** Those who were forgotten. */
+  Departed departed() {
+    return departed;
+  }
+
+  /** How many items of unknown members found the table full. */
+  long turnedAway() {
+    return turnedAway;
   }
 
   void merge(Turn turn, MemberItem item, Source source, NodeId teller) {
-    MemberEntry entry = table.get(item.id());
-    // Against what is known here, not a highest one: where that is kept there is none above it.
-    long known = Math.max(self().generation(), entry == null ? 0 : entry.item.generation());
-    if (item.generation() - known > MAX_GENERATION_STEP) {
-      implausible++;
+    if (item.id().equals(self().id())) {
+      if (plausibility.admits(item, self(), Word.OF_THIS_NODE)) {
+        own.answer(turn, item, teller);
+      }
       return;
     }
-    if (item.id().equals(self().id())) {
-      own.answer(turn, item, teller);
+    MemberEntry entry = table.get(item.id());
+    Word word = item.id().equals(teller) ? Word.FIRST_HAND : Word.HEARSAY;
+    if (!plausibility.admits(item, entry == null ? null : entry.item, word)) {
       return;
     }
     // Whom a table names as accuser may have found it long ago: nobody vouches for it now.
     MemberItem told = source == Source.TABLE ? item.with(item.state(), null) : item;
     if (entry == null) {
-      if (!forgotten(item)) {
+      if (departed.endOf(item) == null) {
         meet(turn, told, teller);
       }
       return;
@@ -192,7 +193,8 @@ final class Members {
   }
 
   private void meet(Turn turn, MemberItem item, NodeId teller) {
-    if (table.size() >= MAX_MEMBERS) {
+    if (!roomFor(turn, item)) {
+      turnedAway++;
       return;
     }
     departed.remove(item.id());
@@ -201,7 +203,7 @@ final class Members {
     news.member(item);
     roster.place(entry, null);
     if (item.state() == MemberState.LEFT) {
-      entry.gone().leftNanos = turn.nowNanos();
+      entry.gone().sinceNanos = turn.nowNanos();
       return;
     }
     store.at(item.id(), item.generation(), turn.nowNanos());
@@ -241,7 +243,7 @@ final class Members {
       news.forgetRecords(item.id());
     }
     if (item.state() == MemberState.LEFT) {
-      entry.gone().leftNanos = turn.nowNanos();
+      entry.gone().sinceNanos = turn.nowNanos();
       store.remove(item.id());
       news.forgetRecords(item.id());
     } else {
@@ -293,6 +295,7 @@ final class Members {
         }
       }
       case FAILED -> {
+        entry.gone().sinceNanos = turn.nowNanos();
         entry.gone().nextGreetingNanos = turn.in(config.probeIntervalMillis());
         if (old != MemberState.FAILED) {
           turn.out().emit(new GossipEvent.MemberFailed(views.of(entry), cause));
@@ -306,14 +309,17 @@ final class Members {
     }
   }
 
-  /** This node itself got no answer. */
-  void suspect(Turn turn, MemberEntry entry, String cause) {
+  /** This node itself got no answer. Its accusation; null if that adds nothing to what is known. */
+  @Nullable MemberItem suspect(Turn turn, MemberEntry entry, String cause) {
     MemberItem accusation = entry.item.with(MemberState.SUSPECT, self().id());
     if (entry.item.state() == MemberState.ALIVE) {
       replace(turn, entry, accusation, cause);
     } else if (roster.confirm(entry, self().id(), turn.nowNanos())) {
       news.member(accusation);
+    } else {
+      return null;
     }
+    return accusation;
   }
 
   void forceLeave(Turn turn, NodeId id) {
@@ -346,23 +352,30 @@ final class Members {
   void forgetDeparted(Turn turn) {
     long retention = config.deadRetentionMillis() * Turn.NANOS_PER_MILLI;
     for (MemberEntry e : List.copyOf(roster.gone())) {
-      if (e.item.state() == MemberState.LEFT && turn.nowNanos() - e.gone().leftNanos >= retention) {
-        table.remove(e.id());
-        roster.forget(e);
-        news.forgetMember(e.id());
-        if (departed.size() >= MAX_DEPARTED) {
-          departed.pollFirstEntry();
-        }
-        departed.put(e.id(), e.item);
-        turn.out().emit(new GossipEvent.MemberForgotten(views.of(e), "left long ago"));
+      if (e.item.state() == MemberState.LEFT
+          && turn.nowNanos() - e.gone().sinceNanos >= retention) {
+        forget(turn, e, "left long ago");
       }
     }
   }
 
-  /** Whether this life is one that was over and forgotten: it has no say any more. */
-  boolean forgotten(MemberItem item) {
-    MemberItem gone = departed.get(item.id());
-    return gone != null && item.generation() <= gone.generation();
+  /** In a full table, one that is alive takes the place of the one that has been gone longest. */
+  private boolean roomFor(Turn turn, MemberItem item) {
+    if (table.size() >= MAX_MEMBERS && item.state() == MemberState.ALIVE) {
+      roster.gone().stream()
+          .min(Comparator.comparingLong(e -> e.gone().sinceNanos))
+          .ifPresent(e -> forget(turn, e, "gone longest, and the table of members is full"));
+    }
+    return table.size() < MAX_MEMBERS;
+  }
+
+  private void forget(Turn turn, MemberEntry entry, String cause) {
+    table.remove(entry.id());
+    roster.forget(entry);
+    store.remove(entry.id());
+    news.forgetMember(entry.id());
+    departed.add(entry.item);
+    turn.out().emit(new GossipEvent.MemberForgotten(views.of(entry), cause));
   }
 
   private String cause(MemberItem item, NodeId teller) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * records are new. Each piece goes out a number of times that grows with the logarithm of the
  * cluster, the least told first, then is forgotten; periodic sync covers what was lost (SWIM,
  * section 4.1). At most one piece a member and one an owner, so the queue is bounded by the member
- * table. Events and queries of users come last, see {@link Broadcasts}.
+ * table. This node's own records go first, then members, then others' records. Events and queries
+ * of users come last, see {@link Broadcasts}.
  */
 final class News {
   /**
@@ -22,23 +23,32 @@ final class News {
   private static final int ON_ITS_WAY = 4;
 
   private final GossipConfig config;
+  private final NodeId self;
   private final RecordStore store;
   private final Broadcasts broadcasts;
   private final Agenda agenda;
   private final NewsQueue<MemberItem> members = new NewsQueue<>();
 
   /** Each with the version after which the owner's records are new. */
-  private final NewsQueue<Long> owners = new NewsQueue<>();
+  private final NewsQueue<Long> relayed = new NewsQueue<>();
 
-  News(GossipConfig config, RecordStore store, Broadcasts broadcasts, Agenda agenda) {
+  /** The same of this node. */
+  private final NewsQueue<Long> own = new NewsQueue<>();
+
+  News(GossipConfig config, NodeId self, RecordStore store, Broadcasts broadcasts, Agenda agenda) {
     this.config = config;
+    this.self = self;
     this.store = store;
     this.broadcasts = broadcasts;
     this.agenda = agenda;
   }
 
   private void note() {
-    agenda.news = !(members.isEmpty() && owners.isEmpty());
+    agenda.news = !(members.isEmpty() && relayed.isEmpty() && own.isEmpty());
+  }
+
+  private NewsQueue<Long> recordsOf(NodeId owner) {
+    return owner.equals(self) ? own : relayed;
   }
 
   void member(MemberItem item) {
@@ -48,6 +58,7 @@ final class News {
 
   /** The owner's records after {@code base} are new. */
   void records(NodeId owner, long base) {
+    NewsQueue<Long> owners = recordsOf(owner);
     Long before = owners.get(owner);
     boolean onItsWay = owners.timesTold(owner) >= ON_ITS_WAY;
     owners.put(owner, before == null || onItsWay ? base : Math.min(base, before));
@@ -56,7 +67,7 @@ final class News {
 
   void forget(NodeId subject) {
     members.remove(subject);
-    owners.remove(subject);
+    recordsOf(subject).remove(subject);
     note();
   }
 
@@ -68,7 +79,7 @@ final class News {
 
   /** The owner's history begins anew. */
   void forgetRecords(NodeId owner) {
-    owners.remove(owner);
+    recordsOf(owner).remove(owner);
     note();
   }
 
@@ -84,8 +95,11 @@ final class News {
     if (broadcasts.overdue()) {
       broadcasts.fill(draft, receiver, clusterSize, limit, 1);
     }
+    // An owner that writes all the time leaves half of each message to what else there is.
+    int spared = members.isEmpty() && relayed.isEmpty() ? 0 : draft.leftBytes() / 2;
+    own.offer(limit, (subject, base) -> tell(draft, receiver, subject, base, spared));
     members.offer(limit, (subject, item) -> tell(draft, receiver, subject, item));
-    owners.offer(limit, (subject, base) -> tell(draft, receiver, subject, base));
+    relayed.offer(limit, (subject, base) -> tell(draft, receiver, subject, base, 0));
     note();
     broadcasts.fill(draft, receiver, clusterSize, limit, Integer.MAX_VALUE);
   }
@@ -98,7 +112,8 @@ final class News {
     return draft.add(item) ? NewsQueue.Answer.TOLD : NewsQueue.Answer.NO_ROOM;
   }
 
-  private NewsQueue.Answer tell(Draft draft, @Nullable NodeId receiver, NodeId subject, Long base) {
+  private NewsQueue.Answer tell(
+      Draft draft, @Nullable NodeId receiver, NodeId subject, Long base, int sparedBytes) {
     OwnerRecords records = store.get(subject);
     if (records == null || records.head() <= base) {
       return NewsQueue.Answer.OLD;
@@ -106,7 +121,7 @@ final class News {
     if (subject.equals(receiver)) {
       return NewsQueue.Answer.LATER;
     }
-    OwnerDelta delta = records.delta(base, Long.MAX_VALUE, 0, draft.leftBytes());
+    OwnerDelta delta = records.delta(base, Long.MAX_VALUE, 0, draft.leftBytes() - sparedBytes);
     return delta != null && draft.add(delta) ? NewsQueue.Answer.TOLD : NewsQueue.Answer.NO_ROOM;
   }
 

@@ -3,9 +3,11 @@ package io.weft.gossip.core;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.Body;
+import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,12 @@ final class Outbox {
 
   void datagram(Turn turn, MemberEntry to, Body body, @Nullable MemberItem first) {
     send(turn, new Route.Datagram(to.item.address()), to, body, first);
+  }
+
+  /** Tells members this one item, in a short datagram each; it uses up no turns of the news. */
+  void announce(Turn turn, List<MemberEntry> to, MemberItem item) {
+    byte[] message = codec.encode(new Envelope(null, new Body.News(), List.of(item), List.of()));
+    to.forEach(member -> turn.out().sendDatagram(member.item.address(), message));
   }
 
   /** The link if there is one: a path may lose all datagrams. */

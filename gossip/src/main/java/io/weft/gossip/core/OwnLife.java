@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a node answers when others speak of itself (INV-MEM-3). An accusation is refuted by a higher
- * incarnation; one that leaves no higher one, word that this life is over, and a later life that
- * somebody knows of, by a later life.
+ * incarnation; one that leaves no higher one that others would believe, word that this life is
+ * over, and a later life that somebody knows of, by a later life.
  *
  * <p>A second process under the same identity, made by copying a data directory, would do just the
  * same, and the two would outbid each other for ever. Who is outbid from another address by exactly
@@ -56,7 +56,10 @@ final class OwnLife {
     if (!accused && said.incarnation() <= self.incarnation()) {
       return Answer.LET_BE;
     }
-    return said.incarnation() < MemberItem.MAX_INCARNATION ? Answer.REFUTE : Answer.LIVE_ANEW;
+    MemberItem refuted = self.alive(self.generation(), said.incarnation() + 1);
+    return refuted.incarnation() > MemberItem.MAX_INCARNATION || Plausibility.leaps(refuted, self)
+        ? Answer.LIVE_ANEW
+        : Answer.REFUTE;
   }
 
   /** To one that lives under this identity at another address, or did. */

@@ -60,7 +60,7 @@ final class OwnMember {
 
   /** How users see this node. */
   Member view() {
-    return views.of(self, -1);
+    return views.of(self, -1, false);
   }
 
   /** Somebody speaks of this node. */

@@ -36,6 +36,15 @@ final class OwnerRecords {
   /** The most records and tombstones of one owner. */
   static final int MAX_RECORDS = 16_384;
 
+  /**
+   * The most bytes of values that are taken of one owner. Far above what it may have at a time
+   * ({@link OwnerQuota}), as who catches up holds old values beside those that came in their place.
+   */
+  static final int MAX_HELD_BYTES = 64 * OwnerQuota.MAX_BYTES;
+
+  /** About a minute of asking. */
+  private static final int MAX_ASKED_IN_VAIN = 100;
+
   /** So many tombstones go at once where there is no room, so that not each write looks for one. */
   private static final int ROOM = 1_024;
 
@@ -61,6 +70,7 @@ final class OwnerRecords {
   private final Leftovers leftovers;
   private long knownHead;
 
+  private int askedInVain;
   private int tombstones;
 
   /** The owner's, whatever its generation; null until something of it is held. */
@@ -179,6 +189,18 @@ final class OwnerRecords {
     }
   }
 
+  /**
+   * What is missing is asked for once more. That somebody holds more is signed by nobody: where
+   * asking has brought nothing for long, it is believed no longer, until somebody says so again.
+   */
+  void asked() {
+    if (++askedInVain > MAX_ASKED_IN_VAIN) {
+      askedInVain = 0;
+      knownHead = head;
+      changed();
+    }
+  }
+
   /** The values that count now, by key. */
   NavigableMap<String, byte[]> visible(String keyPrefix) {
     TreeMap<String, byte[]> values = new TreeMap<>();
@@ -262,7 +284,8 @@ final class OwnerRecords {
   }
 
   private void hold(long nowNanos, RecordItem item) {
-    RecordItem before = history.add(item, nowNanos);
+    askedInVain = 0;
+    RecordItem before = history.add(item, nowNanos - item.ageSeconds() * Turn.NANOS_PER_SECOND);
     tombstones -= before != null && before.value() == null ? 1 : 0;
     tombstones += item.value() == null ? 1 : 0;
     content += Buckets.hash(item) - (before == null ? 0 : Buckets.hash(before));
@@ -318,7 +341,8 @@ final class OwnerRecords {
     for (RecordItem item : delta.records()) {
       if (item.version() > head) {
         // What the owner has dropped can go here too, and makes room.
-        if (!hasRoom(item.key(), Math.min(delta.gcVersion(), head))) {
+        if (!hasRoom(item.key(), Math.min(delta.gcVersion(), head))
+            || history.bytesWith(item) > MAX_HELD_BYTES) {
           break; // a correct prefix still; the owner broke its own bound
         }
         byte[] shown = value(item.key());
@@ -427,7 +451,7 @@ final class OwnerRecords {
       if (bytes > budgetBytes || items.size() == Notary.AT_ONCE) {
         break;
       }
-      items.add(held.item());
+      items.add(store == null ? held.item() : held.aged(store.nowNanos()));
     }
     if (sweep != null && items.isEmpty()) {
       return null;

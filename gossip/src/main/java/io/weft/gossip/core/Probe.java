@@ -88,6 +88,11 @@ final class Probe {
     return helpers.remove(helper);
   }
 
+  /** Whether any who was asked found the target silent too. */
+  boolean anyNacked() {
+    return helpers.size() < helpersAsked;
+  }
+
   /** Whether all who were asked were heard of again, so that this node hears what is said to it. */
   boolean allNacked() {
     return helpersAsked > 0 && helpers.isEmpty();

@@ -1,6 +1,7 @@
 package io.weft.gossip.core;
 
 import io.weft.gossip.GossipConfig;
+import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.Body;
@@ -41,10 +42,16 @@ final class Prober {
   static final int MAX_ASKED_PER_INTERVAL = 8;
 
   /** About so many of all look for themselves when somebody is suspected. */
-  private static final int OBSERVERS = 6;
+  private static final int OBSERVERS = 10;
 
   /** Where one answers nobody, so many others are pinged at once, once an interval. */
   static final int BESIDE = 20;
+
+  /**
+   * Who finds one silent, as another did whom it asked, tells so many at once. As news alone, one
+   * witness's word takes the place of another's on the way, and three are long in coming together.
+   */
+  static final int TOLD_AT_ONCE = 64;
 
   private final GossipConfig config;
   private final Members members;
@@ -236,7 +243,11 @@ final class Prober {
         int others = p.helpersAsked();
         String asked =
             others == 0 ? "" : ", neither to " + others + (others == 1 ? " other" : " others");
-        members.suspect(turn, entry, "no answer to a probe" + asked);
+        MemberItem accusation = members.suspect(turn, entry, "no answer to a probe" + asked);
+        if (accusation != null && p.anyNacked() && config.detector().witnesses()) {
+          outbox.announce(
+              turn, members.roster().sample(TOLD_AT_ONCE, random, e -> true), accusation);
+        }
       }
     }
   }
@@ -289,8 +300,8 @@ final class Prober {
       @Nullable MemberEntry entry,
       Body.Ping ping,
       boolean introduced) {
-    if (ping.target() != 0 && ping.target() != Body.Ping.mark(members.self().id())) {
-      return; // meant for somebody who had this address before
+    if (!isForThisNode(ping)) {
+      return;
     }
     MemberItem first = entry == null ? null : ofSender(route, entry);
     Body ack = new Body.Ack(ping.sequence(), locator.told(route));
@@ -299,6 +310,26 @@ final class Prober {
     } else {
       outbox.send(turn, route, entry, ack, first);
     }
+  }
+
+  /**
+   * Answers one that is no member here. It knows a former life of this node, and is told of this
+   * one; or its own life was forgotten here as one that is over, and it is told so and lives anew.
+   *
+   * @param said who it says it is, if it does
+   */
+  void onStrangersPing(
+      Turn turn, Route route, NodeId sender, @Nullable MemberItem said, Body.Ping ping) {
+    if (isForThisNode(ping)) {
+      MemberItem end = said == null ? null : members.departed().endOf(said);
+      outbox.introduce(
+          turn, route, sender, new Body.Ack(ping.sequence(), locator.told(route)), end);
+    }
+  }
+
+  /** Else it is meant for somebody who had this address before. */
+  private boolean isForThisNode(Body.Ping ping) {
+    return ping.target() == 0 || ping.target() == Body.Ping.mark(members.self().id());
   }
 
   /** What it should know is believed of it: that it is suspected, or lives at another address. */
@@ -393,8 +424,7 @@ final class Prober {
     } else if (++entry.contrary == ANSWERS_OF_A_PATH) {
       entry.contrary = 0;
       entry.linkOnly = byLink;
-      String cause =
-          byLink ? "answers over its link only: its UDP seems blocked" : "answers by UDP again";
+      String cause = byLink ? Member.DEGRADED_CAUSE : "answers by UDP again";
       turn.out().emit(new GossipEvent.MemberUpdated(members.view(entry), cause));
     }
   }

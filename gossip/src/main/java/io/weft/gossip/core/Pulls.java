@@ -102,6 +102,7 @@ final class Pulls {
         byPeer.computeIfAbsent(peer.id(), p -> new ArrayList<>()).add(records.digest());
       }
       elsewhere(turn, records.owner);
+      records.asked();
     }
     byPeer.forEach((id, owners) -> ask(turn, id, owners));
   }

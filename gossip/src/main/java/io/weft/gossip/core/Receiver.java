@@ -18,6 +18,7 @@ final class Receiver {
   private final Prober prober;
   private final Contacts contacts;
   private final Sync sync;
+  private final Reunions reunions;
   private final UserTraffic users;
   private final CatchUp catchUp;
   private final Broadcasts broadcasts;
@@ -32,6 +33,7 @@ final class Receiver {
       Prober prober,
       Contacts contacts,
       Sync sync,
+      Reunions reunions,
       UserTraffic users,
       CatchUp catchUp,
       Broadcasts broadcasts,
@@ -43,6 +45,7 @@ final class Receiver {
     this.prober = prober;
     this.contacts = contacts;
     this.sync = sync;
+    this.reunions = reunions;
     this.users = users;
     this.catchUp = catchUp;
     this.broadcasts = broadcasts;
@@ -54,12 +57,10 @@ final class Receiver {
   /** How many messages, or items of them, were dropped as malformed, by cause. */
   Map<Decoded.Cause, Long> malformed() {
     EnumMap<Decoded.Cause, Long> all = new EnumMap<>(malformed);
-    if (members.implausible() > 0) {
-      all.put(Decoded.Cause.IMPLAUSIBLE, members.implausible());
-    }
-    if (notary.forged() > 0) {
-      all.put(Decoded.Cause.FORGED, notary.forged());
-    }
+    all.put(Decoded.Cause.IMPLAUSIBLE, members.plausibility().refused());
+    all.put(Decoded.Cause.NO_ROOM, members.turnedAway());
+    all.put(Decoded.Cause.FORGED, notary.forged());
+    all.values().removeIf(count -> count == 0);
     return all;
   }
 
@@ -82,11 +83,10 @@ final class Receiver {
           count(Decoded.Cause.WRONG_SENDER);
         } else if (from.equals(members.self().id())) {
           return;
-        } else if (known != null || (sender != null && !members.forgotten(sender))) {
+        } else if (known != null || (sender != null && members.departed().endOf(sender) == null)) {
           handle(turn, route, from, known, m.envelope(), leaving);
-        } else if (sender == null && !leaving && m.envelope().body() instanceof Body.Ping ping) {
-          // It was told of a former life of this node: the answer tells it of this one.
-          prober.onPing(turn, route, from, null, ping, false);
+        } else if (!leaving && m.envelope().body() instanceof Body.Ping ping) {
+          prober.onStrangersPing(turn, route, from, sender, ping);
         }
       }
     }
@@ -148,7 +148,7 @@ final class Receiver {
             restraint.answered(); // nobody is probed: else it could never find itself well
           }
           if (entry != null && entry.present()) {
-            sync.digest(turn, entry);
+            reunions.met(turn, entry);
           }
         }
       }

@@ -46,6 +46,10 @@ final class RecordStore {
     return signer;
   }
 
+  long nowNanos() {
+    return agenda.nowNanos;
+  }
+
   long patienceNanos() {
     return patienceNanos;
   }

@@ -40,7 +40,7 @@ final class Round {
       }
       MemberEntry entry = left.removeLast();
       entry.inRound = false;
-      if (entry.present()) { // who is forgotten had left before
+      if (entry.present()) { // who is forgotten was gone before
         return entry;
       }
     }

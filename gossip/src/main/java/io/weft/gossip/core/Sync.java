@@ -130,7 +130,7 @@ final class Sync {
     List<OwnerDigest> lacking = new ArrayList<>();
     for (OwnerDigest other : Shuffle.rotated(theirs.values(), random)) {
       OwnerRecords mine = store.get(other.owner());
-      if (mine == null) {
+      if (mine == null || !members.plausibility().admitsVersion(other.head(), mine.head())) {
         continue;
       }
       if (other.generation() == mine.generation() && other.head() > mine.head()) {
@@ -278,7 +278,8 @@ final class Sync {
       if (delta.generation() != records.generation()) {
         continue; // an old life's; or a new one's, of which the member's own item must tell first
       }
-      if (!records.newsIn(delta)) {
+      if (!records.newsIn(delta)
+          || !members.plausibility().admitsVersion(delta.head(), records.head())) {
         continue;
       }
       long before = records.head();
@@ -344,10 +345,14 @@ final class Sync {
   @Nullable MemberEntry periodic(Turn turn) {
     MemberEntry peer = members.roster().any(random);
     if (peer != null) {
-      Body total = new Body.Summary(List.of(buckets.total()));
-      outbox.send(turn, outbox.routeTo(peer), peer, total, null);
+      total(turn, peer);
     }
     return peer;
+  }
+
+  /** Tells a member all that is known here in one number; it answers only if it has another. */
+  void total(Turn turn, MemberEntry peer) {
+    outbox.send(turn, outbox.routeTo(peer), peer, new Body.Summary(List.of(buckets.total())), null);
   }
 
   /** Drops tombstones that are old enough, and what restarted members did not bring again. */

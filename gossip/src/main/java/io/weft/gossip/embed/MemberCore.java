@@ -9,6 +9,7 @@ import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipEffects;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.core.OwnerQuota;
 import io.weft.gossip.link.LinkCore;
 import io.weft.gossip.link.LinkEffects;
 import io.weft.gossip.link.LinkInput;
@@ -17,13 +18,10 @@ import io.weft.gossip.transport.Transport;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.keyring.Opened;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -37,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Datagrams carry everything that fits one. A member that joins also opens a link to its seeds,
  * for a moment, which brings it the whole view at once. Else only a member with a record that fits
- * no datagram keeps links, to everybody, for as long as it has the record: a cluster of small
- * records is silent on TCP, and one large record costs its owner a connection a member.
+ * no datagram, or with so many that their list does not, keeps links, to everybody, for as long as
+ * that is so: a cluster of small records is silent on TCP, and one large record costs its owner a
+ * connection a member.
  */
 final class MemberCore {
   /** Of a datagram, what names, numbers, key and signature around a record may take. */
@@ -55,14 +54,11 @@ final class MemberCore {
   private final GossipKeyring keyring;
   private final Transport transport;
   private final Consumer<GossipEvent> listener;
-  private final int fittingBytes;
+  private final OwnRecords own;
   private final Deque<Runnable> work = new ArrayDeque<>();
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
   private final TreeMap<String, Long> dropped = new TreeMap<>();
-
-  /** Keys of own records that fit no datagram. */
-  private final TreeSet<String> large = new TreeSet<>();
 
   /** When the links to seeds end. */
   private final TreeMap<NodeId, Long> seedLinks = new TreeMap<>();
@@ -107,7 +103,7 @@ final class MemberCore {
         public void linkUp(NodeId peer, long linkId) {
           if (linkOf.put(peer, linkId) == null) {
             gossipLater(new GossipInput.LinkUp(peer));
-            if (large.isEmpty() && linkId % 2 == 0) { // dialled from here, so to a seed
+            if (!own.needLinks() && linkId % 2 == 0) { // dialled from here, so to a seed
               seedLinks.put(peer, now + SEED_LINK_MILLIS * NANOS_PER_MILLI);
             }
           }
@@ -133,8 +129,8 @@ final class MemberCore {
     this.keyring = keyring;
     this.transport = transport;
     this.listener = listener;
-    this.fittingBytes = config.datagramBudgetBytes() - FRAME_BYTES;
-    weigh(LABELS, labelBytes(gossip.self().labels()));
+    this.own = new OwnRecords(config.datagramBudgetBytes() - FRAME_BYTES);
+    weigh(LABELS, OwnerQuota.bytes(gossip.self().labels()));
   }
 
   GossipCore gossip() {
@@ -179,7 +175,7 @@ final class MemberCore {
     if (end > nowNanos) {
       return false;
     }
-    if (large.isEmpty()) {
+    if (!own.needLinks()) {
       linkLater(new LinkInput.Unwant(peer));
     }
     return true;
@@ -202,7 +198,7 @@ final class MemberCore {
   }
 
   void put(long nowNanos, GossipInput.PutRecord record) {
-    weigh(record.key(), bytes(record.key()) + record.value().length);
+    weigh(record.key(), OwnerQuota.bytes(record.key(), record.value()));
     take(nowNanos, record);
   }
 
@@ -212,7 +208,7 @@ final class MemberCore {
   }
 
   void labels(long nowNanos, GossipInput.SetLabels labels) {
-    weigh(LABELS, labelBytes(labels.labels()));
+    weigh(LABELS, OwnerQuota.bytes(labels.labels()));
     take(nowNanos, labels);
   }
 
@@ -290,7 +286,7 @@ final class MemberCore {
     }
     if (event instanceof GossipEvent.MemberForgotten || member.state() == MemberState.LEFT) {
       linkLater(new LinkInput.Unwant(member.id()));
-    } else if (!large.isEmpty()) {
+    } else if (own.needLinks()) {
       want(member);
     }
   }
@@ -302,15 +298,11 @@ final class MemberCore {
     }
   }
 
-  /** Links are kept while at least one own record needs them. */
+  /** Links are kept while the own records need them. */
   private void weigh(String key, int bytes) {
-    boolean before = !large.isEmpty();
-    if (bytes > fittingBytes) {
-      large.add(key);
-    } else {
-      large.remove(key);
-    }
-    if (before == !large.isEmpty()) {
+    boolean before = own.needLinks();
+    own.weigh(key, bytes);
+    if (before == own.needLinks()) {
       return;
     }
     for (Member member : gossip.members()) {
@@ -323,17 +315,5 @@ final class MemberCore {
         want(member);
       }
     }
-  }
-
-  private static int labelBytes(SortedMap<String, String> labels) {
-    int sum = 0;
-    for (Map.Entry<String, String> label : labels.entrySet()) {
-      sum += bytes(label.getKey()) + bytes(label.getValue()) + 2 * Short.BYTES;
-    }
-    return sum;
-  }
-
-  private static int bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8).length;
   }
 }

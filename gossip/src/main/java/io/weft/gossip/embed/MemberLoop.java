@@ -3,10 +3,12 @@ package io.weft.gossip.embed;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.link.LinkInput;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.transport.DatagramBacklog;
 import io.weft.gossip.transport.Transport;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.security.identity.NodeId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that steps a {@link MemberCore}, and the queue that leads to it. When the queue is
- * half full, datagrams are dropped (gossip expects loss); everything else waits.
+ * The one thread that steps a {@link MemberCore}, and the queue that leads to it. Datagrams beyond
+ * the {@link DatagramBacklog} are dropped (gossip expects loss); everything else waits.
  */
 final class MemberLoop implements TransportListener {
   /** How much may wait for the core. */
@@ -42,7 +44,7 @@ final class MemberLoop implements TransportListener {
   private final MemberCore core;
   private final Transport transport;
   private final Thread thread;
-  private final AtomicLong floods = new AtomicLong();
+  private final DatagramBacklog backlog = new DatagramBacklog();
 
   private final AtomicLong numbers = new AtomicLong();
 
@@ -86,6 +88,30 @@ final class MemberLoop implements TransportListener {
           }
         });
     return await(answer);
+  }
+
+  /**
+   * Has the core do this, and waits until it has.
+   *
+   * @throws IllegalArgumentException when the core refuses it so, before it has changed anything
+   */
+  void perform(Task task) {
+    checkOpen();
+    CompletableFuture<Optional<IllegalArgumentException>> outcome = new CompletableFuture<>();
+    put(
+        (c, now) -> {
+          try {
+            task.run(c, now);
+            outcome.complete(Optional.empty());
+          } catch (IllegalArgumentException refusal) {
+            outcome.complete(Optional.of(refusal));
+          }
+        });
+    await(outcome)
+        .ifPresent(
+            refusal -> {
+              throw new IllegalArgumentException(refusal.getMessage(), refusal);
+            });
   }
 
   /** Has the core do something that is over some time later, or fails when this loop ends. */
@@ -141,7 +167,7 @@ final class MemberLoop implements TransportListener {
 
   /** Datagrams that nobody looked at, because too much was waiting. */
   long floods() {
-    return floods.get();
+    return backlog.dropped();
   }
 
   private void run() {
@@ -181,10 +207,12 @@ final class MemberLoop implements TransportListener {
 
   @Override
   public void datagram(PeerAddress from, byte[] payload) {
-    if (queue.remainingCapacity() < MAX_QUEUED / 2) {
-      floods.incrementAndGet();
-    } else {
-      put((c, now) -> c.datagram(now, from, payload));
+    if (backlog.admit(payload)) {
+      put(
+          (c, now) -> {
+            backlog.taken(payload);
+            c.datagram(now, from, payload);
+          });
     }
   }
 

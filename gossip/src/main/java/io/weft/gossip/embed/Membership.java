@@ -10,6 +10,7 @@ import io.weft.gossip.UserEvent;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.core.OwnerQuota;
 import io.weft.gossip.transport.Transport;
 import io.weft.security.identity.NodeId;
 import io.weft.security.secret.ClusterSecret;
@@ -56,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * ever.
  *
  * <p><b>Network.</b> UDP on one port, and TCP on the same port: for some seconds to the seeds, and
- * between members of which one has a record or labels of more than some 700 bytes. No traffic
- * leaves before {@link Builder#start}.
+ * between members of which one has a record or labels of more than some 700 bytes, or more than
+ * about a hundred records. No traffic leaves before {@link Builder#start}.
  *
  * <p><b>Threads.</b> One daemon thread decides, two of Netty carry bytes, and each listener has a
  * virtual one. All methods may be called from any thread, also from listeners.
@@ -167,13 +168,13 @@ public final class Membership implements AutoCloseable {
    * Writes one of this member's own records, for all to see.
    *
    * @param key at most {@value GossipInput#MAX_KEY_BYTES} bytes in UTF-8, not beginning with '@'
-   * @param value at most {@value GossipInput#MAX_VALUE_BYTES} bytes
-   * @throws IllegalArgumentException when key or value is longer
+   * @param value all keys, values and labels of a member have at most {@value OwnerQuota#MAX_BYTES}
+   *     bytes together, and each record counts {@value OwnerQuota#RECORD_BYTES} more
+   * @throws IllegalArgumentException with one line, when it is more; nothing is changed then
    */
   public void put(String key, byte[] value) {
     GossipInput.PutRecord record = new GossipInput.PutRecord(key, value);
-    loop.checkOpen();
-    loop.put((core, now) -> core.put(now, record));
+    loop.perform((core, now) -> core.put(now, record));
   }
 
   /** Deletes one of this member's own records, if it is there. */
@@ -191,11 +192,14 @@ public final class Membership implements AutoCloseable {
     return loop.ask(core -> core.gossip().records(keyPrefix));
   }
 
-  /** Replaces this member's labels: few and short, as all see them with each view of it. */
+  /**
+   * Replaces this member's labels: few and short, as all see them with each view of it.
+   *
+   * @throws IllegalArgumentException with one line, when they are too many or too long
+   */
   public void labels(SortedMap<String, String> labels) {
     GossipInput.SetLabels set = new GossipInput.SetLabels(labels);
-    loop.checkOpen();
-    loop.put((core, now) -> core.labels(now, set));
+    loop.perform((core, now) -> core.labels(now, set));
   }
 
   /**
@@ -252,13 +256,14 @@ public final class Membership implements AutoCloseable {
       String name, byte[] payload, QueryFilter whom, Duration timeout) {
     GossipInput.Ask ask = new GossipInput.Ask(0, name, payload, whom, timeout.toMillis());
     return send(t -> new GossipInput.Ask(t, name, ask.payload(), whom, ask.timeoutMillis()))
-        .thenApply(
+        .thenApplyAsync( // what the caller does next may wait for the loop
             event ->
                 switch (event) {
                   case GossipEvent.QueryEnded ended -> ended.result();
                   case GossipEvent.OfUser refused ->
                       throw new IllegalStateException(refused.cause());
-                });
+                },
+            Thread::startVirtualThread);
   }
 
   /**
@@ -298,6 +303,15 @@ public final class Membership implements AutoCloseable {
     if (count > 0) {
       counts.put(cause, count);
     }
+  }
+
+  /**
+   * Declares a member that has failed to have left, for all: its records go, and nobody looks for
+   * it any more. Nothing happens if it is not held failed here; if it lives after all, it comes
+   * back.
+   */
+  public void forceLeave(NodeId member) {
+    loop.perform((core, now) -> core.take(now, new GossipInput.ForceLeave(member)));
   }
 
   /** Says goodbye, waits until it is said (about a second), and closes. */

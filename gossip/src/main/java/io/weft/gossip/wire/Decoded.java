@@ -23,8 +23,10 @@ public sealed interface Decoded {
     BAD_FIELD,
     /** It speaks for somebody else than who sealed it or whose link it came by. */
     WRONG_SENDER,
-    /** Of a member's life that is too late to be one; only that item is dropped. */
+    /** A generation, incarnation or version that leaps too far; only that item is dropped. */
     IMPLAUSIBLE,
+    /** Of one member more than the table holds; only that item is dropped. */
+    NO_ROOM,
     /** A record that its owner has not signed; it and what comes behind it are dropped. */
     FORGED
   }

@@ -200,7 +200,8 @@ final class FromProto {
       }
       byte @Nullable [] value = r.getDeleted() ? null : r.getValue().toByteArray();
       byte[] signature = r.getSignature().toByteArray();
-      records.add(new RecordItem(r.getKey(), counter(r.getVersion()), value, signature));
+      int age = value == null ? Math.max(0, r.getAgeSeconds()) : 0;
+      records.add(new RecordItem(r.getKey(), counter(r.getVersion()), value, signature, age));
     }
     if (m.getOwnerKey().size() > MAX_PUBLIC_KEY_BYTES) {
       throw new BadFieldException();

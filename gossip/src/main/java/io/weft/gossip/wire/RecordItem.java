@@ -10,9 +10,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null for a tombstone: the record was deleted
  * @param signature the owner's, of {@link #statement}
+ * @param ageSeconds how much of a tombstone's life is over; not signed, as dropping one early loses
+ *     nothing
  */
 @SuppressWarnings("ArrayRecordComponent") // a message in passing: never compared, never changed
-public record RecordItem(String key, long version, byte @Nullable [] value, byte[] signature) {
+public record RecordItem(
+    String key, long version, byte @Nullable [] value, byte[] signature, int ageSeconds) {
+  /** One that was just made. */
+  public RecordItem(String key, long version, byte @Nullable [] value, byte[] signature) {
+    this(key, version, value, signature, 0);
+  }
 
   /**
    * What an owner signs when it makes a change: whose it is and of which life, its place among the

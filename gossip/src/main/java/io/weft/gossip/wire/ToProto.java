@@ -222,6 +222,7 @@ final class ToProto {
         Record.newBuilder()
             .setKey(item.key())
             .setVersion(item.version())
+            .setAgeSeconds(item.ageSeconds())
             .setSignature(ByteString.copyFrom(item.signature()));
     byte[] value = item.value();
     return (value == null ? b.setDeleted(true) : b.setValue(ByteString.copyFrom(value))).build();

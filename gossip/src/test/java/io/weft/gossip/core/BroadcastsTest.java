@@ -181,6 +181,7 @@ class BroadcastsTest {
     News news =
         new News(
             io.weft.gossip.GossipConfig.defaults(),
+            Cluster.id(1),
             new RecordStore(new CheapSigner(Cluster.id(1)), PATIENCE_NANOS, new Buckets(), agenda),
             broadcasts,
             agenda);
@@ -232,7 +233,7 @@ class BroadcastsTest {
     io.weft.gossip.GossipConfig config = io.weft.gossip.GossipConfig.defaults();
     RecordStore store =
         new RecordStore(new CheapSigner(Cluster.id(1)), PATIENCE_NANOS, new Buckets(), agenda);
-    News news = new News(config, store, broadcasts, agenda);
+    News news = new News(config, Cluster.id(1), store, broadcasts, agenda);
     fire("a");
     int messages = 0;
     List<String> names = List.of();

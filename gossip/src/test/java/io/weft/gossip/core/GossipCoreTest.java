@@ -410,7 +410,7 @@ class GossipCoreTest {
   @Test
   void whoHasJustJoinedAndFallsIsMissedAsSoonAsAnybodyElse() {
     double seconds = 0;
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= 24; seed++) {
       Cluster cluster = new Cluster(seed);
       cluster.withLinks = false;
       cluster.start(30);
@@ -423,7 +423,7 @@ class GossipCoreTest {
         seconds += 0.1;
       }
     }
-    assertThat(seconds / 6).isLessThan(5.5);
+    assertThat(seconds / 24).isLessThan(5.5);
   }
 
   @Test

@@ -193,10 +193,10 @@ class HostileMembersTest {
 
   /** As a virtual machine that was copied while it ran (0), or stopped (1 and more). */
   @ParameterizedTest
-  @ValueSource(longs = {0, 1, 500})
-  void ofTwoUnderOneIdentityOneGivesWayAndTheOthersAreLeftAlone(long later) {
+  @CsvSource({"0, false", "1, false", "500, false", "0, true", "1, true", "500, true"})
+  void ofTwoUnderOneIdentityOneGivesWayAndTheOthersAreLeftAlone(long later, boolean links) {
     Cluster cluster = new Cluster(45);
-    cluster.withLinks = false;
+    cluster.withLinks = links;
     for (int i = 1; i <= 5; i++) {
       cluster.node(i, 10, Cluster.address(i)).join(Cluster.address(1));
     }

@@ -47,15 +47,14 @@ class MassFailureTest {
         .allMatch(n -> node.stateOf(n) == MemberState.FAILED);
   }
 
-  /** In virtual time: 4.9 s is the median. */
   @Test
-  void oneThatFallsIsMissedByAllWithinFiveAndAHalfSeconds() {
-    assertThat(medianSecondsUntilAllKnow(1)).isLessThan(5.5);
+  void oneThatFallsIsMissedByAllWithinFiveSeconds() {
+    assertThat(medianSecondsUntilAllKnow(1)).isLessThan(5);
   }
 
-  /** 5.5 s is the median; 5.8 with five in place of the twenty others that are pinged. */
+  /** It takes a second longer where witnesses' words only go round as news. */
   @Test
-  void eightThatFallAtOnceAreAllMissedWithinSixAndAHalfSeconds() {
-    assertThat(medianSecondsUntilAllKnow(8)).isLessThan(6.5);
+  void eightThatFallAtOnceAreAllMissedWithinFiveSeconds() {
+    assertThat(medianSecondsUntilAllKnow(8)).isLessThan(5);
   }
 }

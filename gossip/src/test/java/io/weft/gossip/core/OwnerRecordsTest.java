@@ -267,4 +267,16 @@ class OwnerRecordsTest {
     assertThat(requireNonNull(owner.delta(0, 0, 0, BUDGET_BYTES)).records())
         .hasSize(Notary.AT_ONCE);
   }
+
+  @Test
+  void ofAnOwnerThatHeedsNoQuotaNoMoreThanTheBoundIsHeld() {
+    int fitting = OwnerRecords.MAX_HELD_BYTES / GossipInput.MAX_VALUE_BYTES;
+    for (int i = 0; i < fitting + 5; i++) {
+      owner.write(0, "key" + i, new byte[GossipInput.MAX_VALUE_BYTES]);
+    }
+    OwnerRecords other = new OwnerRecords(OWNER, 1, store());
+    OwnerDelta all = requireNonNull(owner.delta(0, 0, 0, Integer.MAX_VALUE));
+    other.apply(0, all, owner.ownerKey(), (key, value) -> {});
+    assertThat(other.visible("")).hasSize(fitting);
+  }
 }

@@ -29,7 +29,8 @@ class QuestionsTest {
   private static Member member(int number) {
     NodeId id = NodeId.ofBytes(ByteBuffer.allocate(NodeId.BYTES).putInt(number).array());
     PeerAddress address = PeerAddress.parse("10.0.0.1:7940");
-    return new Member(id, "n" + number, address, MemberState.ALIVE, 0, 1, 1, -1, new TreeMap<>());
+    return new Member(
+        id, "n" + number, address, MemberState.ALIVE, 0, 1, 1, -1, new TreeMap<>(), false);
   }
 
   private Turn at(long millis) {

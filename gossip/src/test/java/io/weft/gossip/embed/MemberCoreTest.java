@@ -109,4 +109,15 @@ class MemberCoreTest {
     core.runDue(LATER_NANOS);
     assertThat(asked).isEmpty();
   }
+
+  /** Whoever slept through a deletion needs the list of them. */
+  @Test
+  void soManySmallRecordsThatTheirListFitsNoDatagramKeepTheLink() { // INV-SYN-3
+    joinAndLink();
+    for (int i = 0; i < 500; i++) {
+      core.put(0, new GossipInput.PutRecord("small/" + i, new byte[1]));
+    }
+    core.runDue(LATER_NANOS);
+    assertThat(asked).isEmpty();
+  }
 }

@@ -9,6 +9,7 @@ import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.link.LinkCore;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.gossip.testing.MemoryNetwork;
+import io.weft.gossip.transport.DatagramBacklog;
 import io.weft.gossip.transport.Transport;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
@@ -18,8 +19,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was begun ends, whatever becomes of the loop. */
 class MemberLoopTest {
@@ -86,5 +90,25 @@ class MemberLoopTest {
           .withThrowableThat()
           .withMessageContaining("this membership is closed: start another");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, Transport.MAX_DATAGRAM_BYTES})
+  void ofAFloodOnlySoManyBytesWaitAndEachDatagramIsCounted(int bytes) { // INV-SEC-4
+    int flood = 50_000;
+    int fitting = DatagramBacklog.MAX_BYTES / Math.max(bytes, DatagramBacklog.LEAST_BYTES);
+    PeerAddress stranger = PeerAddress.parse("10.0.0.66:7940");
+    byte[] noise = new byte[bytes];
+    for (long round = 1; round <= 2; round++) {
+      Semaphore busy = new Semaphore(0);
+      loop.put((core, now) -> busy.acquireUninterruptibly());
+      for (int i = 0; i < flood; i++) {
+        loop.datagram(stranger, noise);
+      }
+      busy.release();
+      assertThat(loop.floods()).isEqualTo(round * (flood - fitting));
+      assertThat(loop.ask(MemberCore::dropped).values()).containsExactly(round * fitting);
+    }
+    assertThat(loop.ask(core -> core.gossip().members()).size()).isOne();
   }
 }

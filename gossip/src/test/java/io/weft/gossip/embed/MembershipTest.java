@@ -12,7 +12,9 @@ import io.weft.gossip.QueryFilter;
 import io.weft.gossip.QueryResult;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.core.OwnerQuota;
 import io.weft.gossip.transport.netty.PortTakenException;
+import io.weft.security.identity.NodeId;
 import io.weft.security.secret.ClusterSecret;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -21,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
@@ -211,7 +214,7 @@ class MembershipTest {
   @Test
   void recordsAndLabelsThatFitNoDatagramGoByLink() throws Exception {
     List<Membership> all = cluster(3);
-    byte[] large = new byte[GossipInput.MAX_VALUE_BYTES];
+    byte[] large = new byte[OwnerQuota.MAX_BYTES - 100];
     Arrays.fill(large, (byte) 7);
     all.get(0).put("large", large);
     all.forEach(m -> until(() -> values(m, "large").size() == 1));
@@ -364,5 +367,31 @@ class MembershipTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("is closed");
     assertThatThrownBy(() -> alone.put("k", new byte[1])).hasMessageContaining("is closed");
+  }
+
+  @Test
+  void whatIsBeyondTheQuotaIsRefusedAndTheMemberGoesOn() throws Exception {
+    Membership alone = start(member("alone"));
+    alone.put("first", new byte[40_000]);
+    alone.put("first", new byte[50_000]);
+    assertThatThrownBy(() -> alone.put("second", new byte[20_000]))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("'second'", "at most 65536");
+    assertThatThrownBy(() -> alone.labels(new TreeMap<>(Map.of("long", "v".repeat(257)))))
+        .hasMessageContaining("label 'long' is too long");
+    assertThat(values(alone, "second")).isEmpty();
+    alone.remove("first");
+    alone.put("second", new byte[20_000]);
+    assertThat(values(alone, "second")).hasSize(1);
+  }
+
+  @Test
+  void whoHasFailedCanBeDeclaredToHaveLeft() throws Exception {
+    List<Membership> all = cluster(3);
+    NodeId gone = all.get(2).self().id();
+    all.get(2).close();
+    until(() -> all.get(0).members().stream().anyMatch(m -> m.id().equals(gone) && !m.present()));
+    all.get(0).forceLeave(gone);
+    until(() -> all.get(1).members().stream().anyMatch(m -> m.state() == MemberState.LEFT));
   }
 }

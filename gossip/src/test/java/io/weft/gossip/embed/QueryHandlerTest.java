@@ -92,7 +92,7 @@ class QueryHandlerTest {
     said.clear();
     PeerAddress address = PeerAddress.parse("10.0.0.2:7940");
     Member asker =
-        new Member(ASKER, "n2", address, MemberState.ALIVE, 0, 1, 1, -1, new TreeMap<>());
+        new Member(ASKER, "n2", address, MemberState.ALIVE, 0, 1, 1, -1, new TreeMap<>(), false);
     Query query = new Query(ASKER, "n2", 1, 1, 1, name, new byte[0], 1_000);
     desk.told(new GossipEvent.QuerySeen(asker, query, "told"));
     return said.stream().map(input -> ((GossipInput.Answer) input).kind()).toList();

@@ -16,6 +16,7 @@ import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
@@ -59,6 +60,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -325,6 +327,13 @@ final class AgentApi implements AgentService {
   @Override
   public CompletableFuture<LeftView> leave(LeaveRequest request) {
     return orders.leave(request);
+  }
+
+  @Override
+  public CompletableFuture<LabelsView> labels(SortedMap<String, String> set, List<String> delete) {
+    return calls
+        .<SortedMap<String, String>>ask(answer -> new HostInput.ChangeLabels(set, delete, answer))
+        .thenApply(LabelsView::new);
   }
 
   @Override

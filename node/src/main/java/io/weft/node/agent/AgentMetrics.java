@@ -44,7 +44,7 @@ final class AgentMetrics {
         "total",
         core -> core.rejected().values().stream().mapToLong(Long::longValue).sum());
     FunctionCounter.builder("weft.datagrams.dropped", loop, ControlLoop::droppedDatagrams)
-        .description("datagrams that found the control loop's queue half full")
+        .description("datagrams that were dropped unread, as too many waited for the control loop")
         .register(registry);
   }
 

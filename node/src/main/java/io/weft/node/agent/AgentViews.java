@@ -139,7 +139,8 @@ final class AgentViews {
         m.generation(),
         m.version(),
         m.rttMillis(),
-        m.labels());
+        m.labels(),
+        m.degraded() ? Member.DEGRADED_CAUSE : null);
   }
 
   List<PeerView> peers(HostCore core) {
@@ -149,7 +150,10 @@ final class AgentViews {
     for (PeerLink link : core.links()) {
       Member member = members.get(link.id());
       boolean heard =
-          member != null && member.state() == MemberState.ALIVE && member.rttMillis() >= 0;
+          member != null
+              && member.state() == MemberState.ALIVE
+              && member.rttMillis() >= 0
+              && !member.degraded();
       views.add(
           new PeerView(
               link.id().hex(),

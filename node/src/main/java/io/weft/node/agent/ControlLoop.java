@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.gossip.transport.DatagramBacklog;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostEffects;
 import io.weft.overlay.agent.HostInput;
@@ -10,15 +11,14 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that steps the core. Everything else only puts inputs into its queue. When the
- * queue is half full, datagrams are dropped (gossip expects loss); everything else waits.
+ * The one thread that steps the core. Everything else only puts inputs into its queue. Datagrams
+ * beyond the {@link DatagramBacklog} are dropped (gossip expects loss); everything else waits.
  */
 final class ControlLoop implements AutoCloseable {
   /** How much may wait for the core. */
@@ -49,7 +49,7 @@ final class ControlLoop implements AutoCloseable {
   private final HostEffects effects;
   private final Runnable failed;
   private final Thread thread;
-  private final AtomicLong droppedDatagrams = new AtomicLong();
+  private final DatagramBacklog backlog = new DatagramBacklog();
   private volatile boolean closed;
 
   /**
@@ -69,8 +69,7 @@ final class ControlLoop implements AutoCloseable {
   }
 
   void put(HostInput input) {
-    if (input instanceof Datagram && queue.remainingCapacity() < MAX_QUEUED / 2) {
-      droppedDatagrams.incrementAndGet();
+    if (input instanceof Datagram datagram && !backlog.admit(datagram.bytes())) {
       return;
     }
     enqueue(new Work.Step(input));
@@ -104,7 +103,7 @@ final class ControlLoop implements AutoCloseable {
   }
 
   long droppedDatagrams() {
-    return droppedDatagrams.get();
+    return backlog.dropped();
   }
 
   private void run() {
@@ -127,6 +126,9 @@ final class ControlLoop implements AutoCloseable {
     List<HostInput> inputs = new ArrayList<>();
     Work next = first;
     while (next instanceof Work.Step step) {
+      if (step.input() instanceof Datagram datagram) {
+        backlog.taken(datagram.bytes());
+      }
       inputs.add(step.input());
       next = inputs.size() < MAX_TOGETHER ? queue.poll() : null;
     }

@@ -3,6 +3,7 @@ package io.weft.node.agent;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.node.api.ApiException;
+import io.weft.overlay.agent.Namesakes;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 
@@ -11,16 +12,18 @@ final class MemberNames {
   private MemberNames() {}
 
   /**
-   * The one member with this identity, with one that begins so, or of this name.
+   * The one member with this identity, with one that begins so, or that has this name ({@link
+   * Namesakes}).
    *
    * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE when that is none or several
    */
   static NodeId find(List<Member> members, String text) {
+    List<Member> winner = Namesakes.of(text, members).stream().limit(1).toList();
     return NameOrId.find(
             text,
             members.stream().filter(m -> m.state() != MemberState.LEFT).toList(),
             Member::id,
-            member -> member.name().equals(text),
+            winner::contains,
             "no member is called '" + text + "'",
             "members")
         .id();

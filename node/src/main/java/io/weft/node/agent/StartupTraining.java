@@ -25,7 +25,7 @@ public final class StartupTraining {
     quietly("version", "-o", "yaml");
     quietly("members", "--help");
     quietly("members", "--socket", "/nonexistent/weft.sock");
-    MemberView member = new MemberView("", "", "", "alive", 1, 1, 1, 0.5, new TreeMap<>());
+    MemberView member = new MemberView("", "", "", "alive", 1, 1, 1, 0.5, new TreeMap<>(), null);
     Json.answer(Json.bytes(new MembersView(List.of(member))), MembersView.class);
     AgentRehearsal.run();
   }

@@ -4,6 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.node.api.view.TunnelView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
@@ -26,7 +27,8 @@ final class TunnelViews {
     List<PathStatus> statuses = paths.statuses();
     List<TunnelView> views = new ArrayList<>();
     for (TunnelStats tunnel : stats) {
-      NodeId peer = peerAt(core, tunnel.peer());
+      Member member = memberAt(core, tunnel.peer());
+      NodeId peer = member == null ? null : member.id();
       TunnelKeyStatus keys =
           core.tunnelKeys().stream().filter(k -> k.peer().equals(peer)).findFirst().orElse(null);
       PathStatus path =
@@ -35,12 +37,19 @@ final class TunnelViews {
               .findFirst()
               .orElse(null);
       String fault = path == null ? null : paths.text().fault(path);
+      String state = state(tunnel, path);
+      if (member != null && member.degraded() && state.equals(PathState.UP.label())) {
+        state = PathState.DEGRADED.label();
+        fault =
+            "frames pass, but %s %s; let UDP through to %s, both ways"
+                .formatted(member.name(), Member.DEGRADED_CAUSE, member.address());
+      }
       views.add(
           new TunnelView(
               peer == null ? "" : peer.hex(),
               IpAddress.of(tunnel.peer()).toString(),
               tunnel.driver().label(),
-              state(tunnel, path),
+              state,
               tunnel.mtu(),
               path == null ? 0 : path.passesBytes(),
               path == null ? -1 : millis(path.rttNanos()),
@@ -72,11 +81,11 @@ final class TunnelViews {
     return nanos < 0 ? -1 : Math.ceilDiv(nanos, 1_000L) / MICROS_A_MILLI;
   }
 
-  private static @Nullable NodeId peerAt(HostCore core, InetAddress vtep) {
+  private static @Nullable Member memberAt(HostCore core, InetAddress vtep) {
     for (Member member : core.members()) {
       HostRecord host = core.host(member.id());
       if (host != null && host.vtep().equals(vtep)) {
-        return member.id();
+        return member;
       }
     }
     return null;

@@ -9,6 +9,7 @@ import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
@@ -33,6 +34,7 @@ import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +131,9 @@ public interface AgentService {
 
   /** Leaves the cluster; completes when that is done, after which the agent ends by itself. */
   CompletableFuture<LeftView> leave(LeaveRequest request);
+
+  /** Deletes some of this host's labels, then sets some. */
+  CompletableFuture<LabelsView> labels(SortedMap<String, String> set, List<String> delete);
 
   /** Fires a user's event, for all members. */
   CompletableFuture<FiredView> fire(FireRequest request);

@@ -11,6 +11,8 @@ import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.LabelsRequest;
+import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeasesView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
@@ -186,6 +188,11 @@ public final class ApiClient {
   /** Makes the agent leave the cluster and end. */
   public LeftView leave(LeaveRequest request) {
     return call("POST", "/v1/leave", request, LeftView.class);
+  }
+
+  /** Changes this host's labels. */
+  public LabelsView labels(LabelsRequest request) {
+    return call("POST", "/v1/labels", request, LabelsView.class);
   }
 
   /** Fires a user's event. */

@@ -6,6 +6,8 @@ import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.EventsView;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.LabelsRequest;
+import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeasesView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.MembersView;
@@ -24,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -105,6 +109,7 @@ final class ApiRoutes {
         asked ->
             CompletableFuture.completedFuture(
                 new EventsView(service.events(fromIndex(asked.query())))));
+    post("/v1/labels", body -> labels(service, body));
     post("/v1/event", body -> service.fire(event(body)));
     post("/v1/query", body -> service.query(query(body)));
     get(
@@ -192,14 +197,29 @@ final class ApiRoutes {
     if (request.nodes().stream().anyMatch(Objects::isNull)) {
       throw new ApiException(ErrorKind.USAGE, "'nodes' must be names or identities, not null");
     }
-    for (String label : request.labels().keySet()) {
-      if ((Object) request.labels().get(label) == null) { // JSON may well say null
+    requireValues(request.labels());
+    return request;
+  }
+
+  private static CompletableFuture<LabelsView> labels(AgentService service, byte[] body) {
+    LabelsRequest request = Json.request(body, LabelsRequest.class);
+    SortedMap<String, String> set = request.set() == null ? new TreeMap<>() : request.set();
+    List<String> delete = request.delete() == null ? List.of() : request.delete();
+    requireValues(set);
+    if (delete.stream().anyMatch(Objects::isNull)) {
+      throw new ApiException(ErrorKind.USAGE, "'delete' must be keys of labels, not null");
+    }
+    return service.labels(set, delete);
+  }
+
+  private static void requireValues(Map<String, String> labels) {
+    for (String label : labels.keySet()) {
+      if ((Object) labels.get(label) == null) { // JSON may well say null
         throw new ApiException(
             ErrorKind.USAGE,
             "label '" + label + "' has no value; give it one, or leave the label out");
       }
     }
-    return request;
   }
 
   private static VotersRequest voters(byte[] body) {

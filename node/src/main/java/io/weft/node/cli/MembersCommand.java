@@ -123,11 +123,15 @@ final class MembersCommand implements Callable<Integer> {
           QueryCommands.shortId(m.id()),
           m.name(),
           m.address(),
-          m.state(),
+          m.degraded() != null && m.state().equals("alive") ? "degraded" : m.state(),
           m.incarnation(),
           QueryCommands.rtt(m.rttMillis()),
           QueryCommands.labels(m.labels()));
     }
-    return table.format();
+    return table.format()
+        + members.members().stream()
+            .filter(m -> m.degraded() != null)
+            .map(m -> m.name() + " " + m.degraded() + "\n")
+            .collect(Collectors.joining());
   }
 }

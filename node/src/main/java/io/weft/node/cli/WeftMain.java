@@ -72,6 +72,7 @@ public final class WeftMain extends CommandGroup {
     root.addSubcommand(new TokenCommand()).addSubcommand(new LeaveCommand());
     QueryCommands.all().forEach(root::addSubcommand);
     root.addSubcommand(new EventsCommand())
+        .addSubcommand(new LabelsCommand())
         .addSubcommand(new EventCommand())
         .addSubcommand(new QueryCommand())
         .addSubcommand(new NetworkCommand())

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.node.acceptance.WeftProcess.Outcome;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.UserEventView;
+import io.weft.vxlan.netns.NetworkNamespace;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,5 +114,42 @@ final class UserEventsTest {
         "host 3 is told",
         () -> fired(3).stream().map(UserEventView::name).toList().contains("since"));
     assertThat(fired(3).stream().map(UserEventView::name)).containsExactly("since");
+  }
+
+  @Test
+  @Order(5)
+  void labelsChangeWhileTheAgentRunsAndAllSeeThem() throws Exception {
+    lab.untilAllAlive();
+    assertThat(lab.weft(2, "labels", "--set", "role=web", "--set", "canary=1").code()).isZero();
+    assertThat(lab.weft(2, "labels", "--delete", "canary").out())
+        .contains("web")
+        .doesNotContain("canary");
+    AcceptanceLab.until(
+        "host 1 sees them",
+        () ->
+            lab.client(1).members().members().stream()
+                .anyMatch(m -> m.labels().equals(Map.of("role", "web"))));
+
+    Outcome refused = lab.weft(2, "labels", "--set", "long=" + "x".repeat(200), "--delete", "role");
+    assertThat(refused.code()).isEqualTo(2);
+    assertThat(refused.err()).contains("label 'long' is not allowed");
+    assertThat(lab.weft(2, "labels").out()).contains("web");
+  }
+
+  @Test
+  @Order(6)
+  void aMemberThatOnlyTcpReachesIsShownAsDegradedWithTheCause() throws Exception {
+    assertThat(lab.weft(1, "members").out()).doesNotContain("degraded");
+    try (NetworkNamespace host = lab.hostNamespace(2)) {
+      String rule = "ip rule add ipproto udp dport 7940 blackhole";
+      assertThat(host.call(() -> new ProcessBuilder(rule.split(" ", -1)).start()).waitFor())
+          .isZero();
+    }
+    AcceptanceLab.until("it is degraded", () -> lab.weft(1, "members").out().contains("degraded"));
+
+    assertThat(lab.weft(1, "members").out()).contains("host2 answers over its link only");
+    assertThat(lab.stateOf(1, 2)).isEqualTo("alive");
+    assertThat(lab.weft(1, "tunnels", "-o", "json").out())
+        .contains("\"degraded\"", "frames pass, but host2");
   }
 }

@@ -23,7 +23,7 @@ final class MemberNamesTest {
 
   private static Member member(String id, String name, MemberState state) {
     PeerAddress address = PeerAddress.parse("10.0.0.1:7940");
-    return new Member(id(id), name, address, state, 0, 1, 1, -1, new TreeMap<>());
+    return new Member(id(id), name, address, state, 0, 1, 1, -1, new TreeMap<>(), false);
   }
 
   private static NodeId id(String twoDigits) {
@@ -44,10 +44,13 @@ final class MemberNamesTest {
   }
 
   @Test
-  void aNameOfTwoNamesTheirIds() {
-    assertThatThrownBy(() -> MemberNames.find(members, "a"))
-        .isInstanceOf(ApiException.class)
-        .hasMessageStartingWith("'a' is several members; name one by its id: ")
-        .hasMessageContainingAll(id("01").hex(), id("02").hex());
+  void aNameOfSeveralMeansTheLowestIdThatIsThereInWhateverOrderTheyAreKnown() {
+    List<Member> three =
+        List.of(
+            member("01", "a", MemberState.FAILED),
+            member("02", "a", MemberState.SUSPECT),
+            member("03", "a", MemberState.ALIVE));
+    assertThat(MemberNames.find(three, "a")).isEqualTo(id("02"));
+    assertThat(MemberNames.find(three.reversed(), "a")).isEqualTo(id("02"));
   }
 }

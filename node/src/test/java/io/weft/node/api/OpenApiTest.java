@@ -17,6 +17,8 @@ import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.LabelsRequest;
+import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeasesView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
@@ -114,6 +116,7 @@ final class OpenApiTest {
             .putArray("parameters");
     changes.add(parameter("after", "query", "integer", false));
     changes.add(parameter("wait", "query", "integer", false));
+    post("/v1/labels", "Change this host's labels", LabelsRequest.class, LabelsView.class);
     post("/v1/event", "Fire a user's event", FireRequest.class, FiredView.class);
     post("/v1/query", "Ask the members", QueryRequest.class, QueryView.class);
     get("/v1/networks", "The overlay networks", NetworksView.class);

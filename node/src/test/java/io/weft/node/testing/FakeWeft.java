@@ -73,7 +73,8 @@ public final class FakeWeft {
         if (Files.exists(host.resolve("started"))) {
           String name = host.getFileName().toString();
           members.add(
-              new MemberView(name, name, "10.99.0.1:7940", "alive", 1, 1, 1, -1, new TreeMap<>()));
+              new MemberView(
+                  name, name, "10.99.0.1:7940", "alive", 1, 1, 1, -1, new TreeMap<>(), null));
         }
       }
     }

@@ -17,6 +17,7 @@ import io.weft.node.api.view.GossipKeysView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.IpamFindingView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
@@ -48,6 +49,7 @@ import io.weft.node.api.view.VotersView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -110,7 +112,7 @@ public final class ListedAgent implements AgentService {
   public List<MemberView> members() {
     TreeMap<String, String> labels = new TreeMap<>();
     labels.put("rack", "r1");
-    return List.of(new MemberView(NODE, "n1", "10.0.0.1:7940", "alive", 3, 7, 9, -1, labels));
+    return List.of(new MemberView(NODE, "n1", "10.0.0.1:7940", "alive", 3, 7, 9, -1, labels, null));
   }
 
   @Override
@@ -363,6 +365,11 @@ public final class ListedAgent implements AgentService {
   public synchronized CompletableFuture<LeftView> leave(LeaveRequest request) {
     left = true;
     return CompletableFuture.completedFuture(new LeftView(NODE, "left", request.purge()));
+  }
+
+  @Override
+  public CompletableFuture<LabelsView> labels(SortedMap<String, String> set, List<String> delete) {
+    return CompletableFuture.completedFuture(new LabelsView(set));
   }
 
   @Override

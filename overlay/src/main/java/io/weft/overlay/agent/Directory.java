@@ -99,6 +99,11 @@ final class Directory {
     return gossip.members().stream().filter(m -> !m.id().equals(self)).toList();
   }
 
+  /** This host's labels, as they are now. */
+  SortedMap<String, String> ownLabels() {
+    return gossip.self().labels();
+  }
+
   /** Whether all that a member has told of itself is here. */
   boolean isWhole(NodeId id) {
     return gossip.isWhole(id);

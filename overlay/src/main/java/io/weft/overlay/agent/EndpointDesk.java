@@ -7,7 +7,6 @@ import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.RecordCodec;
-import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class EndpointDesk {
   /** How long the interfaces of a new endpoint may take to be made. */
   static final long WIRE_MILLIS = 30_000;
-
-  /** The most endpoints of one host; each is a record, and a host has some others. */
-  static final int MAX_ENDPOINTS = 16_000;
 
   /** So many characters of an id at least, so that nothing is detached by accident. */
   static final int MIN_PREFIX = 4;
@@ -182,10 +178,6 @@ final class EndpointDesk {
           Refusal.Kind.NOT_FOUND,
           "no network '%s'; 'weft networks' lists those there are".formatted(order.network()));
     }
-    if (endpoints.size() + wiring.size() >= MAX_ENDPOINTS) {
-      return new Refusal(
-          Refusal.Kind.REFUSED, "this host has " + MAX_ENDPOINTS + " endpoints, the most it can");
-    }
     Refusal taken = null;
     for (LocalEndpoint other : endpoints.values()) {
       taken = taken != null ? taken : OrderCheck.taken(order, other);
@@ -299,12 +291,9 @@ final class EndpointDesk {
             fence);
     LocalEndpoint endpoint =
         new LocalEndpoint(record, network.name(), order.netns(), order.ifName(), false);
-    if (RecordCodec.encode(record).length > RecordLimits.MAX_RECORD_BYTES) {
-      reply.refused(
-          new Refusal(
-              Refusal.Kind.INVALID,
-              "name and labels of an endpoint are at most %d bytes together; give it fewer labels"
-                  .formatted(RecordLimits.MAX_RECORD_BYTES)));
+    Refusal tooMuch = OrderCheck.tooMuch(record, inUse());
+    if (tooMuch != null) {
+      reply.refused(tooMuch);
       return;
     }
     wiring.put(order.id(), new Wiring(endpoint, context.inMillis(WIRE_MILLIS), reply));

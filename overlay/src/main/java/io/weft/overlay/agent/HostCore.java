@@ -85,7 +85,8 @@ public final class HostCore {
    *
    * @param exchange how tunnel secrets are agreed on
    * @param signer signs this host's records, with the key of its identity
-   * @param random for jitter, choice and idempotency keys, not for secrets
+   * @param random for jitter, choice and what must not repeat, so seeded anew at each start; not
+   *     for secrets
    * @throws MalformedRegistryException when the registry that was kept on disk cannot be read
    */
   public HostCore(
@@ -98,9 +99,10 @@ public final class HostCore {
             ? new RegistryMirror(new RegistryState(), 0)
             : new RegistryMirror(RegistryState.restore(saved.state().toByteArray()), saved.index());
     var identity = options.identity();
+    // INV-SEC-2: two starts from copies of one disk may have the same generation, never one key.
+    long sealGeneration = (options.generation() + random.nextLong()) & Long.MAX_VALUE;
     GossipKeyring keyring =
-        new GossipKeyring(
-            identity.cluster(), context.self, options.generation(), options.gossipKeys());
+        new GossipKeyring(identity.cluster(), context.self, sealGeneration, options.gossipKeys());
     gossip =
         new GossipCore(
             options.gossip(),
@@ -240,6 +242,7 @@ public final class HostCore {
       case HostInput.RotateGossipKey r -> keyringDesk.rotate(r.secret(), r.reply());
       case HostInput.RotateTunnelKeys r -> tunnels.rotate(r.reply());
       case HostInput.FireEvent e -> users.fire(e);
+      case HostInput.ChangeLabels c -> users.changeLabels(c, gossip.self().labels());
       case HostInput.Ask a -> users.ask(a);
       case HostInput.Attach a -> endpoints.attach(a.order(), a.reply());
       case HostInput.Detach d -> endpoints.detach(d.idOrName(), d.reply());
@@ -320,6 +323,7 @@ public final class HostCore {
       return;
     }
     MemberEvents.tell(context, event);
+    MemberEvents.tellOfNamesakes(context, event, gossip::members);
     membersChanged = true;
     context.planIsStale();
     if (event instanceof GossipEvent.LeaveComplete) {

@@ -13,6 +13,7 @@ import io.weft.security.tunnel.TunnelKeyStatus;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** All that can happen to a {@link HostCore}. The arrays are given away. */
@@ -111,6 +112,11 @@ public sealed interface HostInput {
    * link gets fresh ones in any case once there is one.
    */
   record RotateTunnelKeys(Reply<List<TunnelKeyStatus>> reply) implements HostInput {}
+
+  /** Delete some of this host's labels, then set some, until its next start; answered with all. */
+  record ChangeLabels(
+      SortedMap<String, String> set, List<String> delete, Reply<SortedMap<String, String>> reply)
+      implements HostInput {}
 
   /** Fire a user's event, for all members; answered with its Lamport time when it is on its way. */
   record FireEvent(String name, byte[] payload, Reply<Long> reply) implements HostInput {}

@@ -7,15 +7,18 @@ import io.weft.gossip.QueryResult;
 import io.weft.gossip.UserEvent;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.records.RecordLimits;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Users' events and queries on this host: what is fired and asked here, and this host's answers.
- * Queries that every host answers itself: {@code ping} with its name and version, as a user's check
- * that it is there and works.
+ * Users' labels, events and queries on this host: what is fired and asked here, and this host's
+ * answers. Queries that every host answers itself: {@code ping} with its name and version, as a
+ * user's check that it is there and works.
  */
 final class UserDesk {
   /** What is answered by every agent. */
@@ -41,6 +44,37 @@ final class UserDesk {
         asking,
         ask.reply(),
         t -> new GossipInput.Ask(t, ask.name(), ask.payload(), ask.whom(), ask.timeoutMillis()));
+  }
+
+  void changeLabels(HostInput.ChangeLabels change, SortedMap<String, String> before) {
+    SortedMap<String, String> labels = new TreeMap<>(before);
+    change.delete().forEach(labels::remove);
+    labels.putAll(change.set());
+    String fault = faultOf(labels);
+    if (fault != null) {
+      change.reply().refused(new Refusal(Refusal.Kind.INVALID, fault));
+      return;
+    }
+    if (!labels.equals(before)) {
+      gossip.accept(new GossipInput.SetLabels(labels));
+    }
+    change.reply().done(labels);
+  }
+
+  private static @Nullable String faultOf(SortedMap<String, String> labels) {
+    if (labels.size() > RecordLimits.MAX_HOST_LABELS) {
+      return "this host would have %d labels, at most %d: delete some"
+          .formatted(labels.size(), RecordLimits.MAX_HOST_LABELS);
+    }
+    for (Map.Entry<String, String> label : labels.entrySet()) {
+      String key = label.getKey();
+      int bytes = (key + "=" + label.getValue()).getBytes(UTF_8).length;
+      if (key.isEmpty() || key.contains("=") || bytes > RecordLimits.MAX_HOST_LABEL_BYTES) {
+        return "label '%.40s' is not allowed: write KEY=VALUE, with a key, in at most %d bytes"
+            .formatted(key, RecordLimits.MAX_HOST_LABEL_BYTES);
+      }
+    }
+    return null;
   }
 
   private <T> void send(

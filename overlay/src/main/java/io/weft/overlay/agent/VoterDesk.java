@@ -97,7 +97,7 @@ final class VoterDesk {
           self ? (voters.isLeaving() ? Standing.LEAVING : Standing.FIT) : standing(host, member);
       if (standing != null) {
         SortedMap<String, String> labels =
-            self ? context.options.labels() : member == null ? new TreeMap<>() : member.labels();
+            self ? directory.ownLabels() : member == null ? new TreeMap<>() : member.labels();
         candidates.add(
             new Candidate(
                 host.id(),

@@ -8,6 +8,7 @@ import io.weft.overlay.config.ValueType.Size;
 import io.weft.overlay.config.ValueType.Text;
 import io.weft.overlay.config.ValueType.Texts;
 import io.weft.overlay.config.ValueType.Whole;
+import io.weft.overlay.records.RecordLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -25,8 +26,6 @@ final class Schema {
   private static final long LEAST_QUARANTINE = 10 * SECOND;
 
   private static final int MAX_SEEDS = 64;
-  private static final int MAX_LABELS = 32;
-  private static final int MAX_LABEL_CHARACTERS = 200;
 
   /** Room for a VXLAN and ESP header over an inner packet of 1280 bytes. */
   private static final int MIN_UNDERLAY_MTU = 1400;
@@ -86,7 +85,7 @@ final class Schema {
               "Members to look for at start, beside those known from before."),
           new ConfigKey(
               "labels",
-              new Pairs(MAX_LABELS, MAX_LABEL_CHARACTERS),
+              new Pairs(RecordLimits.MAX_HOST_LABELS, RecordLimits.MAX_HOST_LABEL_BYTES),
               List.of(),
               "This member's labels, such as a region."),
           key("gossip.port", port(), "7940", "UDP and TCP port for gossip and links."),

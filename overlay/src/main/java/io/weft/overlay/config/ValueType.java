@@ -3,6 +3,7 @@ package io.weft.overlay.config;
 import io.weft.overlay.ipam.InvalidAddressException;
 import io.weft.overlay.ipam.IpAddress;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -192,7 +193,7 @@ sealed interface ValueType {
   }
 
   /** Keys with values; gives a SortedMap of String to String. */
-  record Pairs(int most, int mostCharacters) implements ValueType {
+  record Pairs(int most, int mostBytes) implements ValueType {
     @Override
     public Read read(List<String> items) {
       if (items.size() > most) {
@@ -201,7 +202,7 @@ sealed interface ValueType {
       SortedMap<String, String> pairs = new TreeMap<>();
       for (String item : items) {
         int equals = item.indexOf('=');
-        if (equals < 1 || item.length() > mostCharacters) {
+        if (equals < 1 || item.getBytes(StandardCharsets.UTF_8).length > mostBytes) {
           return new Read.Bad("'" + item + "' is not allowed");
         }
         pairs.put(item.substring(0, equals), item.substring(equals + 1));
@@ -211,8 +212,8 @@ sealed interface ValueType {
 
     @Override
     public String allowed() {
-      return "at most %d pairs of a key and a value, of at most %d characters"
-          .formatted(most, mostCharacters);
+      return "at most %d pairs of a key and a value, of at most %d bytes"
+          .formatted(most, mostBytes);
     }
   }
 }

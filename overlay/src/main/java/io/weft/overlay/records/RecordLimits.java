@@ -1,5 +1,7 @@
 package io.weft.overlay.records;
 
+import io.weft.gossip.core.OwnerQuota;
+
 /** The bounds of what a host may say about itself. */
 public final class RecordLimits {
   /** Bytes of one record. */
@@ -22,6 +24,17 @@ public final class RecordLimits {
 
   /** Gossip keys that a host may say it holds; it never holds more than three. */
   public static final int MAX_KEY_EPOCHS = 16;
+
+  /** Labels of a host. */
+  public static final int MAX_HOST_LABELS = 32;
+
+  /** UTF-8 bytes of one of them, written as {@code key=value}. */
+  public static final int MAX_HOST_LABEL_BYTES = 200;
+
+  /**
+   * Of a host's {@link OwnerQuota}, what its labels, its key and its own record leave to endpoints.
+   */
+  public static final int MAX_ENDPOINTS_BYTES = OwnerQuota.MAX_BYTES - 7 * 1_024;
 
   private RecordLimits() {}
 }

@@ -465,4 +465,28 @@ class EndpointTest {
             world.await(world.begin(1, new RegistryCommand.RemoveNetwork("none"))).refusal().kind())
         .isEqualTo(Refusal.Kind.NOT_FOUND);
   }
+
+  @Test
+  void whatIsBeyondTheHostsShareOfGossipIsRefusedUntilThereIsRoom() {
+    network();
+    for (int i = 0; i < 7; i++) {
+      world.await(world.attaching(1, heavy())).granted();
+    }
+    assertThat(world.await(world.attaching(1, heavy())).refusal().message())
+        .contains("8 endpoints", "at most 58368", "detach some");
+    List<LocalEndpoint> there = world.get(1).core().localEndpoints();
+    assertThat(there).hasSize(7);
+    world.await(world.detaching(1, there.getFirst().record().id())).granted();
+    world.await(world.attaching(1, heavy())).granted();
+  }
+
+  private AttachOrder heavy() {
+    TreeMap<String, String> labels = new TreeMap<>();
+    for (int i = 0; i < 30; i++) {
+      labels.put("k" + i, "v".repeat(240));
+    }
+    AttachOrder order = world.order("blue");
+    return new AttachOrder(
+        order.id(), order.network(), order.netns(), order.ifName(), null, null, labels);
+  }
 }

@@ -2,8 +2,10 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,5 +59,44 @@ class MemberEventsTest {
     world.until("the address is told", () -> updates(observer).size() == 2);
     assertThat(updates(observer).getLast().cause())
         .startsWith("its address was " + before + ", now 10.0.0.99:7940; told by ");
+  }
+
+  @Test
+  void twoHostsOfOneNameAreToldOfEverywhereWithTheSameWinner() {
+    world.grown(2);
+    assertThat(world.live()).noneMatch(host -> host.saw("member-name-conflict"));
+    var request = HostWorld.request(3, world.token(1, 1)).toBuilder().setName("host-2").build();
+    SimHost namesake = world.admit(3, world.ask(1, request.toByteArray()));
+    world.until(
+        "all tell", () -> world.live().stream().allMatch(h -> h.saw("member-name-conflict")));
+
+    String winner = Collections.min(List.of(namesake.id, world.get(2).id)).shortForm();
+    assertThat(world.live())
+        .hasSize(3)
+        .flatExtracting(host -> host.events)
+        .filteredOn(event -> event.type().equals("member-name-conflict"))
+        .allMatch(event -> event.subject().equals("host-2") && event.cause().startsWith(winner));
+  }
+
+  @Test
+  void whomOnlyTcpReachesIsDegradedUntilUdpIsBack() {
+    world.grown(2);
+    HostCore core = world.get(1).core();
+    world.network.datagramLossPercent = 100;
+    world.until("it is degraded", () -> core.members().stream().anyMatch(Member::degraded));
+    assertThat(core.members()).allMatch(Member::present);
+    world.network.datagramLossPercent = 0;
+    world.until("it is well", () -> core.members().stream().noneMatch(Member::degraded));
+  }
+
+  /** With its former key it would seal under the same nonces, and be taken for a replay. */
+  @Test
+  void aHostThatStartsFromACopyOfItsDiskSealsWithAnotherKey() { // INV-SEC-2
+    world.grown(2);
+    world.run(5_000);
+    world.get(2).generation--;
+    world.get(2).restart();
+    world.run(5_000);
+    assertThat(world.get(1).core().rejected()).doesNotContainKey("REPLAY");
   }
 }

@@ -43,7 +43,7 @@ class PeerBookTest {
   }
 
   private static Member member(int n, MemberState state) {
-    return new Member(id(n), "n" + n, address(n), state, 0, 1, 1, -1, new TreeMap<>());
+    return new Member(id(n), "n" + n, address(n), state, 0, 1, 1, -1, new TreeMap<>(), false);
   }
 
   private static KnownPeer peer(int n) {

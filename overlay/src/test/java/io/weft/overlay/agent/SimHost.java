@@ -47,7 +47,7 @@ final class SimHost {
   int peersSaved;
   GossipKeys savedKeys = Keys.gossip();
   final TreeSet<String> interfaces = new TreeSet<>();
-  private long generation;
+  long generation;
 
   // How the data plane behaves.
   long applyDelayMillis = 5;

@@ -87,7 +87,8 @@ final class Cluster {
             1,
             1,
             -1,
-            new TreeMap<>());
+            new TreeMap<>(),
+            false);
     members.put(member.id(), member);
   }
 

@@ -24,9 +24,9 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>INV-SEC-2, no (key, nonce) twice: each sender seals with a key of its own, derived by HKDF
  * (RFC 5869) from the epoch's secret, the cluster's name, its id and its generation, and counts its
- * nonces. A generation is one start of a node, persisted and never used again; so <em>one keyring a
- * start</em>: new secrets go into the one that exists ({@link #use}), which keeps its counter, and
- * never into a second one of the same generation.
+ * nonces. A generation is one start of a node, drawn at random and never used again; so <em>one
+ * keyring a start</em>: new secrets go into the one that exists ({@link #use}), which keeps its
+ * counter, and never into a second one of the same generation.
  *
  * <p>Safe to call from any thread.
  */

@@ -1,6 +1,7 @@
 package io.weft.node.api.view;
 
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One member of the cluster as this node sees it.
@@ -8,6 +9,7 @@ import java.util.SortedMap;
  * @param state "alive", "suspect", "failed" or "left"
  * @param rttMillis the lesser of the last two round trips that this node measured; -1 when it did
  *     not yet (what it estimates between others, {@code weft rtt} tells)
+ * @param degraded why it is not well although it is there (only TCP reaches it); else null
  */
 public record MemberView(
     String id,
@@ -18,4 +20,5 @@ public record MemberView(
     long generation,
     long version,
     double rttMillis,
-    SortedMap<String, String> labels) {}
+    SortedMap<String, String> labels,
+    @Nullable String degraded) {}

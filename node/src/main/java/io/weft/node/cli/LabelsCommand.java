@@ -1,0 +1,43 @@
+package io.weft.node.cli;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.LabelsRequest;
+import io.weft.node.api.view.LabelsView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code weft labels}. */
+@Command(
+    name = "labels",
+    description = {
+      "Show or change this host's labels (serf's tags).",
+      "All members are told by gossip. A change holds until the agent starts again;",
+      "what is to stay belongs under 'labels' in the configuration."
+    },
+    footer = {"", "Example:", "  weft labels --set role=web --delete canary"})
+final class LabelsCommand extends AgentCall<LabelsView> {
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Add or replace one; may be repeated.")
+  private Map<String, String> set = new TreeMap<>();
+
+  @Option(names = "--delete", paramLabel = "KEY", description = "Delete one; may be repeated.")
+  private List<String> delete = new ArrayList<>();
+
+  @Override
+  LabelsView ask(ApiClient client) {
+    return client.labels(new LabelsRequest(new TreeMap<>(set), delete));
+  }
+
+  @Override
+  String text(LabelsView view) {
+    Table table = new Table("KEY", "VALUE");
+    view.labels().forEach(table::row);
+    return table.format();
+  }
+}
