@@ -27,9 +27,14 @@ final class Departed {
     ends.remove(id);
   }
 
-  /** The word by which this life is over and has no say any more; null if it is not. */
-  @Nullable MemberItem endOf(MemberItem life) {
-    MemberItem end = ends.get(life.id());
-    return end != null && life.generation() <= end.generation() ? end : null;
+  /** The word that ended this member's last life; null if it was not forgotten. */
+  @Nullable MemberItem endOf(NodeId id) {
+    return ends.get(id);
+  }
+
+  /** Whether this life is over, and has no say any more. */
+  boolean isOver(MemberItem life) {
+    MemberItem end = endOf(life.id());
+    return end != null && life.generation() <= end.generation();
   }
 }

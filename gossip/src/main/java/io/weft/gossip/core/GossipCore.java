@@ -387,7 +387,7 @@ public final class GossipCore {
     if (agenda.leftoverNanos <= turn.nowNanos()) {
       sync.collect(turn);
     }
-    while (agenda.reunionNanos <= turn.nowNanos()) {
+    if (agenda.reunionNanos <= turn.nowNanos()) {
       reunions.runDue(turn);
     }
     if (nextSyncNanos <= turn.nowNanos()) {

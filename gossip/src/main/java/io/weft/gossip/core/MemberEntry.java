@@ -127,6 +127,8 @@ final class MemberEntry {
     secondLastMillis = NONE;
     axesBits = 0;
     restBits = 0;
+    linkOnly = false;
+    contrary = 0;
   }
 
   boolean heardWithin(long nowNanos, long nanos) {

@@ -134,7 +134,7 @@ final class Members {
     // Whom a table names as accuser may have found it long ago: nobody vouches for it now.
     MemberItem told = source == Source.TABLE ? item.with(item.state(), null) : item;
     if (entry == null) {
-      if (departed.endOf(item) == null) {
+      if (!departed.isOver(item)) {
         meet(turn, told, teller);
       }
       return;

@@ -122,6 +122,12 @@ final class News {
       return NewsQueue.Answer.LATER;
     }
     OwnerDelta delta = records.delta(base, Long.MAX_VALUE, 0, draft.leftBytes() - sparedBytes);
+    if (sparedBytes > 0
+        && (delta == null || delta.records().isEmpty())
+        && own.timesTold(self) % 2 == 0) {
+      // A record that needs more than half has the whole of every second message instead.
+      delta = records.delta(base, Long.MAX_VALUE, 0, draft.leftBytes());
+    }
     return delta != null && draft.add(delta) ? NewsQueue.Answer.TOLD : NewsQueue.Answer.NO_ROOM;
   }
 

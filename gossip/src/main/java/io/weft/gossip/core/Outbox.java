@@ -3,7 +3,6 @@ package io.weft.gossip.core;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.Body;
-import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
@@ -93,9 +92,12 @@ final class Outbox {
     send(turn, new Route.Datagram(to.item.address()), to, body, first);
   }
 
-  /** Tells members this one item, in a short datagram each; it uses up no turns of the news. */
-  void announce(Turn turn, List<MemberEntry> to, MemberItem item) {
-    byte[] message = codec.encode(new Envelope(null, new Body.News(), List.of(item), List.of()));
+  /** Tells members what fits one datagram of these items; it uses up no turns of the news. */
+  void announce(Turn turn, List<MemberEntry> to, List<MemberItem> items) {
+    Body body = new Body.News();
+    Draft draft = new Draft(codec, null, body, config.datagramBudgetBytes());
+    items.forEach(draft::add);
+    byte[] message = draft.encode(body);
     to.forEach(member -> turn.out().sendDatagram(member.item.address(), message));
   }
 

@@ -7,6 +7,8 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -229,6 +231,7 @@ final class Prober {
     for (Probe p : probes.indirect(turn.nowNanos())) {
       askOthers(turn, p);
     }
+    List<MemberItem> found = new ArrayList<>();
     for (Probe p : probes.expire(turn.nowNanos())) {
       forgetIntroduction(p.target);
       if (p.reason == Probe.Reason.TURN) {
@@ -245,10 +248,12 @@ final class Prober {
             others == 0 ? "" : ", neither to " + others + (others == 1 ? " other" : " others");
         MemberItem accusation = members.suspect(turn, entry, "no answer to a probe" + asked);
         if (accusation != null && p.anyNacked() && config.detector().witnesses()) {
-          outbox.announce(
-              turn, members.roster().sample(TOLD_AT_ONCE, random, e -> true), accusation);
+          found.add(accusation);
         }
       }
+    }
+    if (!found.isEmpty()) {
+      outbox.announce(turn, members.roster().sample(TOLD_AT_ONCE, random, e -> true), found);
     }
   }
 
@@ -315,13 +320,10 @@ final class Prober {
   /**
    * Answers one that is no member here. It knows a former life of this node, and is told of this
    * one; or its own life was forgotten here as one that is over, and it is told so and lives anew.
-   *
-   * @param said who it says it is, if it does
    */
-  void onStrangersPing(
-      Turn turn, Route route, NodeId sender, @Nullable MemberItem said, Body.Ping ping) {
+  void onStrangersPing(Turn turn, Route route, NodeId sender, Body.Ping ping) {
     if (isForThisNode(ping)) {
-      MemberItem end = said == null ? null : members.departed().endOf(said);
+      MemberItem end = members.departed().endOf(sender);
       outbox.introduce(
           turn, route, sender, new Body.Ack(ping.sequence(), locator.told(route)), end);
     }
@@ -426,6 +428,8 @@ final class Prober {
       entry.linkOnly = byLink;
       String cause = byLink ? Member.DEGRADED_CAUSE : "answers by UDP again";
       turn.out().emit(new GossipEvent.MemberUpdated(members.view(entry), cause));
+    } else {
+      round.soonAgain(entry);
     }
   }
 

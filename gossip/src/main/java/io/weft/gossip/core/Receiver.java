@@ -83,12 +83,26 @@ final class Receiver {
           count(Decoded.Cause.WRONG_SENDER);
         } else if (from.equals(members.self().id())) {
           return;
-        } else if (known != null || (sender != null && members.departed().endOf(sender) == null)) {
+        } else if (known != null || (sender != null && !members.departed().isOver(sender))) {
           handle(turn, route, from, known, m.envelope(), leaving);
-        } else if (!leaving && m.envelope().body() instanceof Body.Ping ping) {
-          prober.onStrangersPing(turn, route, from, sender, ping);
+        } else if (!leaving) {
+          handleStranger(turn, route, from, m.envelope());
         }
       }
+    }
+  }
+
+  /**
+   * Of one that is no member here counts only what it says of this node: it may have forgotten it.
+   */
+  private void handleStranger(Turn turn, Route route, NodeId from, Envelope envelope) {
+    for (MemberItem item : envelope.members()) {
+      if (item.id().equals(members.self().id())) {
+        members.merge(turn, item, Members.Source.NEWS, from);
+      }
+    }
+    if (envelope.body() instanceof Body.Ping ping) {
+      prober.onStrangersPing(turn, route, from, ping);
     }
   }
 
@@ -153,7 +167,11 @@ final class Receiver {
         }
       }
       case Body.News n -> {}
-      case Body.Summary s -> sync.onSummary(turn, sender, s);
+      case Body.Summary s -> {
+        if (entry != null) {
+          reunions.onSummary(turn, route, entry, s);
+        }
+      }
       case Body.Reply r -> users.onReply(turn, sender, r);
       case Body.Holdings h -> catchUp.onHoldings(turn, sender, h);
       case Body.Digest d -> {

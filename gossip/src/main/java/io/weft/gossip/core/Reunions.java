@@ -1,6 +1,7 @@
 package io.weft.gossip.core;
 
 import io.weft.gossip.GossipConfig;
+import io.weft.gossip.wire.Body;
 import java.util.random.RandomGenerator;
 
 /**
@@ -12,45 +13,58 @@ final class Reunions {
   /** So many comparisons may begin together, after a time without any. */
   static final int AT_ONCE = 8;
 
-  private final long eachNanos;
+  /**
+   * So many times as many are answered as are begun: a seed, or one that is back, is met by all.
+   */
+  static final int ANSWERS_EACH = 4;
+
   private final Sync sync;
   private final Agenda agenda;
-  private final RandomGenerator random;
-  private final IdTable<MemberEntry> waiting = new IdTable<>();
-
-  /** From when on the next may begin. */
-  private long freeNanos = Long.MIN_VALUE;
+  private final PacedWork questions;
+  private final PacedWork answers;
 
   Reunions(GossipConfig config, Sync sync, Agenda agenda, RandomGenerator random) {
-    this.eachNanos = config.gossipIntervalMillis() * Turn.NANOS_PER_MILLI;
     this.sync = sync;
     this.agenda = agenda;
-    this.random = random;
+    long interval = config.gossipIntervalMillis() * Turn.NANOS_PER_MILLI;
+    questions = new PacedWork(AT_ONCE, interval, random);
+    answers = new PacedWork(ANSWERS_EACH * AT_ONCE, interval / ANSWERS_EACH, random);
   }
 
   /** A link to it has come up, or it has answered a greeting. */
   void met(Turn turn, MemberEntry peer) {
-    if (waiting.isEmpty() && freeNanos <= turn.nowNanos()) {
-      begun(turn);
+    if (questions.admits(turn)) {
       sync.digest(turn, peer);
     } else {
-      waiting.put(peer.id(), peer);
-      agenda.reunionNanos = freeNanos;
+      questions.later(peer.id(), then -> ask(then, peer));
+      note();
     }
   }
 
-  /** It is the turn of one that waits. */
-  void runDue(Turn turn) {
-    MemberEntry peer = waiting.values().get(random.nextInt(waiting.size()));
-    waiting.remove(peer.id());
+  private boolean ask(Turn turn, MemberEntry peer) {
     if (peer.present()) {
-      begun(turn);
       sync.total(turn, peer);
     }
-    agenda.reunionNanos = waiting.isEmpty() ? Long.MAX_VALUE : freeNanos;
+    return peer.present();
   }
 
-  private void begun(Turn turn) {
-    freeNanos = Math.max(freeNanos, turn.nowNanos() - (AT_ONCE - 1) * eachNanos) + eachNanos;
+  /** A member compares. Over a link the answer may be a whole table, else one datagram. */
+  void onSummary(Turn turn, Route route, MemberEntry peer, Body.Summary summary) {
+    if (route instanceof Route.Datagram || answers.admits(turn)) {
+      sync.onSummary(turn, peer, summary);
+    } else {
+      answers.later(peer.id(), then -> sync.onSummary(then, peer, summary));
+      note();
+    }
+  }
+
+  void runDue(Turn turn) {
+    questions.runDue(turn);
+    answers.runDue(turn);
+    note();
+  }
+
+  private void note() {
+    agenda.reunionNanos = Math.min(questions.nextDeadlineNanos(), answers.nextDeadlineNanos());
   }
 }

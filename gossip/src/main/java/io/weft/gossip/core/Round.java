@@ -17,6 +17,9 @@ final class Round {
    */
   private static final int SMALL = 3;
 
+  /** Who is to be probed again soon has no more than so many before it. */
+  private static final int SOON = 8;
+
   private final Roster roster;
   private final RandomGenerator random;
 
@@ -66,6 +69,14 @@ final class Round {
       entry.inRound = true;
       left.add(entry);
       Collections.swap(left, random.nextInt(left.size()), left.size() - 1);
+    }
+  }
+
+  /** One that has had its turn gets another: in a large cluster the next round is minutes away. */
+  void soonAgain(MemberEntry entry) {
+    if (!entry.inRound && roster.presentCount() > SOON) {
+      entry.inRound = true;
+      left.add(Math.max(0, left.size() - SOON), entry);
     }
   }
 }

@@ -71,22 +71,20 @@ final class Sync {
     outbox.sendDraft(turn, peer.id(), peer.item.address(), outbox.draft(peer.id(), sums), sums);
   }
 
-  /** Answers sums that are others than here. */
-  void onSummary(Turn turn, NodeId sender, Body.Summary summary) {
-    MemberEntry peer = members.get(sender);
-    if (peer == null) {
-      return;
-    }
+  /** Answers sums that are others than here; whether they are. */
+  boolean onSummary(Turn turn, MemberEntry peer, Body.Summary summary) {
     if (summary.sums().size() == 1) {
-      if (summary.sums().getFirst() != buckets.total()) {
+      boolean differs = summary.sums().getFirst() != buckets.total();
+      if (differs) {
         digest(turn, peer);
       }
-      return;
+      return differs;
     }
     long differing = buckets.differing(summary.sums());
     if (differing != 0) {
       digest(turn, peer, differing);
     }
+    return differing != 0;
   }
 
   /** Tells a member all that is known here in these buckets, in digest. */

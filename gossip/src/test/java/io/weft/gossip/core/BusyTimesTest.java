@@ -9,6 +9,7 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Envelope;
+import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -77,5 +78,30 @@ class BusyTimesTest {
 
     assertThat(sent.getFirst().deltas().getFirst().records()).isNotEmpty();
     assertThat(sent.getFirst().members()).hasSizeGreaterThan(5);
+  }
+
+  @Test
+  void whoIsComparedWithByAllAtOnceAnswersSomeAndTheOthersInTurn() { // INV-SYN-4
+    cluster.withLinks = false;
+    cluster.start(50).seconds(30);
+    List<Envelope> answers = record(cluster, e -> e.body() instanceof Body.Digest);
+    byte[] other =
+        new GossipCodec()
+            .encode(new Envelope(null, new Body.Summary(List.of(1L)), List.of(), List.of()));
+    IntStream.rangeClosed(2, 50)
+        .forEach(n -> cluster.get(1).input(new GossipInput.LinkMessage(Cluster.id(n), other)));
+    assertThat(answers).hasSize(Reunions.ANSWERS_EACH * Reunions.AT_ONCE);
+    cluster.seconds(1);
+    assertThat(answers).hasSize(49);
+  }
+
+  @Test
+  void amongManyWhomOnlyTcpReachesIsFoundDegradedInLessThanThreeRounds() {
+    cluster.start(40).seconds(39);
+    cluster.withoutUdp.add(40);
+    cluster.seconds(70);
+    assertThat(cluster.nodes)
+        .filteredOn(node -> node.core.member(Cluster.id(40)).orElseThrow().degraded())
+        .hasSizeGreaterThan(30);
   }
 }

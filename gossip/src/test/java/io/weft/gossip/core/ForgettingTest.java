@@ -87,4 +87,20 @@ class ForgettingTest {
         .isNotEmpty()
         .allSatisfy(item -> assertThat(item.ageSeconds()).isBetween(198, 202));
   }
+
+  @Test
+  void twoThatHaveDeclaredEachOtherGoneAndForgottenItFindTogetherByASeed() { // INV-MEM-5
+    cluster.config = GossipConfig.defaults().withRetention(30_000, 20_000);
+    cluster.start(2).seconds(5);
+    cluster.isolate(2);
+    cluster.seconds(30);
+    cluster.get(1).input(new GossipInput.ForceLeave(Cluster.id(2)));
+    cluster.get(2).input(new GossipInput.ForceLeave(Cluster.id(1)));
+    cluster.seconds(60);
+    assertThat(cluster.nodes).allMatch(node -> node.core.members().size() == 1);
+
+    cluster.network.healAll();
+
+    assertThat(cluster.secondsToConverge(30)).isPositive();
+  }
 }

@@ -1,6 +1,5 @@
 package io.weft.gossip.core;
 
-import static io.weft.gossip.core.Hearsay.HIGHEST_COUNTER;
 import static io.weft.gossip.core.Hearsay.calm;
 import static io.weft.gossip.core.Hearsay.delta;
 import static io.weft.gossip.core.Hearsay.hear;
@@ -254,8 +253,8 @@ class HostileRecordsTest {
             Cluster.id(3),
             1,
             0,
-            HIGHEST_COUNTER,
-            collected ? HIGHEST_COUNTER : 0,
+            Plausibility.MAX_VERSION_STEP,
+            collected ? Plausibility.MAX_VERSION_STEP : 0,
             null,
             List.of(),
             keyAt(3, 0));

@@ -15,6 +15,8 @@ import io.weft.gossip.wire.MemberItem;
 import io.weft.gossip.wire.OwnerDigest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Counters that somebody drives up. */
 class PlausibilityTest {
@@ -54,12 +56,13 @@ class PlausibilityTest {
     assertThat(cluster.get(1).core.malformed()).containsEntry(Decoded.Cause.IMPLAUSIBLE, 1L);
   }
 
-  @Test
-  void oneThatIsDrivenToTheHighestStepByStepIsOutlived() { // INV-MEM-2
+  @ParameterizedTest
+  @EnumSource(names = {"SUSPECT", "FAILED", "LEFT"})
+  void oneThatIsDrivenToTheHighestStepByStepIsOutlived(MemberState state) { // INV-MEM-2
     long step = Plausibility.MAX_INCARNATION_STEP;
     for (long incarnation = step; incarnation <= MemberItem.MAX_INCARNATION; incarnation += step) {
       for (int to : List.of(1, 2, 4)) {
-        says(cluster, 5, to, new Body.News(), item(3, MemberState.SUSPECT, incarnation, 1));
+        says(cluster, 5, to, new Body.News(), item(3, state, incarnation, 1));
       }
     }
     assertThat(asHeld(cluster, 1, 3).incarnation()).isEqualTo(MemberItem.MAX_INCARNATION);

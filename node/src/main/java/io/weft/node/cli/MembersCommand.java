@@ -131,7 +131,7 @@ final class MembersCommand implements Callable<Integer> {
     return table.format()
         + members.members().stream()
             .filter(m -> m.degraded() != null)
-            .map(m -> m.name() + " " + m.degraded() + "\n")
+            .map(m -> Table.printable(m.name()) + " " + m.degraded() + "\n")
             .collect(Collectors.joining());
   }
 }

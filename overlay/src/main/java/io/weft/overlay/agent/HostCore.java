@@ -75,6 +75,7 @@ public final class HostCore {
   private final Comeback comeback;
   private final HostOrders orders;
   private final UserDesk users;
+  private final Namesakes namesakes = new Namesakes();
   private final Reception reception;
   private @Nullable HostRecord ownHost;
   private boolean registryChanged = true;
@@ -323,7 +324,9 @@ public final class HostCore {
       return;
     }
     MemberEvents.tell(context, event);
-    MemberEvents.tellOfNamesakes(context, event, gossip::members);
+    if (!(event instanceof GossipEvent.RecordChanged)) {
+      namesakes.changed();
+    }
     membersChanged = true;
     context.planIsStale();
     if (event instanceof GossipEvent.LeaveComplete) {
@@ -364,6 +367,7 @@ public final class HostCore {
     }
     if (membersChanged) {
       membersChanged = false;
+      namesakes.tell(context, gossip::members);
       directory.refresh();
       directory.others().forEach(member -> tunnels.refresh(member.id()));
     }

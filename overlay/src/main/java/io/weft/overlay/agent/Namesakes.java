@@ -1,9 +1,16 @@
 package io.weft.overlay.agent;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
+
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Who has a name that members with different keys give themselves. All of them stay members, as
@@ -14,7 +21,12 @@ public final class Namesakes {
   private static final Comparator<Member> WINNER_FIRST =
       Comparator.comparing(Member::present).reversed().thenComparing(Member::id);
 
-  private Namesakes() {}
+  /** Of each name that several have, what was told last. */
+  private final Map<String, String> told = new TreeMap<>();
+
+  private boolean changed;
+
+  Namesakes() {}
 
   /**
    * Those of this name that have not left; the first has it: one that is present, the lowest id.
@@ -24,5 +36,42 @@ public final class Namesakes {
         .filter(member -> member.name().equals(name) && member.state() != MemberState.LEFT)
         .sorted(WINNER_FIRST)
         .toList();
+  }
+
+  /** Somebody has come, gone or become another. */
+  void changed() {
+    changed = true;
+  }
+
+  /** Tells the operator of each conflict among those who are there, once while it lasts. */
+  void tell(HostContext context, Supplier<List<Member>> members) {
+    if (!changed) {
+      return;
+    }
+    changed = false;
+    Map<String, List<Member>> byName =
+        members.get().stream()
+            .filter(Member::present)
+            .collect(groupingBy(Member::name, TreeMap::new, toList()));
+    // At one address it is one host that was set up anew, whose former self is not missed yet.
+    byName
+        .values()
+        .removeIf(
+            all -> all.stream().map(Member::address).allMatch(all.getFirst().address()::equals));
+    told.keySet().retainAll(byName.keySet());
+    byName.forEach(
+        (name, all) -> {
+          String who =
+              of(name, all).stream()
+                  .map(m -> m.id().shortForm() + " at " + m.address())
+                  .collect(joining(" and "));
+          if (!who.equals(told.put(name, who))) {
+            context.event(
+                "member-name-conflict",
+                name,
+                who
+                    + " have this name, and it means the first; let the others leave and join under names of their own");
+          }
+        });
   }
 }

@@ -47,7 +47,7 @@ final class UserDesk {
   }
 
   void changeLabels(HostInput.ChangeLabels change, SortedMap<String, String> before) {
-    SortedMap<String, String> labels = new TreeMap<>(before);
+    TreeMap<String, String> labels = new TreeMap<>(before);
     change.delete().forEach(labels::remove);
     labels.putAll(change.set());
     String fault = faultOf(labels);
