@@ -84,12 +84,11 @@ final class RunText {
       line(text, String.format(Locale.ROOT, "report     %s", view.report()));
     }
     if (view.violations().isEmpty()) {
+      String unjudged = String.join(", ", Invariants.notJudged(scenario.expect()));
       line(
           text,
-          String.format(
-              Locale.ROOT,
-              "ok         every judged invariant held (not judged here: %s)",
-              String.join(", ", Invariants.notJudged(scenario.expect()))));
+          "ok         every judged invariant held"
+              + (unjudged.isEmpty() ? "" : " (not judged here: " + unjudged + ")"));
     } else {
       line(text, String.format(Locale.ROOT, "replay     %s", view.replay()));
     }

@@ -60,6 +60,7 @@ public final class FleetRun {
 
   private void run() {
     begin();
+    new Intruder(fleet).intrude();
     scenario.workload().forEach(workload::schedule);
     scenario.faults().forEach(nemesis::schedule);
     long end = scenario.endMillis() * NANOS_PER_MILLI;

@@ -1,18 +1,25 @@
 package io.weft.simulator.fleet;
 
+import static io.weft.gossip.wire.MemberItem.merge;
+
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.gossip.wire.MemberItem;
 import io.weft.overlay.agent.HostCore;
 import io.weft.security.identity.NodeId;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Whether what hosts hold of each other is what its owner said, and never goes back. */
 final class MemberJudge {
+  private record Belief(int observer, long life, NodeId subject) {}
+
   private final Fleet fleet;
 
-  /** (observer, its life, subject) to the highest generation and version seen. */
-  private final SortedMap<String, long[]> versions = new TreeMap<>();
+  /** (observer, its life, subject) to what it held when it was last looked at. */
+  private final Map<Belief, Member> beliefs = new LinkedHashMap<>();
 
   /** By id, what its owner was last seen to be; also of ids that are no more. */
   private final SortedMap<NodeId, Member> owners = new TreeMap<>();
@@ -32,6 +39,9 @@ final class MemberJudge {
   }
 
   void check(FleetHost host, Member member) {
+    if (Intruder.is(member)) {
+      fleet.judge().violated("INV-SEC-4", host, "believes one that has no key to be a member");
+    }
     Member owner = owners.get(member.id());
     if (owner == null) {
       return; // it has been up for a moment only
@@ -57,21 +67,56 @@ final class MemberJudge {
                       owner.incarnation(),
                       owner.generation()));
     }
-    // INV-SYN-1: what is seen of an owner never goes back.
-    String key = host.number + "/" + host.life() + "/" + member.id().hex();
-    long[] now = {member.generation(), member.version()};
-    long[] before = versions.put(key, now);
-    if (before != null
-        && (now[0] < before[0] || (now[0] == before[0] && now[1] < before[1]))
-        && member.state() != MemberState.LEFT) {
+    Member before = beliefs.put(new Belief(host.number, host.life(), member.id()), member);
+    if (before != null) {
+      checkVersions(host, before, member);
+      checkMerge(host, item(before), item(member), item(owner));
+    }
+  }
+
+  /** INV-SYN-1: what is seen of an owner never goes back. */
+  private void checkVersions(FleetHost host, Member before, Member now) {
+    boolean back =
+        now.generation() < before.generation()
+            || (now.generation() == before.generation() && now.version() < before.version());
+    if (back && now.state() != MemberState.LEFT) {
       fleet
           .judge()
           .violated(
               "INV-SYN-1",
               host,
               "%s went back from generation %d, version %d to %d, %d"
-                  .formatted(member.name(), before[0], before[1], now[0], now[1]));
+                  .formatted(
+                      now.name(),
+                      before.generation(),
+                      before.version(),
+                      now.generation(),
+                      now.version()));
     }
+  }
+
+  /**
+   * INV-MEM-4: a host would hold the same had it heard the two words in the other order, or one of
+   * them twice; and with the owner's own word it does not matter which two are merged first.
+   */
+  private void checkMerge(FleetHost host, MemberItem before, MemberItem now, MemberItem own) {
+    boolean lawful =
+        merge(before, now).equals(now)
+            && merge(now, before).equals(now)
+            && merge(before, merge(now, own)).equals(merge(now, own));
+    if (!lawful) {
+      fleet
+          .judge()
+          .violated(
+              "INV-MEM-4",
+              host,
+              "holds %s after %s, which depends on their order".formatted(now, before));
+    }
+  }
+
+  private static MemberItem item(Member m) {
+    return new MemberItem(
+        m.id(), m.name(), m.address(), m.state(), m.incarnation(), m.generation(), null);
   }
 
   /** Whether the subject's own word, as it is now, is also behind what the other holds of it. */

@@ -1,7 +1,6 @@
 package io.weft.simulator.scenario;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The numbers of the invariants, as ARCHITECTURE.md gives them. */
 public final class Invariants {
@@ -11,6 +10,7 @@ public final class Invariants {
           "INV-MEM-1",
           "INV-MEM-2",
           "INV-MEM-3",
+          "INV-MEM-4",
           "INV-MEM-5",
           "INV-SYN-1",
           "INV-SYN-2",
@@ -26,20 +26,13 @@ public final class Invariants {
           "INV-NET-5",
           "INV-SEC-1",
           "INV-SEC-2",
-          "INV-SEC-3");
-
-  /**
-   * Those that other tests hold: merging by properties (INV-MEM-4), strangers by fuzzing
-   * (INV-SEC-4).
-   */
-  public static final List<String> NOT_JUDGED = List.of("INV-MEM-4", "INV-SEC-4");
+          "INV-SEC-3",
+          "INV-SEC-4");
 
   private Invariants() {}
 
   /** Those that nobody looks at in a run of which this is expected. */
   public static List<String> notJudged(Expect expect) {
-    return Stream.concat(
-            JUDGED.stream().filter(invariant -> !expect.judges(invariant)), NOT_JUDGED.stream())
-        .toList();
+    return JUDGED.stream().filter(invariant -> !expect.judges(invariant)).toList();
   }
 }

@@ -22,6 +22,13 @@ class MutantsTest {
     return Stream.of(
         Arguments.of(
             Mutant.of(
+                "the key that seals datagrams does not depend on the cluster's secret",
+                new Mutant.RunsInstead(
+                    "io.weft.security.keyring.GossipKeyring", "derive", KeyOfAll.class)),
+            "INV-SEC-4",
+            5),
+        Arguments.of(
+            Mutant.of(
                 "the forwarding entries of a departed host are kept",
                 new DoesNothing("io.weft.vxlan.reconcile.EntryPlan", "remove")),
             "INV-NET-2",
@@ -75,7 +82,7 @@ class MutantsTest {
             Mutant.of(
                 "an older word about a member counts as much as a newer one",
                 new Answers(gossip + "wire.MemberItem", "precedence", 1)),
-            "INV-SYN-1",
+            "INV-MEM-4",
             20),
         Arguments.of(
             Mutant.of(
