@@ -86,6 +86,8 @@ final class DurabilityTest {
 
   private static void untilAllIsThere(int host, List<LeaseView> leases) throws Exception {
     ApiClient client = lab.client(host);
+    // Else all below is read from its own copy, and the next write may come before any election.
+    AcceptanceLab.until("host " + host + " hears a majority", () -> !client.networks().stale());
     AcceptanceLab.until(
         "host " + host + " knows every network",
         () -> client.networks().networks().containsAll(NETWORKS));

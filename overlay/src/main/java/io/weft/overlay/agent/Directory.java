@@ -124,6 +124,11 @@ final class Directory {
     return addresses;
   }
 
+  /** Whether a member is at this address; its host record may still be that of its last life. */
+  boolean isAt(NodeId id, InetAddress address) {
+    return gossip.member(id).filter(member -> member.address().ip().equals(address)).isPresent();
+  }
+
   /** What is known of a member's host, or null. */
   @Nullable HostRecord host(NodeId id) {
     return hosts.get(id);

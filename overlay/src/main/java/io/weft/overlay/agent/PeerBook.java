@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 
 /**
  * Keeps on disk where the other members are, for the next start.
@@ -25,6 +26,11 @@ import java.util.TreeSet;
 final class PeerBook {
   /** The most addresses that are kept: at a start no more are tried. */
   static final int MAX_KEPT = 64;
+
+  /** Who has an address, of a host that was installed anew and its former self. */
+  private static final BinaryOperator<Member> LATER =
+      BinaryOperator.maxBy(
+          Comparator.comparing(Member::present).thenComparingLong(Member::generation));
 
   private final HostContext context;
   private final Directory directory;
@@ -109,7 +115,9 @@ final class PeerBook {
       known.sort(Comparator.comparing(member -> !member.present()));
     }
     LinkedHashMap<PeerAddress, KnownPeer> kept = new LinkedHashMap<>();
-    known.forEach(m -> kept.put(m.address(), new KnownPeer(m.address(), m.id())));
+    LinkedHashMap<PeerAddress, Member> holders = new LinkedHashMap<>();
+    known.forEach(m -> holders.merge(m.address(), m, LATER));
+    holders.forEach((address, m) -> kept.put(address, new KnownPeer(address, m.id())));
     unheard.forEach(peer -> kept.putIfAbsent(peer.address(), peer));
     return kept.values().stream().limit(MAX_KEPT).toList();
   }

@@ -74,12 +74,6 @@ final class Takeover {
     TreeSet<InetAddress> addresses = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<NodeId> heard = new TreeSet<>();
-    for (KnownPeer peer : context.options.former()) {
-      NodeId id = peer.id();
-      if (id != null && isGone(id)) {
-        addresses.add(peer.address().ip());
-      }
-    }
     for (Member member : directory.everybody()) {
       NodeId id = member.id();
       boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
@@ -93,7 +87,15 @@ final class Takeover {
         heard.add(id);
       }
     }
-    // A host that was installed anew is where its former self was.
+    // A host that was installed anew is where its former self was, also before gossip tells of it.
+    for (KnownPeer peer : context.options.former()) {
+      NodeId id = peer.id();
+      if (id != null && isGone(id)) {
+        addresses.add(peer.address().ip());
+      } else if (id != null && !heard.contains(id)) {
+        awaited.add(peer.address().ip());
+      }
+    }
     addresses.removeAll(awaited);
     boolean all =
         mirror.view().created()

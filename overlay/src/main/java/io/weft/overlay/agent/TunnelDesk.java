@@ -96,7 +96,8 @@ final class TunnelDesk implements TunnelKeyEffects {
       gone(peer);
       tunnel = null;
     }
-    boolean linked = links.isUp(peer);
+    // Keys for an address that the peer has left would be dropped here once it sends on them.
+    boolean linked = links.isUp(peer) && directory.isAt(peer, host.vtep());
     if (tunnel == null && !linked) {
       return;
     }

@@ -144,6 +144,10 @@ class RegressionsTest {
    *       its engine had been away for some seconds (INV-MEM-5).
    *   <li>seed-630982457232: a voter gave its vote to one that was not in its configuration, and
    *       its engine threw when a second candidate asked in that term.
+   *   <li>seed-210000357: an agent that started took away the keys to an address whose former host
+   *       had left, before it had heard of the one that is there now (INV-NET-4).
+   *   <li>seed-210002227: keys were agreed for the address of a peer's last life, and dropped when
+   *       its new record came (INV-NET-4).
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
    *       (INV-MEM-5).
@@ -180,6 +184,8 @@ class RegressionsTest {
         "seed-92000871",
         "seed-93001667",
         "seed-394",
+        "seed-210002227",
+        "seed-210000357",
         "seed-630982457232",
         "disk-lost-in-a-long-partition",
         "wrong-clock-then-leads",
