@@ -328,10 +328,12 @@ final class Nemesis {
   }
 
   private void join(FleetHost host) {
-    gone.remove(host.number);
     if (host.running() || host.phase() == FleetHost.Phase.JOINING) {
-      skip(host, "join");
-    } else if (host.hasLeft()) {
+      skip(host, "join"); // a crash for good may be just about to strike it
+      return;
+    }
+    gone.remove(host.number);
+    if (host.hasLeft()) {
       host.wipe();
       host.join();
     } else {

@@ -148,6 +148,8 @@ class RegressionsTest {
    *       had left, before it had heard of the one that is there now (INV-NET-4).
    *   <li>seed-210002227: keys were agreed for the address of a peer's last life, and dropped when
    *       its new record came (INV-NET-4).
+   *   <li>seed-210007362: the simulator's fault: a join that was skipped made the judge wait for a
+   *       host that then crashed for good (INV-MEM-5).
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
    *       (INV-MEM-5).
@@ -184,6 +186,7 @@ class RegressionsTest {
         "seed-92000871",
         "seed-93001667",
         "seed-394",
+        "seed-210007362",
         "seed-210002227",
         "seed-210000357",
         "seed-630982457232",
