@@ -14,10 +14,12 @@ public final class EntryLog implements AutoCloseable {
   private final Disk disk;
   private final int segmentBytes;
   private final List<Segment> segments = new ArrayList<>();
+  private final SafeMark mark;
   private long safe;
   private @Nullable IOException failure;
 
-  private EntryLog(Disk disk, int segmentBytes) {
+  private EntryLog(Disk disk, int segmentBytes, SafeMark mark) {
+    this.mark = mark;
     this.disk = disk;
     this.segmentBytes = segmentBytes;
   }
@@ -29,13 +31,13 @@ public final class EntryLog implements AutoCloseable {
    * @throws DamagedException when anything else is not as it was written
    */
   static EntryLog open(Disk disk, int segmentBytes) throws IOException {
-    EntryLog log = new EntryLog(disk, segmentBytes);
     List<String> names = new ArrayList<>(disk.list().stream().filter(Segment::isSegment).toList());
     String newest = names.isEmpty() ? "" : names.getLast();
     if (!names.isEmpty() && Segment.isBlank(disk, newest)) {
       disk.delete(names.removeLast()); // the power failed as it was made, and all before is safe
       disk.sync(); // it would say so again when that holds no more
     }
+    EntryLog log = new EntryLog(disk, segmentBytes, SafeMark.open(disk));
     try {
       for (String name : names) {
         log.add(Segment.load(disk, name, name.equals(newest)));
@@ -43,6 +45,7 @@ public final class EntryLog implements AutoCloseable {
       if (names.isEmpty()) {
         log.segments.add(Segment.create(disk, 1, 0));
       }
+      log.checkEnd();
       log.last().sync(); // whoever wrote it may have been killed before that
     } catch (IOException e) {
       log.close();
@@ -61,6 +64,16 @@ public final class EntryLog implements AutoCloseable {
               .formatted(last().next(), segment.first));
     }
     segments.add(segment);
+  }
+
+  private void checkEnd() throws DamagedException {
+    if (lastIndex() < mark.index()) {
+      throw new DamagedException(
+          disk,
+          last().name,
+          "is damaged at byte %d, or a file is missing: the log ends at entry %d, and went to entry %d"
+              .formatted(last().end(), lastIndex(), mark.index()));
+    }
   }
 
   private Segment last() {
@@ -126,6 +139,7 @@ public final class EntryLog implements AutoCloseable {
           () -> {
             last().sync();
             safe = lastIndex();
+            mark.raise(safe);
           });
     }
   }
@@ -140,6 +154,7 @@ public final class EntryLog implements AutoCloseable {
     }
     trying(
         () -> {
+          mark.lower(index);
           while (last().first > index && segments.size() > 1) {
             drop(segments.size() - 1);
           }
@@ -152,6 +167,7 @@ public final class EntryLog implements AutoCloseable {
   void beginAfter(long index, long term) throws IOException {
     trying(
         () -> {
+          mark.lower(0);
           while (!segments.isEmpty()) {
             drop(segments.size() - 1);
           }
@@ -199,6 +215,7 @@ public final class EntryLog implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    mark.close();
     for (Segment segment : segments) {
       segment.close();
     }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All that a Raft server keeps: the files {@code vote}, {@code members}, {@code snapshot}, {@code
- * log-…} and, where it had a log before this one, {@code forgotten}. For one thread. Whatever is
- * saved is safe from a power cut when the call returns; of the log, what {@link EntryLog#sync} has
- * seen.
+ * log-…}, {@code safe} and, where it had a log before this one, {@code forgotten}. For one thread.
+ * Whatever is saved is safe from a power cut when the call returns; of the log, what {@link
+ * EntryLog#sync} has seen.
  */
 public final class RaftStore implements AutoCloseable {
   /** The file whose presence says that there is a store. */
@@ -133,7 +133,7 @@ public final class RaftStore implements AutoCloseable {
       List<Entry> entries)
       throws IOException {
     for (String name : disk.list()) {
-      if (name.equals(MEMBERS) || name.equals(SNAPSHOT) || Segment.isSegment(name)) {
+      if (List.of(MEMBERS, SNAPSHOT, SafeMark.NAME).contains(name) || Segment.isSegment(name)) {
         disk.delete(name);
       }
     }

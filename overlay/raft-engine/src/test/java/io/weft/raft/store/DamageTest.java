@@ -39,7 +39,7 @@ class DamageTest {
   @Test
   void everyFlippedByteIsFoundAndItsFileNamedINVRAFT1() throws IOException {
     Random random = new Random(5);
-    List<String> names = disk.list();
+    List<String> names = disk.list().stream().filter(n -> !n.equals(SafeMark.NAME)).toList();
     assertThat(names).hasSize(5); // two of them the log's
     for (String name : names) {
       int written = written(disk.read(name));
@@ -151,6 +151,32 @@ class DamageTest {
   void aSnapshotLeavesTheEntriesBehindItWhereTheLogHasItsLastEntry() throws IOException {
     try (RaftStore store = open(disk)) {
       store.saveSnapshot(new StateSnapshot(10, 3, new byte[0]));
+      assertThat(store.log().lastIndex()).isEqualTo(30);
+    }
+  }
+
+  @Test
+  void aLogThatHasLostItsEndIsNoShorterOneINVRAFT1() throws IOException {
+    String last = disk.list().stream().filter(Segment::isSegment).toList().getLast();
+    for (int length = written(disk.read(last)) - 1; length >= 0; length--) {
+      MemoryDisk cut = disk.copy();
+      cut.open(last).truncate(length);
+      for (int start = 1; start <= 2; start++) {
+        assertThatThrownBy(() -> open(cut))
+            .as("%d bytes, start %d", length, start)
+            .isInstanceOf(DamagedException.class);
+      }
+    }
+    for (String name : List.of(last, FIRST)) {
+      disk.delete(name);
+      assertThatThrownBy(() -> open(disk)).hasMessageContaining("went to entry 30");
+    }
+  }
+
+  @Test
+  void aDamagedMarkAccusesNoWholeLog() throws IOException {
+    disk.flip(SafeMark.NAME, 2, 1);
+    try (RaftStore store = open(disk)) {
       assertThat(store.log().lastIndex()).isEqualTo(30);
     }
   }

@@ -63,7 +63,7 @@ class AtomixFilesTest {
     cluster.converge();
     assertThat(cluster.get(4).machine.commands()).hasSize(72).contains("before the fourth");
     assertThat(cluster.disk(1).list())
-        .containsExactly("log-0000000000000000047", "members", "snapshot", "state", "vote");
+        .containsExactly("log-0000000000000000047", "members", "safe", "snapshot", "state", "vote");
 
     Node third = cluster.add(3);
     assertThatThrownBy(() -> cluster.await(third.engine.restart()))
@@ -107,7 +107,9 @@ class AtomixFilesTest {
   private static void assertSame(MemoryDisk disk, MemoryDisk whole) throws IOException {
     assertThat(disk.list()).isEqualTo(whole.list());
     for (String name : whole.list()) {
-      assertThat(Arrays.equals(disk.read(name), whole.read(name))).as(name).isTrue();
+      if (!name.equals("safe")) { // may lag behind after a power cut
+        assertThat(Arrays.equals(disk.read(name), whole.read(name))).as(name).isTrue();
+      }
     }
     RaftStore.open(disk, SEGMENT_BYTES).close();
   }
