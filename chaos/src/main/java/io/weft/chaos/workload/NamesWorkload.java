@@ -1,8 +1,12 @@
 package io.weft.chaos.workload;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.nemesis.Insistence;
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.NetworksView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.linear.LinearizabilityChecker;
 import io.weft.simulator.checker.linear.NetworkNames;
@@ -15,12 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients make and remove the same few networks, and what all were told must have an order.
- *
- * <p>An agent answers reads from its own copy of the registry, which may lag behind. But it answers
- * a write once its copy holds it, and with it all that was written before. So who writes, and reads
- * then, sees no less than was there when it began: such a read has its place in the order, and only
- * such reads are made.
+ * Clients make, read and remove the same few networks, and what all were told must have an order.
+ * An answer that says it is stale counts as none.
  */
 final class NamesWorkload implements Workload {
   private static final int NAMES = 4;
@@ -43,7 +43,7 @@ final class NamesWorkload implements Workload {
 
   @Override
   public String description() {
-    return "make and remove the same few networks at all hosts; what all are told must have an order";
+    return "make, read and remove the same few networks at all hosts; what all are told must have an order";
   }
 
   @Override
@@ -89,6 +89,9 @@ final class NamesWorkload implements Workload {
     @Override
     public OperationType ask(Client client, String host, RandomGenerator random) {
       int name = random.nextInt(NAMES);
+      if (random.nextInt(3) == 0) {
+        return read(client, host, names.get(name));
+      }
       return random.nextBoolean()
           ? calls.create(client, host, names.get(name), subnet(name), null)
           : calls.remove(client, host, names.get(name));
@@ -102,21 +105,27 @@ final class NamesWorkload implements Workload {
     @Override
     public void settle() {
       for (String host : cluster.hosts()) {
-        calls.catchUp(reader, host);
-        ApiClient agent = cluster.client(host);
         for (String name : names) {
-          reader.ask(
-              NetworkNames.READ,
-              NetworkCalls.keyed(name, null),
-              () -> NetworkCalls.keyed(name, idOf(agent, name)));
+          Insistence.until(
+              host + " reads the registry", () -> read(reader, host, name) == OperationType.OK);
         }
       }
       String host = cluster.hosts().get(number % cluster.hosts().size());
       names.forEach(name -> calls.insistOnRemoving(reader, host, name));
     }
 
-    private static @Nullable String idOf(ApiClient agent, String name) {
-      return agent.networks().networks().stream()
+    private OperationType read(Client client, String host, String name) {
+      return client.ask(
+          NetworkNames.READ,
+          NetworkCalls.keyed(name, null),
+          () -> NetworkCalls.keyed(name, idOf(cluster.client(host).networks(), name)));
+    }
+
+    private static @Nullable String idOf(NetworksView read, String name) {
+      if (read.stale()) {
+        throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the answer is marked stale");
+      }
+      return read.networks().stream()
           .filter(network -> network.name().equals(name))
           .map(NetworkView::id)
           .findFirst()

@@ -174,8 +174,13 @@ final class AgentApi implements AgentService {
   }
 
   @Override
-  public IpamCheckView ipamCheck() {
-    return calls.look(core -> IpamViews.check(core, System.currentTimeMillis()));
+  public IpamCheckView ipamCheck(FreshnessView freshness) {
+    return calls.look(core -> IpamViews.check(core, freshness, System.currentTimeMillis()));
+  }
+
+  @Override
+  public FreshnessView confirm() {
+    return calls.confirm();
   }
 
   @Override
@@ -269,6 +274,9 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<EndpointView> attach(AttachRequest request) {
+    if (calls.look(core -> core.registry().network(request.network()).isEmpty())) {
+      var _ = confirm(); // it may just have been made on another host
+    }
     byte[] id = new byte[ENDPOINT_ID_BYTES];
     random.nextBytes(id);
     String ifName = request.ifname();

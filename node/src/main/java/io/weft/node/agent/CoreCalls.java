@@ -2,6 +2,7 @@ package io.weft.node.agent;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.FreshnessView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.Refusal;
@@ -17,6 +18,9 @@ import java.util.function.Function;
 /** How those who answer the API ask the core, which has one thread of its own. */
 final class CoreCalls {
   private static final long LOOK_SECONDS = 10;
+
+  /** An election is over by then. */
+  private static final long CONFIRM_SECONDS = 3;
 
   private final ControlLoop loop;
 
@@ -48,6 +52,19 @@ final class CoreCalls {
     CompletableFuture<T> answer = new CompletableFuture<>();
     loop.put(input.apply(completing(answer)));
     return answer;
+  }
+
+  /** See {@link io.weft.node.api.AgentService#confirm}. */
+  FreshnessView confirm() {
+    boolean confirmed =
+        this.<Long>ask(HostInput.Confirm::new)
+            .handle((index, refusal) -> refusal == null)
+            .completeOnTimeout(false, CONFIRM_SECONDS, TimeUnit.SECONDS)
+            .join();
+    return confirmed
+        ? FreshnessView.CURRENT
+        : new FreshnessView(
+            true, Math.max(CONFIRM_SECONDS, look(AgentViews::freshness).ageSeconds()));
   }
 
   /** Has the registry decide. */

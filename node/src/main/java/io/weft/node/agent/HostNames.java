@@ -4,8 +4,6 @@ import io.weft.node.api.ApiException;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
-import java.util.List;
-import java.util.stream.Collectors;
 
 /** Which of the registry's hosts a user means. */
 final class HostNames {
@@ -32,11 +30,6 @@ final class HostNames {
       case ACTIVE, FENCED -> true;
       case LEFT, REVOKED -> false;
     };
-  }
-
-  /** Names of hosts, for people. */
-  static String names(RegistryView registry, List<NodeId> ids) {
-    return ids.stream().map(id -> name(registry, id)).collect(Collectors.joining(", "));
   }
 
   /** A host's name, or the short form of its identity where it is not registered. */

@@ -64,28 +64,9 @@ final class HostOrders {
 
   /** Shuts a host out for good; asked of a voter. */
   CompletableFuture<RevokedView> revokeNode(String node) {
-    NodeId self = options.identity().id();
-    Host host =
-        calls.look(
-            core -> {
-              Host found = HostNames.find(core.registry(), node);
-              List<NodeId> voters = core.registry().wantedVoters();
-              if (found.id().equals(self)) {
-                throw new ApiException(
-                    ErrorKind.REFUSED,
-                    "that is the host you are asking: 'weft leave' makes it leave, or ask another"
-                        + " voter to revoke it");
-              }
-              if (!voters.contains(self)) {
-                throw new ApiException(
-                    ErrorKind.REFUSED,
-                    "only a voter shuts hosts out: ask one of "
-                        + HostNames.names(core.registry(), voters));
-              }
-              return found;
-            });
+    Host host = calls.look(core -> HostNames.find(core.registry(), node));
     return calls
-        .submit(new RegistryCommand.RevokeHost(host.id()))
+        .<CommandResult.Answer>ask(answer -> new HostInput.RevokeHost(host.id(), answer))
         .thenApply(
             answer -> new RevokedView(host.id().hex(), host.name(), "revoked", fenced(answer)));
   }

@@ -25,7 +25,7 @@ final class IpamViews {
    * @param nowMillis since 1970
    * @throws ApiException of kind REFUSED while it knows nothing of the registry
    */
-  static IpamCheckView check(HostCore core, long nowMillis) {
+  static IpamCheckView check(HostCore core, FreshnessView freshness, long nowMillis) {
     if (!core.registry().created()) {
       throw new ApiException(
           ErrorKind.REFUSED,
@@ -40,7 +40,7 @@ final class IpamViews {
                 nowMillis,
                 core.members(),
                 core.endpoints()));
-    return view(report, core.registryIndex(), core.registryInReach(), AgentViews.freshness(core));
+    return view(report, core.registryIndex(), core.registryInReach(), freshness);
   }
 
   static IpamCheckView view(

@@ -83,10 +83,16 @@ public interface AgentService {
   List<LeaseView> leases();
 
   /** How it stands with the addresses, and what does not fit. */
-  IpamCheckView ipamCheck();
+  IpamCheckView ipamCheck(FreshnessView freshness);
 
   /** Whether what this node says of the registry may be old. */
   FreshnessView freshness();
+
+  /**
+   * Has a majority of the voters confirm this node's copy of the registry. Unless the answer says
+   * stale, what is read next holds all that was acknowledged anywhere before this was called.
+   */
+  FreshnessView confirm();
 
   /** The registry, whole, as new as a majority of its voters knows it. */
   CompletableFuture<RegistryCopyView> registryCopy();

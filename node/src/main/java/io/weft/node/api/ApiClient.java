@@ -53,10 +53,21 @@ public final class ApiClient {
   public static final int ANSWER_TIMEOUT_MILLIS = 90_000;
 
   private final Path socket;
+  private final boolean local;
 
   /** A client of the agent that listens there. */
   public ApiClient(Path socket) {
+    this(socket, false);
+  }
+
+  private ApiClient(Path socket, boolean local) {
     this.socket = socket;
+    this.local = local;
+  }
+
+  /** The same, but that its reads of the registry ask no voter, and may lag behind. */
+  public ApiClient local() {
+    return new ApiClient(socket, true);
   }
 
   /** This node in one object. */
@@ -111,7 +122,7 @@ public final class ApiClient {
 
   /** The networks. */
   public NetworksView networks() {
-    return get("/v1/networks", NetworksView.class);
+    return read("/v1/networks", NetworksView.class);
   }
 
   /** The endpoints. */
@@ -121,12 +132,12 @@ public final class ApiClient {
 
   /** The address blocks. */
   public LeasesView leases() {
-    return get("/v1/leases", LeasesView.class);
+    return read("/v1/leases", LeasesView.class);
   }
 
   /** How it stands with the addresses. */
   public IpamCheckView ipamCheck() {
-    return get("/v1/ipam/check", IpamCheckView.class);
+    return read("/v1/ipam/check", IpamCheckView.class);
   }
 
   /** The registry, whole, as new as a majority of its voters knows it. */
@@ -236,6 +247,10 @@ public final class ApiClient {
     } catch (IOException e) {
       throw broken(e);
     }
+  }
+
+  private <T> T read(String path, Class<T> type) {
+    return get(local ? path + "?local=true" : path, type);
   }
 
   private <T> T get(String path, Class<T> type) {

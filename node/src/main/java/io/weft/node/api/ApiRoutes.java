@@ -92,13 +92,11 @@ final class ApiRoutes {
     get("/v1/keys", service::keys);
     post("/v1/keys/gossip/rotate", body -> service.rotateGossipKey());
     post("/v1/keys/tunnels/rotate", body -> service.rotateTunnelKeys());
-    get(
+    read(
         "/v1/leases",
-        () -> {
-          FreshnessView now = service.freshness();
-          return new LeasesView(service.leases(), now.stale(), now.ageSeconds());
-        });
-    get("/v1/ipam/check", service::ipamCheck);
+        service,
+        now -> new LeasesView(service.leases(), now.stale(), now.ageSeconds()));
+    read("/v1/ipam/check", service, service::ipamCheck);
     add("GET", "/v1/registry", null, asked -> service.registryCopy());
     add("GET", "/v1/registry/changes", null, asked -> changes(service, asked.query()));
     get("/v1/openapi.json", ApiRoutes::openApi);
@@ -112,12 +110,10 @@ final class ApiRoutes {
     post("/v1/labels", body -> labels(service, body));
     post("/v1/event", body -> service.fire(event(body)));
     post("/v1/query", body -> service.query(query(body)));
-    get(
+    read(
         "/v1/networks",
-        () -> {
-          FreshnessView now = service.freshness();
-          return new NetworksView(service.networks(), now.stale(), now.ageSeconds());
-        });
+        service,
+        now -> new NetworksView(service.networks(), now.stale(), now.ageSeconds()));
     post("/v1/networks", body -> service.createNetwork(network(body)));
     add("DELETE", "/v1/networks/", "", asked -> service.removeNetwork(asked.name()));
     get(
@@ -142,6 +138,23 @@ final class ApiRoutes {
 
   private void get(String path, Supplier<Object> answer) {
     add("GET", path, null, asked -> CompletableFuture.completedFuture(answer.get()));
+  }
+
+  /** A read of the registry: linearizable, unless this node's own copy is asked for. */
+  private void read(String path, AgentService service, Function<FreshnessView, Object> answer) {
+    add(
+        "GET",
+        path,
+        null,
+        asked -> {
+          FreshnessView now =
+              switch (asked.query().getOrDefault("local", "false")) {
+                case "false" -> service.confirm();
+                case "true" -> service.freshness();
+                default -> throw new ApiException(ErrorKind.USAGE, "local must be true or false");
+              };
+          return CompletableFuture.completedFuture(answer.apply(now));
+        });
   }
 
   private void post(String path, Function<byte[], CompletableFuture<? extends Object>> action) {

@@ -24,9 +24,9 @@ final class IpamCommand extends CommandGroup {
         "It is what the host that is asked believes. Exit code 0: nothing was found; 1: something."
       },
       footer = {"", "Example:", "  weft ipam check -o json"})
-  static final class Check extends AgentCall<IpamCheckView> {
+  static final class Check extends RegistryCall<IpamCheckView> {
     @Override
-    IpamCheckView ask(ApiClient client) {
+    IpamCheckView read(ApiClient client) {
       return client.ipamCheck();
     }
 

@@ -90,9 +90,9 @@ final class NetworkCommand extends CommandGroup {
       name = "ls",
       description = "List the networks.",
       footer = {"", "Example:", "  weft network ls"})
-  static final class Ls extends AgentCall<NetworksView> {
+  static final class Ls extends RegistryCall<NetworksView> {
     @Override
-    NetworksView ask(ApiClient client) {
+    NetworksView read(ApiClient client) {
       return client.networks();
     }
 

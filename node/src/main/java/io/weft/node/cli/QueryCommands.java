@@ -193,9 +193,9 @@ final class QueryCommands {
       name = "networks",
       description = "Show the overlay networks.",
       footer = {"", "Example:", "  weft networks"})
-  static final class Networks extends AgentCall<NetworksView> {
+  static final class Networks extends RegistryCall<NetworksView> {
     @Override
-    NetworksView ask(ApiClient client) {
+    NetworksView read(ApiClient client) {
       return client.networks();
     }
 
@@ -225,9 +225,9 @@ final class QueryCommands {
       name = "leases",
       description = "Show which host holds which block of addresses.",
       footer = {"", "Example:", "  weft leases"})
-  static final class Leases extends AgentCall<LeasesView> {
+  static final class Leases extends RegistryCall<LeasesView> {
     @Override
-    LeasesView ask(ApiClient client) {
+    LeasesView read(ApiClient client) {
       return client.leases();
     }
 

@@ -216,8 +216,8 @@ final class RegistryCommand extends CommandGroup {
     List<String> warnings(RecoveryView view) {
       return ofNewEra(
           view,
-          "- What was written after that is LOST, though it was confirmed: only the lost voters had"
-              + " it.");
+          "- What was written after that is LOST, though it was confirmed. After a crash that may be"
+              + " this host's own last 2 s, too.");
     }
   }
 

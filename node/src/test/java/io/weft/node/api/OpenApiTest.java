@@ -105,8 +105,8 @@ final class OpenApiTest {
         "Rotate the tunnel keys",
         null,
         TunnelRotationView.class);
-    get("/v1/leases", "Who holds which addresses", LeasesView.class);
-    get("/v1/ipam/check", "How full networks are, and what does not fit", IpamCheckView.class);
+    read("/v1/leases", "Who holds which addresses", LeasesView.class);
+    read("/v1/ipam/check", "How full networks are, and what does not fit", IpamCheckView.class);
     get("/v1/registry", "The registry, whole, for a backup", RegistryCopyView.class);
     var changes =
         get(
@@ -119,7 +119,7 @@ final class OpenApiTest {
     post("/v1/labels", "Change this host's labels", LabelsRequest.class, LabelsView.class);
     post("/v1/event", "Fire a user's event", FireRequest.class, FiredView.class);
     post("/v1/query", "Ask the members", QueryRequest.class, QueryView.class);
-    get("/v1/networks", "The overlay networks", NetworksView.class);
+    read("/v1/networks", "The overlay networks", NetworksView.class);
     post("/v1/networks", "Create a network", CreateNetworkRequest.class, NetworkView.class);
     delete("/v1/networks/{network}", "Remove a network", NetworkView.class);
     get("/v1/endpoints", "The endpoints of all hosts", EndpointsView.class);
@@ -143,6 +143,12 @@ final class OpenApiTest {
 
   private ObjectNode get(String path, String summary, Class<?> answer) {
     return operation(path, "get", summary, null, answer);
+  }
+
+  private void read(String path, String summary, Class<?> answer) {
+    get(path, summary, answer)
+        .putArray("parameters")
+        .add(parameter("local", "query", "boolean", false));
   }
 
   private void post(String path, String summary, Class<?> request, Class<?> answer) {

@@ -212,6 +212,11 @@ public final class ListedAgent implements AgentService {
 
   /** Old once there is a network that is called "old". */
   @Override
+  public FreshnessView confirm() {
+    return freshness();
+  }
+
+  @Override
   public synchronized FreshnessView freshness() {
     return networks.stream().anyMatch(n -> n.name().equals("old"))
         ? new FreshnessView(true, 7)
@@ -260,7 +265,7 @@ public final class ListedAgent implements AgentService {
 
   /** Something is found while there is a network that is called "crowded". */
   @Override
-  public synchronized IpamCheckView ipamCheck() {
+  public synchronized IpamCheckView ipamCheck(FreshnessView freshness) {
     boolean crowded = networks.stream().anyMatch(n -> n.name().equals("crowded"));
     return new IpamCheckView(
         41,

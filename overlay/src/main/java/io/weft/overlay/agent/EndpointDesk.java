@@ -55,6 +55,7 @@ final class EndpointDesk {
   private final TreeMap<String, Wiring> wiring = new TreeMap<>();
 
   private final AddressDesk addresses;
+  private final BlockRequests blocks;
   private final ReservedDesk reserved;
   private final Detachments detachments;
   private final PlanWait waiting;
@@ -73,6 +74,7 @@ final class EndpointDesk {
     this.plans = plans;
     this.gossip = gossip;
     this.addresses = new AddressDesk(context, mirror);
+    this.blocks = new BlockRequests(context.self, registrar);
     this.reserved = new ReservedDesk(context, mirror, registrar, this::inUse);
     this.detachments = new Detachments(context, this::givenBack);
     this.waiting = new PlanWait(context, endpoint -> remove(endpoint, null));
@@ -138,15 +140,13 @@ final class EndpointDesk {
         reply.refused(new Refusal(Refusal.Kind.REFUSED, LocalAddresses.inUseHere(wanted)));
         return;
       }
-      lease(
+      registrar.submit(
           new RegistryCommand.LeaseAddress(order.network(), context.self, wanted),
-          order,
-          true,
-          reserved.during(order, network, wanted, reply));
+          allocating(order, true, reserved.during(order, network, wanted, reply)));
     } else if (holdsBlock(network)) {
       allocate(order, network, true, reply);
     } else {
-      lease(block(order, false), order, false, reply);
+      leaseBlock(order, network, reply);
     }
   }
 
@@ -155,8 +155,10 @@ final class EndpointDesk {
         .anyMatch(lease -> !network.reserves(lease.block()));
   }
 
-  private RegistryCommand block(AttachOrder order, boolean additional) {
-    return new RegistryCommand.LeaseBlock(order.network(), context.self, List.of(), additional);
+  private void leaseBlock(AttachOrder order, Network network, Reply<LocalEndpoint> reply) {
+    // Who waits for another's block may find it full again.
+    boolean more = blocks.isUnderWay(network.name());
+    blocks.ask(network.name(), holdsBlock(network), allocating(order, more, reply));
   }
 
   private @Nullable Refusal check(AttachOrder order) {
@@ -189,32 +191,30 @@ final class EndpointDesk {
   }
 
   /**
-   * Asks for a lease, and then allocates.
+   * Allocates once a lease is granted.
    *
    * @param more whether another may be asked for if this one does not do
    */
-  private void lease(
-      RegistryCommand asked, AttachOrder order, boolean more, Reply<LocalEndpoint> reply) {
-    registrar.submit(
-        asked,
-        new Reply<CommandResult.Answer>() {
-          @Override
-          public void done(CommandResult.Answer answer) {
-            // Another order, or the network's end, may have come before the lease.
-            Refusal wrong = check(order);
-            Network network = mirror.view().network(order.network()).orElse(null);
-            if (wrong != null) {
-              refused(wrong);
-            } else if (network != null) {
-              allocate(order, network, more, reply);
-            }
-          }
+  private Reply<CommandResult.Answer> allocating(
+      AttachOrder order, boolean more, Reply<LocalEndpoint> reply) {
+    return new Reply<CommandResult.Answer>() {
+      @Override
+      public void done(CommandResult.Answer answer) {
+        // Another order, or the network's end, may have come before the lease.
+        Refusal wrong = check(order);
+        Network network = mirror.view().network(order.network()).orElse(null);
+        if (wrong != null) {
+          refused(wrong);
+        } else if (network != null) {
+          allocate(order, network, more, reply);
+        }
+      }
 
-          @Override
-          public void refused(Refusal refusal) {
-            reply.refused(refusal);
-          }
-        });
+      @Override
+      public void refused(Refusal refusal) {
+        reply.refused(refusal);
+      }
+    };
   }
 
   private void allocate(
@@ -231,7 +231,7 @@ final class EndpointDesk {
       chosen = addresses.give(network, leases, taken(network), wanted);
     } catch (LocalAddresses.UnavailableException e) {
       if (mayLease && e.exhausted()) {
-        lease(block(order, holdsBlock(network)), order, false, reply);
+        leaseBlock(order, network, reply);
       } else {
         reply.refused(new Refusal(Refusal.Kind.REFUSED, String.valueOf(e.getMessage())));
       }

@@ -45,6 +45,12 @@ final class EngineKeeper {
   private boolean genesisAsked;
   private boolean restartNext;
 
+  /**
+   * Whether this host was to vote when it last ran, and has no log now. The others may count on
+   * what was in it, so it is no newcomer until they have taken it out (INV-RAFT-1).
+   */
+  private boolean logLost;
+
   /** The era that the engine was last told of. */
   private long era;
 
@@ -80,6 +86,8 @@ final class EngineKeeper {
       run(new EngineTask.Restart());
     } else if (context.options.founding() != null && !mirror.view().created()) {
       run(new EngineTask.Bootstrap());
+    } else {
+      logLost = mirror.view().wantedVoters().contains(context.self);
     }
   }
 
@@ -106,6 +114,7 @@ final class EngineKeeper {
       era = entered.era();
     }
     if (ok) {
+      logLost = false; // it has left, or the era is over
       ledNanos = context.now(); // it has had no time to hear of a leader yet
     }
     failedLeaves = !ok && task instanceof EngineTask.LeaveVoters ? failedLeaves + 1 : 0;
@@ -170,6 +179,13 @@ final class EngineKeeper {
 
   /** Every host's part: be what the registry says. */
   private void followRegistry() {
+    if (logLost) {
+      List<NodeId> others = List.copyOf(voters.voterHosts().keySet());
+      if (!others.isEmpty()) {
+        run(new EngineTask.LeaveVoters(others));
+      }
+      return;
+    }
     RegistryView view = mirror.view();
     List<NodeId> wanted = view.wantedVoters();
     boolean shouldVote = wanted.contains(context.self) && !voters.isLeaving();

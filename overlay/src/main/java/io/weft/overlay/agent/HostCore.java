@@ -172,7 +172,7 @@ public final class HostCore {
         new JoinDesk(context, directory, links, voters, mirror, registrar, authority, keyringDesk);
     departure = new Departure(context, voters, mirror, registrar, this::gossipStep, endpoints);
     comeback = new Comeback(context, mirror, registrar, endpoints, departure, this::gossipStep);
-    orders = new HostOrders(context, directory, mirror, registrar);
+    orders = new HostOrders(context, directory, voters, mirror, registrar);
     users = new UserDesk(context, this::gossipStep);
     reception =
         new Reception(
@@ -249,6 +249,7 @@ public final class HostCore {
       case HostInput.Detach d -> endpoints.detach(d.idOrName(), d.reply());
       case HostInput.Leave l -> leave(l.reply());
       case HostInput.SetVoterPolicy s -> orders.setVoterPolicy(s.policy(), s.reply());
+      case HostInput.RevokeHost r -> orders.revoke(r.host(), r.reply());
       case HostInput.RemoveHost r -> orders.remove(r.host(), r.reply());
     }
   }

@@ -137,6 +137,9 @@ public sealed interface HostInput {
   /** Say that a host that is not there will not come back; asked of a voter. */
   record RemoveHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
 
+  /** Shut a host out for good; asked of a voter. */
+  record RevokeHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
+
   /** Make an endpoint on this host. */
   record Attach(AttachOrder order, Reply<LocalEndpoint> reply) implements HostInput {}
 

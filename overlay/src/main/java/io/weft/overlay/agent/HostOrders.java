@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator decides about hosts: who votes, and who will not come back. The registry knows
- * its hosts, but not who is alive; so that is looked at here, where it is asked for.
+ * What an operator decides about hosts: who votes, who is shut out, and who will not come back. The
+ * registry knows its hosts, but not who is alive; so that is looked at here, where it is asked for.
  */
 final class HostOrders {
   /** After its start a host may not have heard of all others yet. */
@@ -23,13 +23,20 @@ final class HostOrders {
 
   private final HostContext context;
   private final Directory directory;
+  private final Voters voters;
   private final RegistryMirror mirror;
   private final Registrar registrar;
   private long acquaintedNanos;
 
-  HostOrders(HostContext context, Directory directory, RegistryMirror mirror, Registrar registrar) {
+  HostOrders(
+      HostContext context,
+      Directory directory,
+      Voters voters,
+      RegistryMirror mirror,
+      Registrar registrar) {
     this.context = context;
     this.directory = directory;
+    this.voters = voters;
     this.mirror = mirror;
     this.registrar = registrar;
   }
@@ -50,6 +57,30 @@ final class HostOrders {
     submit(wrong, new RegistryCommand.FenceHost(host), reply);
   }
 
+  void revoke(NodeId host, Reply<CommandResult.Answer> reply) {
+    String wrong =
+        host.equals(context.self)
+            ? "that is the host you are asking: 'weft leave' makes it leave, or ask another voter to"
+                + " revoke it"
+            : noVoter("shuts hosts out");
+    wrong = wrong != null ? wrong : needed(host);
+    submit(wrong, new RegistryCommand.RevokeHost(host), reply);
+  }
+
+  /**
+   * Why the registry cannot do without a host, or null. Its links are cut at once, so the others
+   * must be a majority by themselves to take it out of the voters.
+   */
+  private @Nullable String needed(NodeId host) {
+    List<NodeId> all = voters.status().voterIds();
+    List<NodeId> left = all.stream().filter(id -> !id.equals(host) && isHere(id)).toList();
+    return !all.contains(host) || left.size() * 2 > all.size()
+        ? null
+        : ("without %s the registry would have no majority, as only %s of %d voters would be alive;"
+                + " start the others first, or name those that are left with 'weft voters set'")
+            .formatted(name(host), names(left), all.size());
+  }
+
   private void submit(
       @Nullable String wrong, RegistryCommand command, Reply<CommandResult.Answer> reply) {
     if (wrong != null) {
@@ -60,10 +91,10 @@ final class HostOrders {
   }
 
   private @Nullable String noVoter(String does) {
-    List<NodeId> voters = mirror.view().wantedVoters();
-    return voters.contains(context.self)
+    List<NodeId> wanted = mirror.view().wantedVoters();
+    return wanted.contains(context.self)
         ? null
-        : "only a voter %s: ask one of %s".formatted(does, names(voters));
+        : "only a voter %s: ask one of %s".formatted(does, names(wanted));
   }
 
   private String names(List<NodeId> hosts) {

@@ -32,6 +32,7 @@ final class OpenOutcome {
       case RegistryCommand.InstallGossipKey _ ->
           "'weft keys' shows if a rotation is under way, and asking again cannot make two";
       case RegistryCommand.RevokeToken _,
+          RegistryCommand.Barrier _,
           RegistryCommand.CreateGenesis _,
           RegistryCommand.RegisterHost _,
           RegistryCommand.SetWantedVoters _,

@@ -36,6 +36,7 @@ final class Permission {
     }
     boolean allowed =
         switch (asked) {
+          case RegistryCommand.Barrier c -> active;
           case RegistryCommand.RegisterHost c -> c.host().equals(from);
           case RegistryCommand.LeaseBlock c -> active && c.host().equals(from);
           case RegistryCommand.LeaseAddress c -> active && c.host().equals(from);

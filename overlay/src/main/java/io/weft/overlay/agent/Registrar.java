@@ -46,9 +46,6 @@ final class Registrar {
   /** The most requests under way. */
   static final int MAX_REQUESTS = 1024;
 
-  /** No network has this name. */
-  private static final String NO_NETWORK = "";
-
   /** The most requests of others that this voter has before its engine at once. */
   static final int MAX_FORWARDED = 4096;
 
@@ -123,7 +120,7 @@ final class Registrar {
     }
     byte[] key = new byte[RegistryLimits.IDEMPOTENCY_KEY_BYTES];
     context.random.nextBytes(key);
-    byte[] bytes = RegistryCodec.encode(key, command);
+    byte[] bytes = RegistryCodec.encode(key, mirror.index(), command);
     if (bytes.length > RegistryLimits.MAX_COMMAND_BYTES) {
       reply.refused(
           new Refusal(
@@ -145,7 +142,7 @@ final class Registrar {
    */
   void probe(Runnable answered, Consumer<Refusal> unanswered) {
     submit(
-        new RegistryCommand.LeaseBlock(NO_NETWORK, context.self, List.of(), false),
+        new RegistryCommand.Barrier(),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {
@@ -290,6 +287,7 @@ final class Registrar {
   private static Refusal.Kind kind(RefusalCode code) {
     return switch (code) {
       case UNKNOWN -> Refusal.Kind.NOT_FOUND;
+      case TOO_LATE -> Refusal.Kind.NO_QUORUM;
       case INVALID -> Refusal.Kind.INVALID;
       case WRONG_PHASE,
           EXISTS,

@@ -40,7 +40,7 @@ final class RegistryEvents {
           context.event(
               "lease-released", c.address().toString(), "no endpoint of its host has it any more");
       case RegistryCommand.ReclaimBlocks c -> reclaimed(context, c, done);
-      case RegistryCommand.RestoreState c -> {}
+      case RegistryCommand.RestoreState _, RegistryCommand.Barrier _ -> {}
       case RegistryCommand.ReleaseHost c ->
           context.event("lease-released", c.host().shortForm(), "the host leaves");
       case RegistryCommand.FenceHost c ->

@@ -9,6 +9,7 @@ import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.RegistryCommand;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import java.util.List;
@@ -130,7 +131,13 @@ final class RegistryFeed {
     RegistryNews news = mirror.news(era);
     context.out().registryNews(news);
     applied.ifPresent(listener::applied);
-    changed(news);
+    boolean read =
+        applied.isPresent() && applied.get().command() instanceof RegistryCommand.Barrier;
+    if (read && news.changes().isEmpty()) {
+      tellWatchers(); // no host writes its copy because somebody reads
+    } else {
+      changed(news);
+    }
   }
 
   void restored(long index, byte[] state) {
@@ -155,6 +162,10 @@ final class RegistryFeed {
   private void changed(RegistryNews news) {
     saveNanos = Math.min(saveNanos, context.inMillis(saveAfterMillis(savedBytes)));
     listener.registryChanged(news);
+    tellWatchers();
+  }
+
+  private void tellWatchers() {
     watchers.values().removeIf(w -> w.untilNanos() <= context.now());
     watchers.replaceAll((peer, w) -> new Watcher(sendNews(peer, w.sentIndex()), w.untilNanos()));
   }

@@ -39,7 +39,8 @@ public interface ConsensusEngine extends AutoCloseable {
 
   /**
    * Leaves the voters, so that the rest need this node no more, then stops and forgets the log on
-   * disk. The last voter cannot leave; it closes.
+   * disk. The last voter cannot leave; it closes. A node that may have been a voter and {@linkplain
+   * #hasState has no state} must leave before it joins.
    *
    * @param voters whom to ask beside those that this node knows as voters: it may have been taken
    *     out while it was away, and all of them since

@@ -22,6 +22,8 @@ public enum RefusalCode {
   TOKEN_REVOKED,
   /** The host was revoked. */
   HOST_REVOKED,
+  /** It may have been applied so long ago that this is not remembered. */
+  TOO_LATE,
   /** One of {@link RegistryLimits} is reached. */
   LIMIT
 }

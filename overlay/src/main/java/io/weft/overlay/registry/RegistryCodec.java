@@ -2,6 +2,7 @@ package io.weft.overlay.registry;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.registry.RegistryCommand.Barrier;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
@@ -34,21 +35,30 @@ public final class RegistryCodec {
    * A command and the key under which it is applied once.
    *
    * @param key {@link RegistryLimits#IDEMPOTENCY_KEY_BYTES} bytes, random for each new intent
+   * @param sentAfter an index of the log from before it was first sent; 0 where that is not said
    */
-  public record Envelope(Blob key, RegistryCommand command) {}
+  public record Envelope(Blob key, long sentAfter, RegistryCommand command) {}
 
   private RegistryCodec() {}
 
-  /** The bytes to submit; a retry submits the same bytes. */
+  /** The bytes of a command that is not retried for long. */
   public static byte[] encode(byte[] idempotencyKey, RegistryCommand command) {
+    return encode(idempotencyKey, 0, command);
+  }
+
+  /** The bytes to submit, see {@link Envelope}; a retry submits the same bytes. */
+  public static byte[] encode(byte[] idempotencyKey, long sentAfter, RegistryCommand command) {
     if (idempotencyKey.length != RegistryLimits.IDEMPOTENCY_KEY_BYTES) {
       throw new IllegalArgumentException(
           "an idempotency key has %d bytes, not %d"
               .formatted(RegistryLimits.IDEMPOTENCY_KEY_BYTES, idempotencyKey.length));
     }
     Command.Builder envelope =
-        Command.newBuilder().setIdempotencyKey(ProtoValues.bytes(idempotencyKey));
+        Command.newBuilder()
+            .setIdempotencyKey(ProtoValues.bytes(idempotencyKey))
+            .setSentAfter(sentAfter);
     switch (command) {
+      case Barrier c -> envelope.setBarrier(envelope.getBarrier());
       case CreateGenesis c -> envelope.setCreateGenesis(genesis(c));
       case RegisterHost c ->
           envelope.getRegisterHostBuilder().setHost(ProtoValues.node(c.host())).setName(c.name());
@@ -176,11 +186,12 @@ public final class RegistryCodec {
           "an idempotency key of %d bytes in place of %d"
               .formatted(key.size(), RegistryLimits.IDEMPOTENCY_KEY_BYTES));
     }
-    return new Envelope(key, body(envelope));
+    return new Envelope(key, envelope.getSentAfter(), body(envelope));
   }
 
   private static RegistryCommand body(Command envelope) throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
+      case BARRIER -> new Barrier();
       case CREATE_GENESIS -> genesis(envelope.getCreateGenesis());
       case REGISTER_HOST -> {
         var c = envelope.getRegisterHost();

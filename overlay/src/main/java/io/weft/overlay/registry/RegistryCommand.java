@@ -120,6 +120,12 @@ public sealed interface RegistryCommand {
   record ReleaseAddress(NodeId host, String networkId, IpAddress address, long fence)
       implements RegistryCommand {}
 
+  /**
+   * Asks for nothing. A copy of the registry that holds it holds all that was acknowledged before
+   * it was sent, so what is read there then is linearizable (decision 0034).
+   */
+  record Barrier() implements RegistryCommand {}
+
   /** A host leaves in good order: its blocks go into quarantine. */
   record ReleaseHost(NodeId host) implements RegistryCommand {}
 

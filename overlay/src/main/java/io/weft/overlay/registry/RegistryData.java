@@ -96,6 +96,13 @@ final class RegistryData {
     return timeMillis < restUntilMillis;
   }
 
+  /** Whether a command that came after this index may be remembered no more. */
+  boolean mayHaveForgotten(long sentAfter) {
+    return sentAfter != 0
+        && remembered.size() >= RegistryLimits.MAX_REMEMBERED_RESULTS
+        && index - sentAfter > RegistryLimits.MAX_REMEMBERED_RESULTS;
+  }
+
   void remember(Blob key, Blob result) {
     remembered.put(key, result);
     var oldest = remembered.entrySet().iterator();

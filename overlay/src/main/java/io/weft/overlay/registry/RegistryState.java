@@ -4,6 +4,7 @@ import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.RegistryCommand.Barrier;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
@@ -66,9 +67,19 @@ public final class RegistryState implements RegistryView {
     } catch (MalformedRegistryException e) {
       return ResultCodec.encode(Refusals.invalid(String.valueOf(e.getMessage())));
     }
+    if (envelope.command() instanceof Barrier) {
+      return ResultCodec.encode(apply(envelope.command())); // it may come twice: not remembered
+    }
     Blob before = data.remembered.get(envelope.key());
     if (before != null) {
       return before.toByteArray();
+    }
+    if (data.mayHaveForgotten(envelope.sentAfter())) {
+      return ResultCodec.encode(
+          new Refused(
+              RefusalCode.TOO_LATE,
+              "the outcome is unknown: so much was written since this was first sent that the"
+                  + " registry cannot tell whether it was done; look, and ask again if not"));
     }
     byte[] result = ResultCodec.encode(apply(envelope.command()));
     data.remember(envelope.key(), Blob.of(result));
@@ -81,6 +92,7 @@ public final class RegistryState implements RegistryView {
           RefusalCode.WRONG_PHASE, "the cluster is not created yet; 'weft init' does it");
     }
     return switch (command) {
+      case Barrier c -> new Done(new Nothing());
       case CreateGenesis c -> HostRules.genesis(data, c);
       case RegisterHost c -> HostRules.register(data, c);
       case CreateNetwork c -> NetworkRules.create(data, c);

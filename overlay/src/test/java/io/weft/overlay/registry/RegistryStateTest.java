@@ -279,4 +279,21 @@ class RegistryStateTest {
     assertThatThrownBy(() -> RegistryState.restore(new byte[] {1, 2, 3}))
         .isInstanceOf(MalformedRegistryException.class);
   }
+
+  @Test
+  void a_retry_that_comes_after_its_answer_was_forgotten_is_not_applied_again() {
+    commands.done(CreateNetwork.named("a"));
+    byte[] removal =
+        RegistryCodec.encode(Commands.key(-1), commands.index++, new RemoveNetwork("a"));
+    commands.apply(removal);
+    commands.done(CreateNetwork.named("a"));
+    for (int i = 0; i < RegistryLimits.MAX_REMEMBERED_RESULTS; i++) {
+      commands.run(new RemoveNetwork("none"));
+    }
+    assertThat(((Refused) commands.apply(removal)).code()).isEqualTo(RefusalCode.TOO_LATE);
+    assertThat(commands.state.network("a")).isPresent();
+    commands.apply(
+        RegistryCodec.encode(Commands.key(-2), commands.index++, new RemoveNetwork("a")));
+    assertThat(commands.state.network("a")).as("a new request is taken").isEmpty();
+  }
 }

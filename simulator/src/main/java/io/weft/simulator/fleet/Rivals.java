@@ -1,7 +1,6 @@
 package io.weft.simulator.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.Refusal;
@@ -15,14 +14,15 @@ import io.weft.simulator.checker.linear.NetworkNames;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.scenario.Work;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users who make and remove the same few networks, each through whatever host it finds running.
- * Each call and each answer goes into the run's history, and at the end all answers together must
- * have an explanation: INV-RAFT-1 as users see it.
+ * Users who make, read and remove the same few networks, each through whatever host it finds
+ * running. Each call and each answer goes into the run's history, and at the end all answers
+ * together must have an explanation: INV-RAFT-1 as users see it.
  */
 final class Rivals {
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -35,6 +35,7 @@ final class Rivals {
   private final Fleet fleet;
   private final HistoryRecorder history;
   private final RandomGenerator random;
+  private final RandomGenerator reads;
   private int users;
   private boolean over;
 
@@ -42,6 +43,7 @@ final class Rivals {
     this.fleet = fleet;
     this.history = fleet.history();
     this.random = fleet.world().random().stream("rivals", 0);
+    this.reads = fleet.world().random().stream("readers", 0);
   }
 
   /** The users begin, each at a moment of its own. */
@@ -77,6 +79,7 @@ final class Rivals {
     }
     FleetHost host = running.get(random.nextInt(running.size()));
     int number = 1 + random.nextInt(work.networks());
+    read(running.get(reads.nextInt(running.size())), Work.Contend.name(number));
     boolean create = random.nextBoolean();
     Asked asked =
         new Asked(
@@ -95,6 +98,27 @@ final class Rivals {
                 : new RegistryCommand.RemoveNetwork(asked.network),
             Fleet.reply(asked::done, refusal -> asked.refused(host, refusal))));
     fleet.world().after(GIVEN_UP_NANOS, () -> asked.unknown("no answer came"));
+  }
+
+  /** Somebody looks, as the API does; what is not confirmed is marked stale there, and no read. */
+  private void read(FleetHost host, String network) {
+    String reader = newUser();
+    history.invoke(reader, NetworkNames.READ, keyed(network, null));
+    host.ask(
+        new HostInput.Confirm(
+            Fleet.reply(
+                index -> {
+                  var found = Objects.requireNonNull(host.core()).registry().network(network);
+                  history.ok(
+                      reader,
+                      NetworkNames.READ,
+                      keyed(network, found.map(n -> n.id()).orElse(null)));
+                },
+                refusal -> history.fail(reader, NetworkNames.READ, refusal.message()))));
+  }
+
+  private static JsonNode keyed(String network, @Nullable String what) {
+    return JsonNodeFactory.instance.arrayNode().add(network).add(what);
   }
 
   private static RegistryCommand creation(String name, int number) {
@@ -129,8 +153,7 @@ final class Rivals {
     }
 
     private JsonNode value(@Nullable String what) {
-      ArrayNode value = JsonNodeFactory.instance.arrayNode();
-      return value.add(network).add(what);
+      return keyed(network, what);
     }
 
     void done(CommandResult.Answer answer) {

@@ -1,8 +1,9 @@
 package io.weft.node.api.view;
 
 /**
- * An answer that rests on this node's copy of the registry. The copy follows the registry within
- * moments while a majority of its voters is heard of; else it is what the node knew last.
+ * An answer that rests on this node's copy of the registry. What is read of the registry alone is
+ * linearizable unless it says that it is stale, or was asked for as local; else the copy follows
+ * within moments while a majority of the voters is heard of.
  */
 public interface RegistryRead {
   /** Whether no majority of the registry's voters is heard of: it may have changed since. */

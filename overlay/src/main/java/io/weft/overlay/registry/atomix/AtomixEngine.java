@@ -136,6 +136,9 @@ public final class AtomixEngine implements ConsensusEngine {
   public CompletableFuture<Void> leave(List<NodeId> voters) {
     return tasks.begin(
         () -> {
+          if (voter == null && !hasState() && !joins.retreats()) {
+            return joins.withdraw(voters);
+          }
           Voter leaving = running();
           if (leaving.voters().equals(List.of(config.self()))) {
             throw new IllegalStateException("the last voter cannot leave; close it");

@@ -62,7 +62,12 @@ final class Joins {
     return resume(voters);
   }
 
-  /** Has the others take this node out, and then forgets its log, which is damaged. */
+  /** Sees that nobody counts on this node, of which no voter runs. */
+  CompletableFuture<Void> withdraw(List<NodeId> voters) {
+    return directory.isOut() ? CompletableFuture.completedFuture(null) : retreat(voters);
+  }
+
+  /** Has the others take this node out, and then forgets its log, which is damaged or lost. */
   private CompletableFuture<Void> retreat(List<NodeId> voters) {
     Retreat begun = new Retreat(config, runtime, listener, others(voters));
     retreat = begun;
@@ -72,7 +77,8 @@ final class Joins {
         .thenAccept(
             last -> {
               LOG.warn(
-                  "the damaged log in {} is dropped, as nobody counts on it", config.directory());
+                  "what is left of a log in {} is dropped, as nobody counts on it",
+                  config.directory());
               try {
                 directory.forgetLog(last);
               } catch (RuntimeException e) {

@@ -60,7 +60,8 @@ final class Retreat {
     if (runtime.monotonicNanos() > deadlineNanos) {
       out.completeExceptionally(
           new NoQuorumException(
-              "the log here is damaged, and no majority of the voters took this node out", others));
+              "the log here is damaged or lost, and no majority of the voters took this node out",
+              others));
       return;
     }
     MemberId self = Members.id(config.self());

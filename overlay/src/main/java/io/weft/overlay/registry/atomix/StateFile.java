@@ -11,20 +11,25 @@ import java.util.Set;
 
 /**
  * Says what the directory's log is worth: that of a voter, which must never be forgotten, or that
- * of a node which began to join. Without it, the directory holds nothing that anybody relies on but
- * a vote.
+ * of a node which began to join, or nothing that anybody relies on but a vote. Without this file
+ * the node is new, or has lost it.
  */
 final class StateFile {
   /** How far this node came. */
   enum Stage {
     JOINING,
-    VOTER
+    VOTER,
+    /** The file cannot be read: it may have said either. */
+    DAMAGED
   }
 
   /** A stage, and the voters that are asked while joining. */
   record Content(Stage stage, List<NodeId> voters) {}
 
-  private static final String NAME = "state";
+  static final String NAME = "state";
+
+  /** What it says where the log was given up in good order. */
+  private static final String OUT = "OUT";
 
   private final Disk disk;
 
@@ -38,16 +43,25 @@ final class StateFile {
         return Optional.empty();
       }
       List<String> lines = new String(disk.read(NAME), StandardCharsets.UTF_8).lines().toList();
+      if (lines.equals(List.of(OUT))) {
+        return Optional.empty();
+      }
       return Optional.of(
           new Content(
               Stage.valueOf(lines.getFirst()), lines.stream().skip(1).map(NodeId::new).toList()));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + disk.describe(NAME), e);
     } catch (RuntimeException e) {
-      throw new IllegalStateException(
-          disk.describe(NAME)
-              + " is damaged: take this node out of the voters, and let it join anew",
-          e);
+      return Optional.of(new Content(Stage.DAMAGED, List.of()));
+    }
+  }
+
+  /** Whether it says that nobody relies on this node. */
+  boolean saysOut() {
+    try {
+      return disk.list().contains(NAME) && read().isEmpty();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + disk.describe(NAME), e);
     }
   }
 
@@ -68,10 +82,9 @@ final class StateFile {
    */
   void wipe(Set<String> kept) {
     try {
-      disk.delete(NAME);
-      disk.sync();
+      disk.replace(NAME, (OUT + "\n").getBytes(StandardCharsets.UTF_8));
       for (String file : disk.list()) {
-        if (!kept.contains(file)) {
+        if (!kept.contains(file) && !file.equals(NAME)) {
           disk.delete(file);
         }
       }

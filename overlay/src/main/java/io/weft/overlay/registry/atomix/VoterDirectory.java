@@ -30,6 +30,11 @@ final class VoterDirectory {
     return stateFile.read();
   }
 
+  /** Whether its log was given up in good order. */
+  boolean isOut() {
+    return stateFile.saysOut();
+  }
+
   /** From here on this node is a voter; on disk when this returns. */
   void becomeVoter() {
     stateFile.write(StateFile.Stage.VOTER, List.of());
@@ -48,6 +53,9 @@ final class VoterDirectory {
    * left of it: it may have promised to keep the rest (INV-RAFT-1).
    */
   Optional<String> damage(StateFile.Stage stage) {
+    if (stage == StateFile.Stage.DAMAGED) {
+      return Optional.of(disk.describe(StateFile.NAME) + " is damaged");
+    }
     try {
       AtomixFiles.takeOver(disk, config.segmentBytes());
       if (stage == StateFile.Stage.VOTER && !RaftStore.exists(disk)) {

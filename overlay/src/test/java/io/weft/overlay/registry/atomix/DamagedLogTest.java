@@ -67,4 +67,18 @@ class DamagedLogTest {
     cluster.await(back.engine.join(others));
     cluster.converge();
   }
+
+  @Test
+  void aVoterThatCannotReadWhetherItIsOneJoinsAnew() throws IOException {
+    cluster = new VirtualCluster(43).grown(3);
+    cluster.submit(cluster.leader(), "before");
+    cluster.kill(3);
+    cluster.disk(3).flip("state", 1, 1);
+    Node back = cluster.add(3);
+    assertThatThrownBy(() -> cluster.await(back.engine.restart()))
+        .hasMessageContaining("node-3/state is damaged");
+    cluster.await(back.engine.join(List.of(Node.idOf(1), Node.idOf(2))));
+    cluster.converge();
+    assertThat(back.machine.commands()).hasSize(1);
+  }
 }

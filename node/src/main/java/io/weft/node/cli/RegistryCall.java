@@ -1,0 +1,24 @@
+package io.weft.node.cli;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.RegistryRead;
+import picocli.CommandLine.Option;
+
+/**
+ * A command that reads the registry.
+ *
+ * @param <T> what the agent answers
+ */
+abstract class RegistryCall<T extends RegistryRead> extends AgentCall<T> {
+  @Option(
+      names = "--local",
+      description = "Ask no voter: show this host's copy at once, which may lag behind.")
+  private boolean local;
+
+  abstract T read(ApiClient client);
+
+  @Override
+  final T ask(ApiClient client) {
+    return read(local ? client.local() : client);
+  }
+}

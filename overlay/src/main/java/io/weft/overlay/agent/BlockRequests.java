@@ -1,0 +1,54 @@
+package io.weft.overlay.agent;
+
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Asks the registry for blocks, one at a time for each network: a block is kept until its host
+ * leaves, so many attachments that find the present ones full must not get one each.
+ */
+final class BlockRequests {
+  private final NodeId self;
+  private final Registrar registrar;
+
+  /** Who waits for the block that is asked for, by the network's name; who asked is the first. */
+  private final TreeMap<String, List<Reply<CommandResult.Answer>>> waiting = new TreeMap<>();
+
+  BlockRequests(NodeId self, Registrar registrar) {
+    this.self = self;
+    this.registrar = registrar;
+  }
+
+  boolean isUnderWay(String network) {
+    return waiting.containsKey(network);
+  }
+
+  /** Asks, or waits for the answer that is under way. */
+  void ask(String network, boolean additional, Reply<CommandResult.Answer> reply) {
+    List<Reply<CommandResult.Answer>> all =
+        waiting.computeIfAbsent(network, _ -> new ArrayList<>());
+    all.add(reply);
+    if (all.size() > 1) {
+      return;
+    }
+    registrar.submit(
+        new RegistryCommand.LeaseBlock(network, self, List.of(), additional),
+        new Reply<CommandResult.Answer>() {
+          @Override
+          public void done(CommandResult.Answer answer) {
+            waiting.remove(network);
+            all.forEach(one -> one.done(answer));
+          }
+
+          @Override
+          public void refused(Refusal refusal) {
+            waiting.remove(network);
+            all.forEach(one -> one.refused(refusal));
+          }
+        });
+  }
+}
