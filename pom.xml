@@ -392,6 +392,10 @@
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <environmentVariables>
+            <!-- Agents that tests start end before the optimising compiler would pay. -->
+            <WEFT_JAVA_FLAGS>-XX:TieredStopAtLevel=1</WEFT_JAVA_FLAGS>
+          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>

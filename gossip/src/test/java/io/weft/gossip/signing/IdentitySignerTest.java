@@ -47,7 +47,8 @@ class IdentitySignerTest extends RecordSignerContract {
             "bank",
             ALICE.privateKey(),
             ALICE.certificate(),
-            ALICE.caCertificate());
+            ALICE.caCertificate(),
+            null);
     byte[] statement = {1, 2, 3};
     byte[] signature = new IdentitySigner(elsewhere).sign(statement);
     OwnerKey alice = requireNonNull(bob().key(aliceId(), alice().own().encoded()));

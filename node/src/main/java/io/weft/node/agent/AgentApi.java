@@ -8,6 +8,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
@@ -31,6 +32,8 @@ import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.RttView;
+import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenView;
@@ -80,6 +83,7 @@ final class AgentApi implements AgentService {
   private final CoreCalls calls;
   private final HostOrders orders;
   private final DataPlane plane;
+  private final ServiceOrders services;
   private final PathWatch paths;
   private final EventLog events;
   private final RegistryWatch watch;
@@ -99,6 +103,7 @@ final class AgentApi implements AgentService {
     this.calls = new CoreCalls(loop);
     this.orders = new HostOrders(options, calls, purge);
     this.plane = plane;
+    this.services = new ServiceOrders(calls);
     this.paths = paths;
     this.events = events;
     this.watch = watch;
@@ -139,7 +144,7 @@ final class AgentApi implements AgentService {
 
   @Override
   public KeysView keys() {
-    return calls.look(core -> KeyViews.keys(core, options.identity()));
+    return calls.look(KeyViews::keys);
   }
 
   @Override
@@ -212,7 +217,11 @@ final class AgentApi implements AgentService {
   public CompletableFuture<RegistryCopyView> registryCopy() {
     return calls
         .<Long>ask(HostInput.Confirm::new)
-        .thenApply(index -> views.copy(calls.look(HostCore::registryCopy)));
+        .thenApply(
+            index ->
+                views.copy(
+                    calls.look(HostCore::registryCopy),
+                    calls.look(HostCore::identity).caFingerprint()));
   }
 
   @Override
@@ -315,6 +324,26 @@ final class AgentApi implements AgentService {
   @Override
   public CompletableFuture<TokenView> createToken(TokenRequest request) {
     return orders.createToken(request);
+  }
+
+  @Override
+  public CompletableFuture<CaRotationView> rotateCa() {
+    return orders.rotateCa();
+  }
+
+  @Override
+  public List<ServiceView> services() {
+    return services.all();
+  }
+
+  @Override
+  public CompletableFuture<ServiceView> createService(ServiceRequest request) {
+    return services.create(request);
+  }
+
+  @Override
+  public CompletableFuture<ServiceView> removeService(String name) {
+    return services.remove(name);
   }
 
   @Override

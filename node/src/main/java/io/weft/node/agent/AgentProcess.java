@@ -3,7 +3,6 @@ package io.weft.node.agent;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.gossip.PeerAddress;
-import io.weft.gossip.transport.Transport;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.api.AdminServer;
 import io.weft.node.api.ApiException;
@@ -142,7 +141,7 @@ final class AgentProcess implements AutoCloseable {
     int underlayMtu =
         settings.underlayMtu() > 0 ? settings.underlayMtu() : DataPlane.underlayMtu(local);
     Inbox inbox = new Inbox(this::engineFailed);
-    Transport transport = opened(new NettyTransport(address, identity, revoked::contains));
+    NettyTransport transport = opened(new NettyTransport(address, identity, revoked::contains));
     // The last port, taken before anything is written: a start that is refused changes no file.
     PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     AtomicReference<@Nullable ControlLoop> started = new AtomicReference<>();

@@ -74,10 +74,10 @@ final class AgentViews {
         : new FreshnessView(true, TimeUnit.MILLISECONDS.toSeconds(age.getAsLong()));
   }
 
-  RegistryCopyView copy(HostOptions.SavedRegistry copy) {
+  RegistryCopyView copy(HostOptions.SavedRegistry copy, String caFingerprint) {
     return new RegistryCopyView(
         options.identity().cluster(),
-        options.identity().caFingerprint(),
+        caFingerprint,
         copy.index(),
         Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
         options.identity().name(),

@@ -75,7 +75,8 @@ public final class HostBootstrap implements Bootstrap {
               settings.cluster(),
               keys.getPrivate(),
               certificate,
-              ca.certificate());
+              ca.certificate(),
+              null);
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }
@@ -216,7 +217,7 @@ public final class HostBootstrap implements Bootstrap {
       }
       own.verify(ca.getPublicKey());
       return new NodeIdentity(
-          expected, subject.name(), subject.cluster(), keys.getPrivate(), own, ca);
+          expected, subject.name(), subject.cluster(), keys.getPrivate(), own, ca, null);
     } catch (java.security.GeneralSecurityException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "the cluster's answer holds no usable certificate", e);

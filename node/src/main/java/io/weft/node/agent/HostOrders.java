@@ -2,6 +2,7 @@ package io.weft.node.agent;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.RemovedView;
@@ -10,6 +11,7 @@ import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
+import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.agent.Refusal;
@@ -19,6 +21,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.token.JoinToken;
 import java.security.SecureRandom;
@@ -53,7 +56,7 @@ final class HostOrders {
       throw new ApiException(
           ErrorKind.USAGE, "a token lives 1 second to %d days".formatted(MAX_TTL.toDays()));
     }
-    JoinToken token = JoinToken.create(options.identity().caFingerprint(), random);
+    JoinToken token = JoinToken.create(calls.look(HostCore::identity).caFingerprint(), random);
     Instant expires = Instant.now().plusMillis(request.ttlMillis());
     return calls
         .submit(
@@ -69,6 +72,14 @@ final class HostOrders {
         .<CommandResult.Answer>ask(answer -> new HostInput.RevokeHost(host.id(), answer))
         .thenApply(
             answer -> new RevokedView(host.id().hex(), host.name(), "revoked", fenced(answer)));
+  }
+
+  /** Begins to replace the CA; asked of a voter. */
+  CompletableFuture<CaRotationView> rotateCa() {
+    ClusterCa next = ClusterCa.create(options.identity().cluster(), Instant.now());
+    return calls
+        .<CommandResult.Answer>ask(answer -> new HostInput.RotateCa(next, answer))
+        .thenApply(answer -> new CaRotationView(next.fingerprint()));
   }
 
   /** Gives back what a host holds that has failed for good. */

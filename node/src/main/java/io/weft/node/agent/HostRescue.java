@@ -91,7 +91,12 @@ public final class HostRescue implements Rescue {
             ErrorKind.REFUSED,
             "this host has no copy of the registry: recover on another, or restore a backup");
       }
-      if (!from.head().caFingerprint().equals(identity.caFingerprint())) {
+      if (own != null && from.state().caRotation().number() < own.state().caRotation().number()) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "this cluster's CA was replaced, and that registry has not got the new one: name a backup made since");
+      }
+      if (!identity.believes(from.head().caFingerprint())) {
         throw new ApiException(
             ErrorKind.REFUSED,
             "that is the registry of another cluster ('%s', CA %.12s): this host's has CA %.12s"

@@ -16,13 +16,17 @@ import java.util.concurrent.TimeUnit;
 final class KeyViews {
   private KeyViews() {}
 
-  static KeysView keys(HostCore core, NodeIdentity identity) {
+  static KeysView keys(HostCore core) {
+    NodeIdentity identity = core.identity();
     return new KeysView(
         gossip(core),
         tunnels(core.tunnelKeys()),
         new CaView(
             identity.caFingerprint(),
-            identity.caCertificate().getNotAfter().toInstant().toString()));
+            identity.caCertificate().getNotAfter().toInstant().toString(),
+            core.registry().caRotation().waitsFor().stream()
+                .map(id -> HostNames.name(core.registry(), id))
+                .toList()));
   }
 
   private static GossipKeysView gossip(HostCore core) {

@@ -2,7 +2,7 @@ package io.weft.node.agent;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
-import io.weft.gossip.transport.Transport;
+import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.overlay.agent.EngineTask;
 import io.weft.overlay.agent.HostEffects;
 import io.weft.overlay.agent.HostEvent;
@@ -13,6 +13,7 @@ import io.weft.overlay.agent.RegistryNews;
 import io.weft.overlay.agent.WireOrder;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class ShellEffects implements HostEffects {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  private final Transport transport;
+  private final NettyTransport transport;
   private final EraEngine engine;
   private final DataPlaneWorker dataPlane;
   private final HostFiles files;
@@ -42,7 +43,7 @@ final class ShellEffects implements HostEffects {
   private final Consumer<NodeId> shutOut;
 
   ShellEffects(
-      Transport transport,
+      NettyTransport transport,
       EraEngine engine,
       DataPlaneWorker dataPlane,
       HostFiles files,
@@ -187,6 +188,19 @@ final class ShellEffects implements HostEffects {
       return true;
     } catch (IOException e) {
       LOG.warn("event=gossip-keys-not-saved cause=\"{}\"", e.getMessage());
+      return false;
+    }
+  }
+
+  @Override
+  public boolean saveIdentity(NodeIdentity identity) {
+    registry.await();
+    try {
+      identity.save(files.identity());
+      transport.use(identity);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("event=identity-not-saved cause=\"{}\"", e.getMessage());
       return false;
     }
   }

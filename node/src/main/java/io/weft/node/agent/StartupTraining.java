@@ -22,6 +22,7 @@ public final class StartupTraining {
   public static void main(String[] args) throws Exception {
     quietly("version", "-o", "json");
     quietly("version");
+    quietly("--help");
     quietly("version", "-o", "yaml");
     quietly("members", "--help");
     quietly("members", "--socket", "/nonexistent/weft.sock");

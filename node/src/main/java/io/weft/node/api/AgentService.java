@@ -1,6 +1,7 @@
 package io.weft.node.api;
 
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
@@ -24,6 +25,8 @@ import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.RttView;
+import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenView;
@@ -108,6 +111,18 @@ public interface AgentService {
 
   /** Removes an endpoint of this host by identity or name and answers what it was. */
   CompletableFuture<EndpointView> detach(String endpoint);
+
+  /** Begins to replace the CA; the rest goes by itself, see {@link #keys}. */
+  CompletableFuture<CaRotationView> rotateCa();
+
+  /** The services, ordered by name. */
+  List<ServiceView> services();
+
+  /** Gives a service an address. */
+  CompletableFuture<ServiceView> createService(ServiceRequest request);
+
+  /** Removes a service and answers what it was. */
+  CompletableFuture<ServiceView> removeService(String name);
 
   /** Makes a join token. */
   CompletableFuture<TokenView> createToken(TokenRequest request);

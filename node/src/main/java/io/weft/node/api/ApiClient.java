@@ -1,6 +1,7 @@
 package io.weft.node.api;
 
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EndpointsView;
@@ -28,6 +29,9 @@ import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.RttView;
+import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenView;
@@ -174,6 +178,26 @@ public final class ApiClient {
   /** Removes an endpoint by identity or name. */
   public EndpointView detach(String endpoint) {
     return call("DELETE", "/v1/endpoints/" + encoded(endpoint), null, EndpointView.class);
+  }
+
+  /** Begins to replace the CA. */
+  public CaRotationView rotateCa() {
+    return call("POST", "/v1/ca/rotate", null, CaRotationView.class);
+  }
+
+  /** The services. */
+  public ServicesView services() {
+    return read("/v1/services", ServicesView.class);
+  }
+
+  /** Gives a service an address. */
+  public ServiceView createService(ServiceRequest request) {
+    return call("POST", "/v1/services", request, ServiceView.class);
+  }
+
+  /** Removes a service. */
+  public ServiceView removeService(String name) {
+    return call("DELETE", "/v1/services/" + encoded(name), null, ServiceView.class);
   }
 
   /** Makes a join token. */

@@ -15,6 +15,8 @@ import io.weft.node.api.view.NetworksView;
 import io.weft.node.api.view.PeersView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.RegistryChangesView;
+import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VotersRequest;
@@ -126,6 +128,13 @@ final class ApiRoutes {
     add("DELETE", "/v1/endpoints/", "", asked -> service.detach(asked.name()));
     add("POST", "/v1/nodes/", "/remove", asked -> service.removeNode(asked.name()));
     add("POST", "/v1/nodes/", "/revoke", asked -> service.revokeNode(asked.name()));
+    post("/v1/ca/rotate", body -> service.rotateCa());
+    read(
+        "/v1/services",
+        service,
+        now -> new ServicesView(service.services(), now.stale(), now.ageSeconds()));
+    post("/v1/services", body -> service.createService(service(body)));
+    add("DELETE", "/v1/services/", "", asked -> service.removeService(asked.name()));
     post("/v1/tokens", body -> service.createToken(Json.request(body, TokenRequest.class)));
     post(
         "/v1/leave",
@@ -246,6 +255,13 @@ final class ApiRoutes {
   private static CreateNetworkRequest network(byte[] body) {
     CreateNetworkRequest request = Json.request(body, CreateNetworkRequest.class);
     require(request.name(), "name");
+    return request;
+  }
+
+  private static ServiceRequest service(byte[] body) {
+    ServiceRequest request = Json.request(body, ServiceRequest.class);
+    require(request.name(), "name");
+    require(request.network(), "network");
     return request;
   }
 

@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.ServiceView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,6 +39,12 @@ final class AttachCommand extends AgentCall<EndpointView> {
           "The address wanted, out of this host's block or of the network's reserved part"
               + " (default: the next free one).")
   private @Nullable String ip;
+
+  @Option(
+      names = "--service",
+      paramLabel = "NAME",
+      description = "Take this service's address ('weft service create').")
+  private @Nullable String service;
 
   @Option(names = "--name", paramLabel = "NAME", description = "The endpoint's name.")
   private @Nullable String name;
@@ -87,7 +94,31 @@ final class AttachCommand extends AgentCall<EndpointView> {
   EndpointView ask(ApiClient client) {
     return client.attach(
         new AttachRequest(
-            network, target.path().toString(), ip, name, new TreeMap<>(labels), ifname));
+            network,
+            target.path().toString(),
+            address(client),
+            name,
+            new TreeMap<>(labels),
+            ifname));
+  }
+
+  private @Nullable String address(ApiClient client) {
+    if (service == null) {
+      return ip;
+    }
+    if (ip != null) {
+      throw new ApiException(ErrorKind.USAGE, "give --ip or --service, but not both");
+    }
+    return client.services().services().stream()
+        .filter(s -> s.name().equals(service) && s.network().equals(network))
+        .map(ServiceView::ip)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.NOT_FOUND_OR_FALSE,
+                    "network '%s' has no service '%s'; 'weft service ls' shows those there are"
+                        .formatted(network, service)));
   }
 
   @Override

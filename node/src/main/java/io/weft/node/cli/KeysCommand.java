@@ -38,6 +38,9 @@ final class KeysCommand extends AgentCall<KeysView> {
         + QueryCommands.shortId(keys.ca().fingerprint())
         + ", expires "
         + keys.ca().expires()
+        + (keys.ca().waitingFor().isEmpty()
+            ? ""
+            : "; a rotation waits for " + String.join(", ", keys.ca().waitingFor()))
         + "\n";
   }
 

@@ -7,7 +7,6 @@ import io.weft.node.api.view.GossipKeysView;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -28,28 +27,17 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Examples:", "  weft keys rotate --gossip", "  weft keys rotate --tunnels"})
 final class KeysRotateCommand implements Callable<Integer> {
-  private static final long LOOK_MILLIS = 200;
   private static final String INSTALLED = "gossip key %d is installed";
 
   @Mixin private final SocketOption socket = new SocketOption();
   @Mixin private final OutputOption output = new OutputOption();
+  @Mixin private final RotationWait wait = new RotationWait();
 
   @Option(names = "--gossip", description = "The key of the gossip datagrams.")
   private boolean gossip;
 
   @Option(names = "--tunnels", description = "The keys of this host's tunnels.")
   private boolean tunnels;
-
-  @Option(names = "--no-wait", description = "Begin it and end; it goes on by itself.")
-  private boolean noWait;
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "DURATION",
-      defaultValue = "5m",
-      converter = DurationConverter.class,
-      description = "How long to wait (default: ${DEFAULT-VALUE}).")
-  private Duration timeout = Duration.ofMinutes(5);
 
   @Override
   public Integer call() throws InterruptedException {
@@ -58,22 +46,21 @@ final class KeysRotateCommand implements Callable<Integer> {
           ErrorKind.USAGE, "say which keys are to be rotated: --gossip, --tunnels, or both");
     }
     ApiClient client = socket.client();
-    long deadline = System.nanoTime() + timeout.toNanos();
     List<String> done = new ArrayList<>();
     if (gossip) {
-      done.add(rotateGossip(client, deadline));
+      done.add(rotateGossip(client));
     }
     if (tunnels) {
-      done.add(rotateTunnels(client, deadline));
+      done.add(rotateTunnels(client));
     }
     output.print(client.keys(), () -> String.join("", done));
     return ExitCodes.DONE;
   }
 
   /** Says each step, and answers what came of it. */
-  private String rotateGossip(ApiClient client, long deadline) throws InterruptedException {
+  private String rotateGossip(ApiClient client) throws InterruptedException {
     int epoch = client.rotateGossipKey().epoch();
-    if (noWait) {
+    if (wait.isOff()) {
       return "gossip key %d is being installed; 'weft keys' shows how it goes%n".formatted(epoch);
     }
     // Said in any case: often the next step is taken before anybody can look.
@@ -86,7 +73,7 @@ final class KeysRotateCommand implements Callable<Integer> {
         told = step;
         say(step);
       }
-      pause(deadline, step);
+      wait.pause(step);
       now = client.keys().gossip();
     }
     if (now.epoch() < epoch) {
@@ -109,18 +96,18 @@ final class KeysRotateCommand implements Callable<Integer> {
             : "; waiting for " + String.join(", ", now.waitingFor()));
   }
 
-  private String rotateTunnels(ApiClient client, long deadline) throws InterruptedException {
+  private String rotateTunnels(ApiClient client) throws InterruptedException {
     TunnelRotationView begun = client.rotateTunnelKeys();
-    if (!noWait) {
+    if (!wait.isOff()) {
       List<TunnelKeyView> old = stillUsed(begun.replaced(), client.keys().tunnels());
       while (!old.isEmpty()) {
-        pause(deadline, "no new keys yet with " + peers(old));
+        wait.pause("no new keys yet with " + peers(old));
         old = stillUsed(old, client.keys().tunnels());
       }
     }
     String done =
         "tunnel keys that are %s: %d%n"
-            .formatted(noWait ? "being replaced" : "new", begun.replaced().size());
+            .formatted(wait.isOff() ? "being replaced" : "new", begun.replaced().size());
     return begun.unlinked().isEmpty()
         ? done
         : done
@@ -139,16 +126,6 @@ final class KeysRotateCommand implements Callable<Integer> {
     return keys.stream()
         .map(key -> QueryCommands.shortId(key.peer()))
         .collect(Collectors.joining(", "));
-  }
-
-  private void pause(long deadline, String standing) throws InterruptedException {
-    if (System.nanoTime() >= deadline) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "%s after %d s; it goes on by itself, and 'weft keys' shows when it is done"
-              .formatted(standing, timeout.toSeconds()));
-    }
-    Thread.sleep(LOOK_MILLIS);
   }
 
   private void say(String line) {

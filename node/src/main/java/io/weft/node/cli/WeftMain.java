@@ -2,6 +2,10 @@ package io.weft.node.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.logging.Level;
@@ -50,44 +54,59 @@ public final class WeftMain extends CommandGroup {
    * @return the exit code
    */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
-    return commandLine().setOut(out).setErr(err).execute(args);
+    List<Object> all =
+        commands(
+            ServiceLoader.load(AgentLauncher.class).findFirst(),
+            ServiceLoader.load(Bootstrap.class).findFirst());
+    // To read the annotations of all commands takes longer than most of them do.
+    List<Object> named =
+        all.stream().filter(c -> args.length > 0 && args[0].equals(nameOf(c))).toList();
+    return commandLine(named.isEmpty() ? all : named).setOut(out).setErr(err).execute(args);
   }
 
-  /** The whole command line, with what is found of the agent and what other modules add. */
-  static CommandLine commandLine() {
-    return commandLine(
-        ServiceLoader.load(AgentLauncher.class).findFirst(),
-        ServiceLoader.load(Bootstrap.class).findFirst());
+  private static String nameOf(Object command) {
+    return Objects.requireNonNull(command.getClass().getAnnotation(Command.class)).name();
   }
 
-  static CommandLine commandLine(Optional<AgentLauncher> launcher, Optional<Bootstrap> bootstrap) {
-    CommandLine root = new CommandLine(new WeftMain());
+  /** All commands, with what is found of the agent and what other modules add. */
+  static List<Object> commands(Optional<AgentLauncher> launcher, Optional<Bootstrap> bootstrap) {
+    List<Object> all = new ArrayList<>();
     if (launcher.isPresent() && bootstrap.isPresent()) {
-      root.addSubcommand(new AgentCommand(launcher.get()))
-          .addSubcommand(new InitCommand(bootstrap.get()))
-          .addSubcommand(new JoinCommand(bootstrap.get()))
-          .addSubcommand(new LabCommand())
-          .addSubcommand(new DemoCommand());
+      Collections.addAll(
+          all,
+          new AgentCommand(launcher.get()),
+          new InitCommand(bootstrap.get()),
+          new JoinCommand(bootstrap.get()),
+          new LabCommand(),
+          new DemoCommand());
     }
-    root.addSubcommand(new TokenCommand()).addSubcommand(new LeaveCommand());
-    QueryCommands.all().forEach(root::addSubcommand);
-    root.addSubcommand(new EventsCommand())
-        .addSubcommand(new LabelsCommand())
-        .addSubcommand(new EventCommand())
-        .addSubcommand(new QueryCommand())
-        .addSubcommand(new NetworkCommand())
-        .addSubcommand(new IpamCommand())
-        .addSubcommand(new AttachCommand())
-        .addSubcommand(new DetachCommand())
-        .addSubcommand(new KeysCommand())
-        .addSubcommand(new NodeCommand())
-        .addSubcommand(new RegistryCommand())
-        .addSubcommand(new DoctorCommand())
-        .addSubcommand(new ConfigCommand())
-        .addSubcommand(new VersionCommand());
-    for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
-      provider.commands().forEach(root::addSubcommand);
-    }
+    Collections.addAll(all, new TokenCommand(), new LeaveCommand());
+    all.addAll(QueryCommands.all());
+    Collections.addAll(
+        all,
+        new EventsCommand(),
+        new LabelsCommand(),
+        new EventCommand(),
+        new QueryCommand(),
+        new NetworkCommand(),
+        new ServiceCommand(),
+        new IpamCommand(),
+        new AttachCommand(),
+        new DetachCommand(),
+        new KeysCommand(),
+        new CaCommand(),
+        new NodeCommand(),
+        new RegistryCommand(),
+        new DoctorCommand(),
+        new ConfigCommand(),
+        new VersionCommand());
+    ServiceLoader.load(CommandProvider.class).forEach(provider -> all.addAll(provider.commands()));
+    return all;
+  }
+
+  static CommandLine commandLine(List<Object> commands) {
+    CommandLine root = new CommandLine(new WeftMain());
+    commands.forEach(root::addSubcommand);
     addHelp(root);
     return root.setCaseInsensitiveEnumValuesAllowed(true)
         .setUsageHelpWidth(100)

@@ -13,6 +13,9 @@ import java.util.List;
  * @param shortPrefix the command up to a word like "init"
  */
 public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
+  /** More flags for Java, as the launcher takes them. */
+  private static final String FLAGS_VARIABLE = "WEFT_JAVA_FLAGS";
+
   private static final String ARCHIVE_FLAG = "-XX:SharedArchiveFile=";
   private static final List<String> COMMON_FLAGS =
       List.of(
@@ -41,6 +44,10 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
       if (argument.startsWith(ARCHIVE_FLAG)) {
         java.add(argument);
       }
+    }
+    String more = System.getenv().getOrDefault(FLAGS_VARIABLE, "").strip();
+    if (!more.isEmpty()) {
+      java.addAll(List.of(more.split("\\s+", -1)));
     }
     List<String> main = List.of("-cp", System.getProperty("java.class.path"), mainClass);
     List<String> quick = new ArrayList<>(java);

@@ -8,6 +8,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.ServiceRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +34,6 @@ final class ReservedAddressTest {
       List<Long> millis = new ArrayList<>();
       String mac = null;
       for (int host : List.of(2, 3, 1, 2)) {
-        AcceptanceLab.until(
-            "host " + host + " knows the network",
-            () -> !lab.client(host).networks().networks().isEmpty());
         long began = System.nanoTime();
         Attached web = attach(lab, host);
         AcceptanceLab.until(
@@ -54,6 +52,12 @@ final class ReservedAddressTest {
                 lab.client(1).leases().leases().stream().noneMatch(l -> l.block().startsWith(WEB)));
       }
       System.out.printf("reached %s ms after it was asked for on another host%n", millis);
+
+      String ip = lab.client(1).createService(new ServiceRequest("db", "blue", null)).ip();
+      String netns = lab.lab().newEndpointNamespace().toString();
+      var attached = lab.weft(3, "attach", "blue", "--netns", netns, "--service", "db");
+      assertThat(attached.out()).as(attached.err()).contains(ip);
+      assertThat(lab.weft(2, "service", "ls").out()).containsSubsequence("db", ip, "host3");
     }
   }
 

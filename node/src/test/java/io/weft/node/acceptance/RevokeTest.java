@@ -9,6 +9,7 @@ import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.lab.LabNetwork;
+import io.weft.security.identity.NodeIdentity;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,6 +159,21 @@ final class RevokeTest {
 
   @Test
   @Order(4)
+  void theCaWhoseKeyItKnewIsReplaced() throws Exception {
+    String former = lab.client(voter).keys().ca().fingerprint();
+    Outcome done = lab.weft(voter, "ca", "rotate");
+    assertThat(done.out()).as(done.err()).contains("is the only one");
+    for (int host : others()) {
+      Path identity = lab.data(host).resolve("identity");
+      AcceptanceLab.until(
+          "host " + host + " believes it no more",
+          () -> !NodeIdentity.load(identity).believes(former));
+    }
+    lab.untilAllPing(ENDPOINTS);
+  }
+
+  @Test
+  @Order(5)
   void withANewTokenItComesBackAsANewHost() throws Exception {
     String token = lab.client(voter).createToken(new TokenRequest(600_000, 1)).token();
     Path data = lab.hostFolder(out).resolve("data2");

@@ -542,7 +542,9 @@ final class CommandLineTest {
 
   @Test
   void commandsThatNeedTheAgentAreNotThereWithoutIt() {
-    assertThat(WeftMain.commandLine(Optional.empty(), Optional.empty()).getSubcommands())
+    assertThat(
+            WeftMain.commandLine(WeftMain.commands(Optional.empty(), Optional.empty()))
+                .getSubcommands())
         .containsKeys("status", "version")
         .doesNotContainKeys("agent", "init", "join", "lab", "demo");
   }
@@ -598,6 +600,6 @@ final class CommandLineTest {
 
   private static CommandLine everything() {
     PretendedAgent pretended = new PretendedAgent();
-    return WeftMain.commandLine(Optional.of(pretended), Optional.of(pretended));
+    return WeftMain.commandLine(WeftMain.commands(Optional.of(pretended), Optional.of(pretended)));
   }
 }

@@ -6,6 +6,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.AnswerView;
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CaView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
@@ -34,6 +35,8 @@ import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.RttView;
+import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.SubnetUseView;
 import io.weft.node.api.view.TokenRequest;
@@ -188,7 +191,7 @@ public final class ListedAgent implements AgentService {
           default -> new GossipKeysView(gossipEpoch, List.of(gossipEpoch), phase, List.of());
         },
         List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7)),
-        new CaView("ef".repeat(32), "2036-01-01T00:00:00Z"));
+        new CaView("ef".repeat(32), "2036-01-01T00:00:00Z", List.of()));
   }
 
   @Override
@@ -347,6 +350,26 @@ public final class ListedAgent implements AgentService {
   public CompletableFuture<TokenView> createToken(TokenRequest request) {
     return CompletableFuture.completedFuture(
         new TokenView("id.secret." + request.ttlMillis(), "2026-01-02T00:00:00Z", request.uses()));
+  }
+
+  @Override
+  public CompletableFuture<CaRotationView> rotateCa() {
+    return CompletableFuture.completedFuture(new CaRotationView("ef".repeat(32)));
+  }
+
+  @Override
+  public List<ServiceView> services() {
+    return List.of(new ServiceView("web", "blue", "10.32.255.1", NODE));
+  }
+
+  @Override
+  public CompletableFuture<ServiceView> createService(ServiceRequest request) {
+    return CompletableFuture.completedFuture(services().getFirst());
+  }
+
+  @Override
+  public CompletableFuture<ServiceView> removeService(String name) {
+    return CompletableFuture.completedFuture(services().getFirst());
   }
 
   @Override

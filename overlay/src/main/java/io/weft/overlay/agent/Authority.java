@@ -3,32 +3,60 @@ package io.weft.overlay.agent;
 import io.weft.overlay.registry.Blob;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.KeyPairs;
+import io.weft.security.identity.NodeId;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.PublicKey;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster's CA, where this host is one of those that hold its key. */
 final class Authority {
   private final HostContext context;
+  private final Directory directory;
   private final RegistryMirror mirror;
   private @Nullable ClusterCa ca;
+  private Blob opened = Blob.EMPTY;
 
-  Authority(HostContext context, RegistryMirror mirror) {
+  Authority(HostContext context, Directory directory, RegistryMirror mirror) {
     this.context = context;
+    this.directory = directory;
     this.mirror = mirror;
   }
 
   /** Null where this host holds no key. */
   @Nullable ClusterCa ca() {
     Blob wrapped = mirror.view().wrappedCaKey(context.self).orElse(null);
-    if (wrapped == null) {
-      ca = null; // another votes in this host's place, and signs
-    } else if (ca == null) {
+    if (wrapped == null || !wrapped.equals(opened)) {
+      ca = null; // another votes in this host's place and signs, or the CA was replaced
+    }
+    if (wrapped != null && ca == null) {
       try {
-        ca = CaCustody.unwrap(wrapped.toByteArray(), context.options.identity());
+        ca = CaCustody.unwrap(wrapped.toByteArray(), context.identity);
+        opened = wrapped;
       } catch (GeneralSecurityException e) {
         context.event("ca-refused", context.self.shortForm(), String.valueOf(e.getMessage()));
       }
     }
     return ca;
+  }
+
+  /** A CA's key, sealed to a voter; null while that one's public key is not known. */
+  @Nullable Blob sealed(ClusterCa shared, NodeId voter) {
+    byte[] key =
+        voter.equals(context.self)
+            ? context.identity.certificate().getPublicKey().getEncoded()
+            : directory.publicKey(voter);
+    if (key == null) {
+      return null;
+    }
+    try {
+      PublicKey publicKey = KeyPairs.publicKey(key);
+      return NodeId.of(publicKey).equals(voter) ? Blob.of(CaCustody.wrap(shared, publicKey)) : null;
+    } catch (InvalidKeyException | IllegalArgumentException e) {
+      context.event(
+          "ca-refused", directory.nameOf(voter), "its public key is unusable: " + e.getMessage());
+      return null;
+    }
   }
 }

@@ -6,12 +6,9 @@ import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.ClusterCa;
-import io.weft.security.identity.KeyPairs;
 import io.weft.security.identity.NodeId;
-import java.security.InvalidKeyException;
-import java.security.cert.CertificateEncodingException;
+import io.weft.security.identity.Pem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -162,19 +159,15 @@ final class EngineKeeper {
     }
     genesisAsked = true;
     var identity = context.options.identity();
-    try {
-      registrar.submit(
-          new RegistryCommand.CreateGenesis(
-              identity.cluster(),
-              Blob.of(identity.caCertificate().getEncoded()),
-              context.self,
-              identity.name(),
-              founding.wrappedCaKey(),
-              founding.quarantineMillis()),
-          new Ignored<>(() -> genesisAsked = false));
-    } catch (CertificateEncodingException e) {
-      throw new IllegalStateException("a CA certificate that was read has an encoding", e);
-    }
+    registrar.submit(
+        new RegistryCommand.CreateGenesis(
+            identity.cluster(),
+            Blob.of(Pem.der(identity.caCertificate())),
+            context.self,
+            identity.name(),
+            founding.wrappedCaKey(),
+            founding.quarantineMillis()),
+        new Ignored<>(() -> genesisAsked = false));
   }
 
   /** Every host's part: be what the registry says. */
@@ -262,22 +255,13 @@ final class EngineKeeper {
       return;
     }
     for (NodeId voter : view.wantedVoters()) {
-      byte[] key = directory.publicKey(voter);
-      if (key == null || view.wrappedCaKey(voter).isPresent()) {
-        continue;
-      }
-      try {
-        var publicKey = KeyPairs.publicKey(key);
-        if (NodeId.of(publicKey).equals(voter)) {
-          asked = true;
-          registrar.submit(
-              new RegistryCommand.StoreWrappedCaKey(voter, Blob.of(CaCustody.wrap(ca, publicKey))),
-              new Ignored<>(() -> asked = false));
-          return;
-        }
-      } catch (InvalidKeyException | IllegalArgumentException e) {
-        context.event(
-            "ca-refused", directory.nameOf(voter), "its public key is unusable: " + e.getMessage());
+      Blob key = view.wrappedCaKey(voter).isPresent() ? null : authority.sealed(ca, voter);
+      if (key != null) {
+        asked = true;
+        registrar.submit(
+            new RegistryCommand.StoreWrappedCaKey(voter, key, view.caRotation().number()),
+            new Ignored<>(() -> asked = false));
+        return;
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.weft.overlay.agent;
 
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ final class HostContext {
   final NodeId self;
   final RandomGenerator random;
 
+  /** As the options have it, but for what rotations of the CA have changed since. */
+  NodeIdentity identity;
+
   private @Nullable HostEffects out;
   private long nowNanos;
   private boolean planStale = true;
@@ -24,6 +28,7 @@ final class HostContext {
   HostContext(HostOptions options, RandomGenerator random) {
     this.options = options;
     this.self = options.identity().id();
+    this.identity = options.identity();
     this.random = random;
   }
 

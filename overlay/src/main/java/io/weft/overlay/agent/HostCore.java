@@ -24,6 +24,7 @@ import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.KeyExchange;
 import io.weft.security.tunnel.TunnelKeyStatus;
@@ -55,6 +56,7 @@ public final class HostCore {
   private final GossipDesk gossipDesk;
   private final KeyringDesk keyringDesk;
   private final KeyRotation rotation;
+  private final CaDesk caDesk;
   private final Directory directory;
   private final PeerBook peerBook;
   private final Links links;
@@ -135,7 +137,8 @@ public final class HostCore {
     keyringDesk = new KeyringDesk(context, keyring, directory, links, mirror, registrar);
     rotation = new KeyRotation(context, directory, voters, mirror, registrar, keyringDesk);
     gossipDesk = new GossipDesk(context, keyring, gossip, links, this::gossipEvent, this::isCut);
-    Authority authority = new Authority(context, mirror);
+    Authority authority = new Authority(context, directory, mirror);
+    caDesk = new CaDesk(context, links, voters, mirror, registrar, authority);
     feed =
         new RegistryFeed(
             context,
@@ -172,7 +175,7 @@ public final class HostCore {
         new JoinDesk(context, directory, links, voters, mirror, registrar, authority, keyringDesk);
     departure = new Departure(context, voters, mirror, registrar, this::gossipStep, endpoints);
     comeback = new Comeback(context, mirror, registrar, endpoints, departure, this::gossipStep);
-    orders = new HostOrders(context, directory, voters, mirror, registrar);
+    orders = new HostOrders(context, directory, voters, mirror, registrar, authority);
     users = new UserDesk(context, this::gossipStep);
     reception =
         new Reception(
@@ -184,6 +187,7 @@ public final class HostCore {
             feed,
             keeper,
             keyringDesk,
+            caDesk,
             tunnels,
             joins,
             this::gossipStep);
@@ -250,6 +254,7 @@ public final class HostCore {
       case HostInput.Leave l -> leave(l.reply());
       case HostInput.SetVoterPolicy s -> orders.setVoterPolicy(s.policy(), s.reply());
       case HostInput.RevokeHost r -> orders.revoke(r.host(), r.reply());
+      case HostInput.RotateCa r -> orders.rotateCa(r.next(), r.reply());
       case HostInput.RemoveHost r -> orders.remove(r.host(), r.reply());
     }
   }
@@ -381,6 +386,7 @@ public final class HostCore {
     }
     keyringDesk.runDue();
     rotation.runDue();
+    caDesk.runDue();
     keeper.runDue();
     registrar.runDue();
     feed.runDue();
@@ -429,13 +435,18 @@ public final class HostCore {
   public long nextDeadlineNanos() {
     long next = Math.min(gossip.nextDeadlineNanos(), links.core().nextDeadlineNanos());
     next = Math.min(next, tunnels.nextDeadlineNanos());
-    next = Math.min(next, keeper.nextDeadlineNanos());
+    next = Math.min(next, Math.min(keeper.nextDeadlineNanos(), caDesk.nextDeadlineNanos()));
     next = Math.min(next, Math.min(keyringDesk.nextDeadlineNanos(), rotation.nextDeadlineNanos()));
     next = Math.min(next, registrar.nextDeadlineNanos());
     next = Math.min(next, feed.nextDeadlineNanos());
     next = Math.min(next, Math.min(joins.nextDeadlineNanos(), holdings.nextDeadlineNanos()));
     next = Math.min(next, Math.min(comeback.nextDeadlineNanos(), takeover.nextDeadlineNanos()));
     return Math.min(next, Math.min(endpoints.nextDeadlineNanos(), departure.nextDeadlineNanos()));
+  }
+
+  /** This host's certificate and the CAs that it believes, as they are now. */
+  public NodeIdentity identity() {
+    return context.identity;
   }
 
   /** This host as a member. */

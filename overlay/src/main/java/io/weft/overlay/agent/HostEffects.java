@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.List;
@@ -67,6 +68,16 @@ public interface HostEffects {
    * @return whether it is durable; if not, this host goes on with the one it had
    */
   boolean saveGossipKeys(GossipKeys keys);
+
+  /**
+   * Keeps this host's certificate and the CAs that it believes, after the registry's copy, and has
+   * new links use them.
+   *
+   * @return whether they are durable; if not, this host goes on with those it had
+   */
+  default boolean saveIdentity(NodeIdentity identity) {
+    return false;
+  }
 
   /**
    * Keeps where the other members are, for a start without seeds.

@@ -8,6 +8,7 @@ import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import java.net.InetAddress;
@@ -139,6 +140,11 @@ public sealed interface HostInput {
 
   /** Shut a host out for good; asked of a voter. */
   record RevokeHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
+
+  /**
+   * Put this CA in the place of the present one; asked of a voter, answered when that has begun.
+   */
+  record RotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /** Make an endpoint on this host. */
   record Attach(AttachOrder order, Reply<LocalEndpoint> reply) implements HostInput {}

@@ -2,14 +2,18 @@ package io.weft.overlay.agent;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.Pem;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,7 @@ final class HostOrders {
   private final Voters voters;
   private final RegistryMirror mirror;
   private final Registrar registrar;
+  private final Authority authority;
   private long acquaintedNanos;
 
   HostOrders(
@@ -33,12 +38,14 @@ final class HostOrders {
       Directory directory,
       Voters voters,
       RegistryMirror mirror,
-      Registrar registrar) {
+      Registrar registrar,
+      Authority authority) {
     this.context = context;
     this.directory = directory;
     this.voters = voters;
     this.mirror = mirror;
     this.registrar = registrar;
+    this.authority = authority;
   }
 
   void start() {
@@ -79,6 +86,42 @@ final class HostOrders {
         : ("without %s the registry would have no majority, as only %s of %d voters would be alive;"
                 + " start the others first, or name those that are left with 'weft voters set'")
             .formatted(name(host), names(left), all.size());
+  }
+
+  void rotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) {
+    RegistryView view = mirror.view();
+    ClusterCa present = authority.ca();
+    String wrong = noVoter("replaces the CA");
+    wrong = wrong != null ? wrong : notAllHere();
+    if (wrong != null || present == null) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              wrong != null ? wrong : "this host does not hold the CA's key; ask another voter"));
+      return;
+    }
+    TreeMap<NodeId, Blob> keys = new TreeMap<>();
+    view.wantedVoters()
+        .forEach(voter -> keys.computeIfAbsent(voter, id -> authority.sealed(next, id)));
+    registrar.submit(
+        new RegistryCommand.RotateCa(
+            view.caRotation().number() + 1,
+            Blob.of(Pem.der(next.certificate())),
+            Blob.of(present.vouch(CaDesk.endorsement(next.certificate()))),
+            keys),
+        reply);
+  }
+
+  private @Nullable String notAllHere() {
+    List<NodeId> away =
+        mirror.view().hosts().stream()
+            .filter(host -> host.state() == HostState.ACTIVE && !isHere(host.id()))
+            .map(Host::id)
+            .toList();
+    return away.isEmpty()
+        ? null
+        : "every host needs a new certificate, and %s cannot be reached: start them, or 'weft node remove' them"
+            .formatted(names(away));
   }
 
   private void submit(

@@ -29,10 +29,13 @@ final class OpenOutcome {
           "'weft leases' shows if the host's blocks are fenced, and asking again does no harm";
       case RegistryCommand.SetVoterPolicy _ ->
           "'weft voters' shows if it is so, and asking again does no harm";
-      case RegistryCommand.InstallGossipKey _ ->
+      case RegistryCommand.CreateService _, RegistryCommand.RemoveService _ ->
+          "'weft service ls' shows it, and asking again does no harm";
+      case RegistryCommand.InstallGossipKey _, RegistryCommand.RotateCa _ ->
           "'weft keys' shows if a rotation is under way, and asking again cannot make two";
       case RegistryCommand.RevokeToken _,
           RegistryCommand.Barrier _,
+          RegistryCommand.FollowCa _,
           RegistryCommand.CreateGenesis _,
           RegistryCommand.RegisterHost _,
           RegistryCommand.SetWantedVoters _,

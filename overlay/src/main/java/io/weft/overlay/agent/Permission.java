@@ -50,6 +50,9 @@ final class Permission {
           case RegistryCommand.SetWantedVoters c -> active && voter;
           case RegistryCommand.SetVoterPolicy c -> active && voter;
           case RegistryCommand.StoreWrappedCaKey c -> active && signs;
+          case RegistryCommand.RotateCa c -> active && voter;
+          case RegistryCommand.FollowCa c -> c.host().equals(from);
+          case RegistryCommand.CreateService _, RegistryCommand.RemoveService _ -> active;
           case RegistryCommand.FenceHost c -> active && voter;
           case RegistryCommand.RevokeHost c -> active && voter;
           case RegistryCommand.InstallGossipKey c -> active;

@@ -22,6 +22,7 @@ final class Reception {
   private final RegistryFeed feed;
   private final EngineKeeper keeper;
   private final KeyringDesk keyringDesk;
+  private final CaDesk caDesk;
   private final TunnelDesk tunnels;
   private final JoinDesk joins;
   private final Consumer<GossipInput> gossip;
@@ -36,6 +37,7 @@ final class Reception {
       RegistryFeed feed,
       EngineKeeper keeper,
       KeyringDesk keyringDesk,
+      CaDesk caDesk,
       TunnelDesk tunnels,
       JoinDesk joins,
       Consumer<GossipInput> gossip) {
@@ -47,6 +49,7 @@ final class Reception {
     this.feed = feed;
     this.keeper = keeper;
     this.keyringDesk = keyringDesk;
+    this.caDesk = caDesk;
     this.tunnels = tunnels;
     this.joins = joins;
     this.gossip = gossip;
@@ -132,6 +135,8 @@ final class Reception {
           rejected.merge("MALFORMED_KEYRING", 1L, Long::sum);
         }
       }
+      case RENEWAL_REQUEST -> caDesk.asked(peer, message.getRenewalRequest().toByteArray());
+      case RENEWAL -> caDesk.renewed(message.getRenewal().toByteArray());
       case BODY_NOT_SET -> {}
     }
   }

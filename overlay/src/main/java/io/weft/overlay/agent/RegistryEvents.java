@@ -40,7 +40,9 @@ final class RegistryEvents {
           context.event(
               "lease-released", c.address().toString(), "no endpoint of its host has it any more");
       case RegistryCommand.ReclaimBlocks c -> reclaimed(context, c, done);
-      case RegistryCommand.RestoreState _, RegistryCommand.Barrier _ -> {}
+      case RegistryCommand.RestoreState _,
+          RegistryCommand.Barrier _,
+          RegistryCommand.FollowCa _ -> {}
       case RegistryCommand.ReleaseHost c ->
           context.event("lease-released", c.host().shortForm(), "the host leaves");
       case RegistryCommand.FenceHost c ->
@@ -54,6 +56,12 @@ final class RegistryEvents {
           context.event("voters-policy", policy(c.policy()), "by request");
       case RegistryCommand.StoreWrappedCaKey c ->
           context.event("ca-key-shared", c.voter().shortForm(), "it is a voter");
+      case RegistryCommand.RotateCa c ->
+          context.event("ca-replaced", "rotation " + c.number(), "by request");
+      case RegistryCommand.CreateService c ->
+          context.event("service-created", c.name(), "by request");
+      case RegistryCommand.RemoveService c ->
+          context.event("service-removed", c.name(), "by request");
       case RegistryCommand.RevokeHost c ->
           context.event("host-revoked", c.host().shortForm(), "by request");
       case RegistryCommand.InstallGossipKey c ->

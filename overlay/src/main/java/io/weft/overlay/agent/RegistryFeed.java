@@ -344,10 +344,9 @@ final class RegistryFeed {
    * takes everything that hosts know of the registry: no member may do so on its own.
    */
   private boolean isProven(StateSnapshot message, byte[] state) {
-    return ClusterCa.vouched(
-        context.options.identity().caCertificate(),
-        NewEra.statement(message.getIndex(), state),
-        message.getProof().toByteArray());
+    String statement = NewEra.statement(message.getIndex(), state);
+    return context.identity.believed().stream()
+        .anyMatch(ca -> ClusterCa.vouched(ca, statement, message.getProof().toByteArray()));
   }
 
   void linkDown(NodeId peer) {

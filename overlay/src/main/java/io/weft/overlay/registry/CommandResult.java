@@ -38,6 +38,9 @@ public sealed interface CommandResult {
   /** Of CreateGenesis, RegisterHost, UseToken, RevokeHost. */
   record HostAnswer(Host host) implements Answer {}
 
+  /** Of CreateService and RemoveService. */
+  record ServiceAnswer(Service service) implements Answer {}
+
   /** Of CreateToken and RevokeToken. */
   record TokenAnswer(Token token) implements Answer {}
 }

@@ -67,7 +67,7 @@ final class HostRules {
       return new Refused(
           RefusalCode.LIMIT, "the registry holds %d hosts already".formatted(data.hosts.size()));
     }
-    return null;
+    return known != null && known.state() == HostState.ACTIVE ? null : CaRules.underWay(data);
   }
 
   static Host put(RegistryData data, NodeId id, String name, HostState state) {
@@ -126,6 +126,7 @@ final class HostRules {
       throw new AssertionError("checked before: " + id);
     }
     put(data, id, known.name(), hostState);
+    data.caRotation = data.caRotation.followedBy(id, true); // it is waited for no more
     List<Lease> given = new ArrayList<>();
     for (Lease lease : data.heldBy(id, null)) {
       given.add(data.rest(lease, leaseState));

@@ -187,6 +187,7 @@ final class NetworkRules {
     for (Lease lease : data.leases.of(network.id(), LeaseState.LEASED)) {
       data.rest(lease, LeaseState.QUARANTINED);
     }
+    data.services.values().removeIf(service -> service.network().equals(network.name()));
     return new Done(new NetworkAnswer(network));
   }
 }

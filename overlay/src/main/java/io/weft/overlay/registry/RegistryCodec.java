@@ -1,12 +1,15 @@
 package io.weft.overlay.registry;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryCommand.Barrier;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand.CreateService;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
 import io.weft.overlay.registry.RegistryCommand.FenceHost;
+import io.weft.overlay.registry.RegistryCommand.FollowCa;
 import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
@@ -16,9 +19,11 @@ import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
 import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
 import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemoveService;
 import io.weft.overlay.registry.RegistryCommand.RestoreState;
 import io.weft.overlay.registry.RegistryCommand.RevokeHost;
 import io.weft.overlay.registry.RegistryCommand.RevokeToken;
+import io.weft.overlay.registry.RegistryCommand.RotateCa;
 import io.weft.overlay.registry.RegistryCommand.SetVoterPolicy;
 import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
 import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
@@ -110,7 +115,28 @@ public final class RegistryCodec {
           envelope
               .getStoreWrappedCaKeyBuilder()
               .setVoter(ProtoValues.node(c.voter()))
-              .setWrapped(ProtoValues.bytes(c.wrapped()));
+              .setWrapped(ProtoValues.bytes(c.wrapped()))
+              .setRotation(c.rotation());
+      case RotateCa c ->
+          envelope
+              .getRotateCaBuilder()
+              .setNumber(c.number())
+              .setCertificate(ProtoValues.bytes(c.certificate()))
+              .setEndorsement(ProtoValues.bytes(c.endorsement()))
+              .addAllKeys(StateCodec.caKeys(c.keys()));
+      case FollowCa c ->
+          envelope
+              .getFollowCaBuilder()
+              .setNumber(c.number())
+              .setHost(ProtoValues.node(c.host()))
+              .setRenewed(c.renewed());
+      case CreateService c ->
+          envelope
+              .getCreateServiceBuilder()
+              .setName(c.name())
+              .setNetwork(c.network())
+              .setIp(c.address() == null ? ByteString.EMPTY : ProtoValues.ip(c.address()));
+      case RemoveService c -> envelope.getRemoveServiceBuilder().setName(c.name());
       case RevokeHost c -> envelope.getRevokeHostBuilder().setHost(ProtoValues.node(c.host()));
       case InstallGossipKey c ->
           envelope
@@ -236,8 +262,26 @@ public final class RegistryCodec {
       case STORE_WRAPPED_CA_KEY -> {
         var c = envelope.getStoreWrappedCaKey();
         yield new StoreWrappedCaKey(
-            ProtoValues.node(c.getVoter()), ProtoValues.blob(c.getWrapped()));
+            ProtoValues.node(c.getVoter()), ProtoValues.blob(c.getWrapped()), c.getRotation());
       }
+      case ROTATE_CA -> {
+        var c = envelope.getRotateCa();
+        yield new RotateCa(
+            c.getNumber(),
+            ProtoValues.blob(c.getCertificate()),
+            ProtoValues.blob(c.getEndorsement()),
+            StateCodec.caKeys(c.getKeysList()));
+      }
+      case FOLLOW_CA -> {
+        var c = envelope.getFollowCa();
+        yield new FollowCa(c.getNumber(), ProtoValues.node(c.getHost()), c.getRenewed());
+      }
+      case CREATE_SERVICE -> {
+        var c = envelope.getCreateService();
+        yield new CreateService(
+            c.getName(), c.getNetwork(), c.getIp().isEmpty() ? null : ProtoValues.ip(c.getIp()));
+      }
+      case REMOVE_SERVICE -> new RemoveService(envelope.getRemoveService().getName());
       case REVOKE_HOST -> new RevokeHost(ProtoValues.node(envelope.getRevokeHost().getHost()));
       case INSTALL_GOSSIP_KEY -> {
         var c = envelope.getInstallGossipKey();

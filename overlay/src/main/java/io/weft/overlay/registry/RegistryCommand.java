@@ -3,7 +3,10 @@ package io.weft.overlay.registry;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.security.identity.NodeId;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What can be asked of the registry. Each is applied by every voter, in the log's order. */
@@ -157,8 +160,44 @@ public sealed interface RegistryCommand {
   /** What the leader has to heed when it chooses voters. */
   record SetVoterPolicy(VoterPolicy policy) implements RegistryCommand {}
 
-  /** Keeps the CA's private key, sealed to this voter's identity key. */
-  record StoreWrappedCaKey(NodeId voter, Blob wrapped) implements RegistryCommand {}
+  /**
+   * Keeps the CA's private key, sealed to this voter's identity key.
+   *
+   * @param rotation which CA's, see {@link CaRotation#number}
+   */
+  record StoreWrappedCaKey(NodeId voter, Blob wrapped, int rotation) implements RegistryCommand {}
+
+  /**
+   * Begins a {@link CaRotation}: from now on this is the CA. Join tokens are void.
+   *
+   * @param certificate DER
+   * @param keys its private key, sealed to each wanted voter
+   */
+  record RotateCa(int number, Blob certificate, Blob endorsement, SortedMap<NodeId, Blob> keys)
+      implements RegistryCommand {
+    /** Copies the map. */
+    public RotateCa {
+      keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+    }
+  }
+
+  /**
+   * A host believes the CA of this rotation, also after a crash.
+   *
+   * @param renewed whether it shows a certificate of it, too
+   */
+  record FollowCa(int number, NodeId host, boolean renewed) implements RegistryCommand {}
+
+  /**
+   * Gives a {@link Service} its address.
+   *
+   * @param address of the network's reserved part, or null: the lowest that is free
+   */
+  record CreateService(String name, String network, @Nullable IpAddress address)
+      implements RegistryCommand {}
+
+  /** Takes a service's name from its address, which no endpoint may have. */
+  record RemoveService(String name) implements RegistryCommand {}
 
   /**
    * Begins a rotation of the gossip key: from now on this one is accepted beside the one in use.

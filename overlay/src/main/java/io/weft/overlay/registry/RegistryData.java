@@ -52,6 +52,8 @@ final class RegistryData {
   final TreeSet<NodeId> wantedVoters = new TreeSet<>();
   VoterPolicy voterPolicy = VoterPolicy.AUTOMATIC;
   final TreeMap<NodeId, Blob> wrappedCaKeys = new TreeMap<>();
+  CaRotation caRotation = CaRotation.NONE;
+  final TreeMap<String, Service> services = new TreeMap<>();
   GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   final LinkedHashMap<Blob, Blob> remembered = new LinkedHashMap<>();
 

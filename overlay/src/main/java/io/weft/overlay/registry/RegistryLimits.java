@@ -50,6 +50,9 @@ public final class RegistryLimits {
   /** Networks at once. */
   public static final int MAX_NETWORKS = 16_384;
 
+  /** Services at once. */
+  public static final int MAX_SERVICES = 4096;
+
   /** Hosts known at once, departed ones included. */
   public static final int MAX_HOSTS = 16_384;
 

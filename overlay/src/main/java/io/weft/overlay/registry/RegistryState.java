@@ -7,8 +7,10 @@ import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.RegistryCommand.Barrier;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand.CreateService;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
 import io.weft.overlay.registry.RegistryCommand.FenceHost;
+import io.weft.overlay.registry.RegistryCommand.FollowCa;
 import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
@@ -18,9 +20,11 @@ import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
 import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
 import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemoveService;
 import io.weft.overlay.registry.RegistryCommand.RestoreState;
 import io.weft.overlay.registry.RegistryCommand.RevokeHost;
 import io.weft.overlay.registry.RegistryCommand.RevokeToken;
+import io.weft.overlay.registry.RegistryCommand.RotateCa;
 import io.weft.overlay.registry.RegistryCommand.SetVoterPolicy;
 import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
 import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
@@ -108,6 +112,10 @@ public final class RegistryState implements RegistryView {
       case SetWantedVoters c -> VoterRules.setVoters(data, c);
       case SetVoterPolicy c -> VoterRules.setPolicy(data, c);
       case StoreWrappedCaKey c -> VoterRules.storeCaKey(data, c);
+      case RotateCa c -> CaRules.rotate(data, c);
+      case FollowCa c -> CaRules.follow(data, c);
+      case CreateService c -> ServiceRules.create(data, c);
+      case RemoveService c -> ServiceRules.remove(data, c);
       case RevokeHost c -> HostRules.revoke(data, c);
       case InstallGossipKey c -> KeyRules.install(data, c);
       case UseGossipKey c -> KeyRules.use(data, c);
@@ -261,6 +269,21 @@ public final class RegistryState implements RegistryView {
   @Override
   public Optional<Blob> caCertificate() {
     return Optional.ofNullable(data.caCertificate);
+  }
+
+  @Override
+  public CaRotation caRotation() {
+    return data.caRotation;
+  }
+
+  @Override
+  public List<Service> services() {
+    return List.copyOf(data.services.values());
+  }
+
+  @Override
+  public Optional<NodeId> holder(Service service) {
+    return ServiceRules.holder(data, service);
   }
 
   @Override

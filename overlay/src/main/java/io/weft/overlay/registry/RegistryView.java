@@ -69,6 +69,15 @@ public interface RegistryView {
   /** The public part of the cluster's CA, DER. */
   Optional<Blob> caCertificate();
 
+  /** The latest replacement of the CA. */
+  CaRotation caRotation();
+
+  /** All services, by name. */
+  List<Service> services();
+
+  /** The host that has leased a service's address. */
+  Optional<NodeId> holder(Service service);
+
   /** The CA's private key, sealed to this voter. */
   Optional<Blob> wrappedCaKey(NodeId voter);
 

@@ -42,14 +42,9 @@ final class ReservedRules {
     if (network == null) {
       return Refusals.noNetwork(c.network());
     }
-    if (!network.reserves(c.address())
-        || LocalAddresses.isNeverGiven(network.subnet(), c.address())) {
-      return Refusals.invalid(
-          "%s is no address that can be asked for: network '%s' reserves %s"
-              .formatted(
-                  c.address(),
-                  network.name(),
-                  network.reserved() == null ? "none" : network.reserved()));
+    bad = askable(network, c.address());
+    if (bad != null) {
+      return bad;
     }
     Lease known = data.leases.at(network.id(), c.address()).orElse(null);
     if (known != null && !known.holder().equals(c.host())) {
@@ -74,6 +69,18 @@ final class ReservedRules {
             0);
     data.leases.put(lease);
     return new Done(new LeaseAnswer(List.of(lease)));
+  }
+
+  /** Why nobody can ask for this address, or null. */
+  static @Nullable Refused askable(Network network, IpAddress address) {
+    return network.reserves(address) && !LocalAddresses.isNeverGiven(network.subnet(), address)
+        ? null
+        : Refusals.invalid(
+            "%s is no address that can be asked for: network '%s' reserves %s"
+                .formatted(
+                    address,
+                    network.name(),
+                    network.reserved() == null ? "none" : network.reserved()));
   }
 
   private static Refused taken(RegistryData data, Lease lease) {

@@ -7,6 +7,7 @@ import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.NetworkAnswer;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.CommandResult.ServiceAnswer;
 import io.weft.overlay.registry.CommandResult.TokenAnswer;
 import io.weft.overlay.registry.proto.LeaseList;
 import io.weft.overlay.registry.proto.Result;
@@ -35,6 +36,7 @@ public final class ResultCodec {
       case LeaseAnswer(List<Lease> leases) ->
           done.setLeases(
               LeaseList.newBuilder().addAllLeases(leases.stream().map(StateCodec::lease).toList()));
+      case ServiceAnswer(Service service) -> done.setService(StateCodec.service(service));
       case HostAnswer(Host host) -> done.setHost(StateCodec.host(host));
       case TokenAnswer(Token token) -> done.setToken(StateCodec.token(token));
     }
@@ -68,6 +70,7 @@ public final class ResultCodec {
         }
         yield new LeaseAnswer(leases);
       }
+      case SERVICE -> new ServiceAnswer(StateCodec.service(done.getService()));
       case HOST -> new HostAnswer(StateCodec.host(done.getHost()));
       case TOKEN -> new TokenAnswer(StateCodec.token(done.getToken()));
       case ANSWER_NOT_SET -> new Nothing();

@@ -6,7 +6,6 @@ import io.weft.overlay.registry.NetworkTable.Retired;
 import io.weft.overlay.registry.proto.Remembered;
 import io.weft.overlay.registry.proto.RetiredNetwork;
 import io.weft.overlay.registry.proto.Snapshot;
-import io.weft.overlay.registry.proto.StoreWrappedCaKey;
 
 /**
  * The whole state as bytes: versioned, and in one order, so that equal states are equal bytes.
@@ -23,7 +22,8 @@ final class SnapshotCodec {
   /** With networks that have reserved addresses. */
   private static final int FORMAT_WITH_RESERVED = 3;
 
-  private static final int LAST_FORMAT = FORMAT_WITH_RESERVED;
+  /** With services, and a CA that was replaced. */
+  private static final int LAST_FORMAT = 4;
 
   private SnapshotCodec() {}
 
@@ -54,12 +54,11 @@ final class SnapshotCodec {
     data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
     data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
     data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));
-    data.wrappedCaKeys.forEach(
-        (voter, wrapped) ->
-            snapshot.addWrappedCaKeys(
-                StoreWrappedCaKey.newBuilder()
-                    .setVoter(ProtoValues.node(voter))
-                    .setWrapped(ProtoValues.bytes(wrapped))));
+    snapshot.addAllWrappedCaKeys(StateCodec.caKeys(data.wrappedCaKeys));
+    if (data.caRotation.number() > 0) {
+      snapshot.setCaRotation(StateCodec.caRotation(data.caRotation));
+    }
+    data.services.values().forEach(s -> snapshot.addServices(StateCodec.service(s)));
     data.remembered.forEach(
         (key, result) ->
             snapshot.addRemembered(
@@ -76,6 +75,9 @@ final class SnapshotCodec {
   }
 
   private static int formatOf(RegistryData data) {
+    if (!data.services.isEmpty() || data.caRotation.number() > 0) {
+      return LAST_FORMAT;
+    }
     if (data.networks.all().stream().anyMatch(n -> n.reserved() != null)
         || data.networks.retired().stream().anyMatch(r -> r.network().reserved() != null)) {
       return FORMAT_WITH_RESERVED;
@@ -130,9 +132,10 @@ final class SnapshotCodec {
       data.tokens.put(token.id(), token);
     }
     data.wantedVoters.addAll(ProtoValues.nodes(snapshot.getWantedVotersList()));
-    for (var proto : snapshot.getWrappedCaKeysList()) {
-      data.wrappedCaKeys.put(
-          ProtoValues.node(proto.getVoter()), ProtoValues.blob(proto.getWrapped()));
+    data.wrappedCaKeys.putAll(StateCodec.caKeys(snapshot.getWrappedCaKeysList()));
+    data.caRotation = StateCodec.caRotation(snapshot.getCaRotation());
+    for (var proto : snapshot.getServicesList()) {
+      data.services.put(proto.getName(), StateCodec.service(proto));
     }
     for (var proto : snapshot.getRememberedList()) {
       data.remembered.put(

@@ -2,6 +2,10 @@ package io.weft.overlay.registry;
 
 import io.weft.overlay.registry.proto.HostState;
 import io.weft.overlay.registry.proto.InstallGossipKey;
+import io.weft.overlay.registry.proto.StoreWrappedCaKey;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -166,5 +170,58 @@ final class StateCodec {
       throw new MalformedRegistryException("the gossip key in use is not among those accepted");
     }
     return new GossipEpochs(e.getRevision(), accepted, e.getUsed(), e.getNewest());
+  }
+
+  static List<StoreWrappedCaKey> caKeys(SortedMap<NodeId, Blob> keys) {
+    return keys.entrySet().stream()
+        .map(
+            key ->
+                StoreWrappedCaKey.newBuilder()
+                    .setVoter(ProtoValues.node(key.getKey()))
+                    .setWrapped(ProtoValues.bytes(key.getValue()))
+                    .build())
+        .toList();
+  }
+
+  static SortedMap<NodeId, Blob> caKeys(List<StoreWrappedCaKey> encoded)
+      throws MalformedRegistryException {
+    TreeMap<NodeId, Blob> keys = new TreeMap<>();
+    for (StoreWrappedCaKey key : encoded) {
+      keys.put(ProtoValues.node(key.getVoter()), ProtoValues.blob(key.getWrapped()));
+    }
+    return keys;
+  }
+
+  static io.weft.overlay.registry.proto.CaRotation caRotation(CaRotation r) {
+    return io.weft.overlay.registry.proto.CaRotation.newBuilder()
+        .setNumber(r.number())
+        .setFormer(ProtoValues.bytes(r.former()))
+        .setEndorsement(ProtoValues.bytes(r.endorsement()))
+        .addAllUnaware(r.unaware().stream().map(ProtoValues::node).toList())
+        .addAllUnrenewed(r.unrenewed().stream().map(ProtoValues::node).toList())
+        .build();
+  }
+
+  static CaRotation caRotation(io.weft.overlay.registry.proto.CaRotation r)
+      throws MalformedRegistryException {
+    return new CaRotation(
+        r.getNumber(),
+        ProtoValues.blob(r.getFormer()),
+        ProtoValues.blob(r.getEndorsement()),
+        ProtoValues.nodes(r.getUnawareList()),
+        ProtoValues.nodes(r.getUnrenewedList()));
+  }
+
+  static io.weft.overlay.registry.proto.Service service(Service s) {
+    return io.weft.overlay.registry.proto.Service.newBuilder()
+        .setName(s.name())
+        .setNetwork(s.network())
+        .setIp(ProtoValues.ip(s.address()))
+        .build();
+  }
+
+  static Service service(io.weft.overlay.registry.proto.Service s)
+      throws MalformedRegistryException {
+    return new Service(s.getName(), s.getNetwork(), ProtoValues.ip(s.getIp()));
   }
 }

@@ -17,7 +17,8 @@ final class TokenRules {
   private TokenRules() {}
 
   static CommandResult create(RegistryData data, CreateToken c) {
-    Refused bad = Refusals.tokenId(c.id());
+    Refused bad = CaRules.underWay(data);
+    bad = bad != null ? bad : Refusals.tokenId(c.id());
     bad = bad != null ? bad : Refusals.blob("the secret's hash", c.secretHash());
     if (bad != null) {
       return bad;

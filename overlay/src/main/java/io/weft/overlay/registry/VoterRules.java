@@ -79,6 +79,9 @@ final class VoterRules {
     if (bad != null) {
       return bad;
     }
+    if (c.rotation() != data.caRotation.number()) {
+      return new Refused(RefusalCode.CONFLICT, "that is the key of a CA that was replaced");
+    }
     data.wrappedCaKeys.put(c.voter(), c.wrapped());
     withdrawCaKeys(data);
     return new Done(new Nothing());

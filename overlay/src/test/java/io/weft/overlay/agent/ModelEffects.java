@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.registry.Blob;
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -201,6 +202,14 @@ final class ModelEffects implements HostEffects {
     }
     host.savedKeys = keys;
     return true;
+  }
+
+  @Override
+  public boolean saveIdentity(NodeIdentity identity) {
+    if (!host.diskFull) {
+      host.identity = identity;
+    }
+    return !host.diskFull;
   }
 
   @Override

@@ -146,6 +146,9 @@ final class ModelNetwork {
           if (target == null || isCut(from.number, target.number)) {
             clock.afterMillis(
                 500, () -> from.putIn(life, new HostInput.DialFailed(linkId, "timed out")));
+          } else if (!from.identity.believes(target.identity.caFingerprint())
+              || !target.identity.believes(from.identity.caFingerprint())) {
+            from.put(new HostInput.DialFailed(linkId, "of another CA"));
           } else if (expected != null && !expected.equals(target.id)) {
             from.put(new HostInput.DialFailed(linkId, "another host answered"));
           } else {

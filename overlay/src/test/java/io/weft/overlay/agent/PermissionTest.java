@@ -12,6 +12,7 @@ import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,7 @@ class PermissionTest {
     assertThat(whoMay(new RegistryCommand.RegisterHost(CLIENT, "x"))).containsExactly(CLIENT);
     assertThat(whoMay(new RegistryCommand.RegisterHost(STRANGER, "x"))).containsExactly(STRANGER);
     assertThat(whoMay(new RegistryCommand.ReleaseHost(CLIENT))).containsExactly(CLIENT);
+    assertThat(whoMay(new RegistryCommand.FollowCa(1, CLIENT, true))).containsExactly(CLIENT);
     assertThat(whoMay(lease(CLIENT))).containsExactly(CLIENT);
     assertThat(whoMay(lease(LEFT))).as("a host that has left leases nothing").isEmpty();
     assertThat(whoMay(lease(STRANGER))).isEmpty();
@@ -90,8 +92,9 @@ class PermissionTest {
             new RegistryCommand.UseToken("t", BLOB, STRANGER, "x"),
             new RegistryCommand.SetWantedVoters(List.of(CLIENT)),
             new RegistryCommand.SetVoterPolicy(VoterPolicy.AUTOMATIC),
-            new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB),
+            new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB, 0),
             new RegistryCommand.FenceHost(CLIENT),
+            new RegistryCommand.RotateCa(1, BLOB, BLOB, new TreeMap<>()),
             new RegistryCommand.UseGossipKey(2),
             new RegistryCommand.RemoveGossipKey(1),
             new RegistryCommand.RevokeHost(CLIENT))) {
@@ -103,12 +106,12 @@ class PermissionTest {
   @Test
   void whoVotesNoMoreButHoldsTheKeyOfTheCaLetsHostsInAndPassesItOn() {
     apply(new RegistryCommand.SetWantedVoters(List.of(CLIENT)));
-    assertThat(whoMay(new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB)))
+    assertThat(whoMay(new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB, 0)))
         .containsExactly(VOTER, CLIENT);
     assertThat(whoMay(new RegistryCommand.UseToken("t", BLOB, STRANGER, "x")))
         .containsExactly(VOTER, CLIENT);
     assertThat(whoMay(new RegistryCommand.FenceHost(VOTER))).containsExactly(CLIENT);
-    apply(new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB));
+    apply(new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB, 0));
     assertThat(whoMay(new RegistryCommand.UseToken("t", BLOB, STRANGER, "x")))
         .containsExactly(CLIENT);
   }

@@ -35,12 +35,12 @@ final class SimHost {
   final HostWorld world;
   final int number;
   final NodeId id;
-  final NodeIdentity identity;
   final Path engineDirectory;
   PeerAddress address;
   boolean founds;
 
   // What outlives the process.
+  NodeIdentity identity;
   LocalState saved = LocalState.NONE;
   HostOptions.@Nullable SavedRegistry savedRegistry;
   final List<KnownPeer> peers = new ArrayList<>();

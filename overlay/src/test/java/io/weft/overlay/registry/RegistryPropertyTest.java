@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand.CreateService;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
 import io.weft.overlay.registry.RegistryCommand.FenceHost;
 import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
@@ -13,6 +14,7 @@ import io.weft.overlay.registry.RegistryCommand.RegisterHost;
 import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
 import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemoveService;
 import io.weft.overlay.registry.RegistryCommand.RevokeHost;
 import io.weft.overlay.registry.RegistryCommand.SetVoterPolicy;
 import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
@@ -67,11 +69,13 @@ class RegistryPropertyTest {
     Arbitrary<RegistryCommand> others =
         Arbitraries.oneOf(
             networks.map(RemoveNetwork::new),
+            networks.map(n -> new CreateService(n, "b", null)),
+            networks.map(RemoveService::new),
             hosts.map(h -> new UseToken("t", Commands.HASH, Commands.host(h), "h" + h)),
             hosts.map(h -> new SetWantedVoters(List.of(Commands.host(h)))),
             hosts.map(
                 h -> new SetVoterPolicy(new VoterPolicy(0, 60_000, List.of(Commands.host(h))))),
-            hosts.map(h -> new StoreWrappedCaKey(Commands.host(h), Commands.HASH)),
+            hosts.map(h -> new StoreWrappedCaKey(Commands.host(h), Commands.HASH, 0)),
             Arbitraries.of(new CreateToken("t", Commands.HASH, 1L << 40, 3)),
             Arbitraries.of(new RevokeHost(Commands.host(HOSTS))),
             keys());

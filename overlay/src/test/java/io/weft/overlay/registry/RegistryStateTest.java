@@ -193,7 +193,7 @@ class RegistryStateTest {
     commands.network(CreateNetwork.named("a"));
     commands.lease("a", 2);
     commands.done(new SetWantedVoters(List.of(host(1), host(2), host(3))));
-    commands.done(new StoreWrappedCaKey(host(2), Commands.HASH));
+    commands.done(new StoreWrappedCaKey(host(2), Commands.HASH, 0));
     commands.done(new RevokeHost(host(2)));
     assertThat(commands.state.revoked(host(2))).isTrue();
     assertThat(commands.state.wantedVoters()).containsExactly(host(1), host(3));
@@ -220,9 +220,9 @@ class RegistryStateTest {
   void a_former_voter_loses_the_ca_key_once_every_voter_holds_it() {
     commands.done(new SetWantedVoters(List.of(host(2), host(3))));
     assertThat(commands.state.wrappedCaKey(host(1))).as("the only one that has it").isPresent();
-    commands.done(new StoreWrappedCaKey(host(2), Commands.HASH));
+    commands.done(new StoreWrappedCaKey(host(2), Commands.HASH, 0));
     assertThat(commands.state.wrappedCaKey(host(1))).isPresent();
-    commands.done(new StoreWrappedCaKey(host(3), Commands.HASH));
+    commands.done(new StoreWrappedCaKey(host(3), Commands.HASH, 0));
     assertThat(commands.state.wrappedCaKey(host(1))).isEmpty();
     commands.done(new SetWantedVoters(List.of(host(3))));
     assertThat(commands.state.wrappedCaKey(host(2))).isEmpty();

@@ -75,8 +75,8 @@ public final class CaCustody {
   /**
    * Opens what was wrapped for this voter.
    *
-   * @throws GeneralSecurityException when it was wrapped for another one, is damaged, or holds
-   *     another CA than the one that signed the voter's certificate
+   * @throws GeneralSecurityException when it was wrapped for another one, is damaged, or holds a CA
+   *     that the voter does not believe
    */
   public static ClusterCa unwrap(byte[] wrapped, NodeIdentity voter)
       throws GeneralSecurityException {
@@ -110,7 +110,7 @@ public final class CaCustody {
     byte[] der = new byte[length];
     in.get(der);
     X509Certificate certificate = Pem.certificate(der);
-    if (!ClusterCa.fingerprint(certificate).equals(voter.caFingerprint())) {
+    if (!voter.believes(ClusterCa.fingerprint(certificate))) {
       throw new InvalidKeyException("the wrapped CA is not the one of this voter's cluster");
     }
     byte[] pkcs8 = new byte[in.remaining()];

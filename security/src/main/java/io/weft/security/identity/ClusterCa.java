@@ -9,7 +9,6 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -167,11 +166,7 @@ public final class ClusterCa {
 
   /** SHA-256 of a certificate's DER, 64 lowercase hexadecimal digits. */
   public static String fingerprint(X509Certificate certificate) {
-    try {
-      return HexFormat.of().formatHex(NodeId.sha256(certificate.getEncoded()));
-    } catch (CertificateEncodingException e) {
-      throw new IllegalArgumentException("a certificate that has no encoding", e);
-    }
+    return HexFormat.of().formatHex(NodeId.sha256(Pem.der(certificate)));
   }
 
   /**

@@ -1,15 +1,18 @@
 package io.weft.security.identity;
 
 import io.weft.security.files.SecretFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.PrivateKey;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that a node needs to prove who it is: its key, its certificate and the CA that signed it. On
@@ -21,6 +24,7 @@ import java.security.cert.X509Certificate;
  * @param privateKey ECDSA P-256
  * @param certificate the node's certificate
  * @param caCertificate the certificate of the CA that signed it
+ * @param otherCa while the CA is being replaced: the next one, or the former, which is believed too
  */
 public record NodeIdentity(
     NodeId id,
@@ -28,14 +32,15 @@ public record NodeIdentity(
     String cluster,
     PrivateKey privateKey,
     X509Certificate certificate,
-    X509Certificate caCertificate) {
+    X509Certificate caCertificate,
+    @Nullable X509Certificate otherCa) {
   /** The file of the private key, PKCS#8 in PEM. */
   public static final String KEY_FILE = "key.pem";
 
   /** The file of the node's certificate, in PEM. */
   public static final String CERTIFICATE_FILE = "cert.pem";
 
-  /** The file of the CA's certificate, in PEM. */
+  /** The file of the certificates of the CAs that are believed, in PEM. */
   public static final String CA_FILE = "ca.pem";
 
   /**
@@ -56,7 +61,13 @@ public record NodeIdentity(
         throw new IllegalArgumentException("the node's certificate is for another cluster");
       }
       return new NodeIdentity(
-          subject.id(), subject.name(), subject.cluster(), privateKey, certificate, caCertificate);
+          subject.id(),
+          subject.name(),
+          subject.cluster(),
+          privateKey,
+          certificate,
+          caCertificate,
+          null);
     } catch (CertificateException e) {
       throw new IllegalArgumentException("not a node's certificate: " + e.getMessage(), e);
     } catch (GeneralSecurityException e) {
@@ -76,10 +87,10 @@ public record NodeIdentity(
       PrivateKey key =
           KeyPairs.privateKey(
               Pem.decode(Pem.PRIVATE_KEY, SecretFiles.read(directory.resolve(KEY_FILE))));
-      return of(
-          key,
-          readCertificate(directory.resolve(CERTIFICATE_FILE)),
-          readCertificate(directory.resolve(CA_FILE)));
+      X509Certificate own = readCertificates(directory.resolve(CERTIFICATE_FILE)).getFirst();
+      List<X509Certificate> cas = readCertificates(directory.resolve(CA_FILE));
+      cas = cas.size() == 1 || signed(cas.getFirst(), own) ? cas : cas.reversed();
+      return of(key, own, cas.getFirst()).believing(cas.size() > 1 ? cas.get(1) : null);
     } catch (InvalidKeyException e) {
       throw new IOException(directory.resolve(KEY_FILE) + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
@@ -89,22 +100,33 @@ public record NodeIdentity(
 
   /**
    * Writes the identity into a directory (created 0700, files 0600). The key goes last: an identity
-   * with a key is whole.
+   * with a key is whole. The CAs go first, so that each step of their replacement may be cut off.
    *
    * @throws IOException when a file cannot be written
    */
   public void save(Path directory) throws IOException {
-    try {
-      SecretFiles.write(
-          directory.resolve(CA_FILE), Pem.encode(Pem.CERTIFICATE, caCertificate.getEncoded()));
-      SecretFiles.write(
-          directory.resolve(CERTIFICATE_FILE),
-          Pem.encode(Pem.CERTIFICATE, certificate.getEncoded()));
-      SecretFiles.write(
-          directory.resolve(KEY_FILE), Pem.encode(Pem.PRIVATE_KEY, privateKey.getEncoded()));
-    } catch (CertificateEncodingException e) {
-      throw new IOException("a certificate that has no encoding", e);
-    }
+    ByteArrayOutputStream cas = new ByteArrayOutputStream();
+    believed().forEach(ca -> cas.writeBytes(Pem.encode(Pem.CERTIFICATE, Pem.der(ca))));
+    SecretFiles.write(directory.resolve(CA_FILE), cas.toByteArray());
+    SecretFiles.write(
+        directory.resolve(CERTIFICATE_FILE), Pem.encode(Pem.CERTIFICATE, Pem.der(certificate)));
+    SecretFiles.write(
+        directory.resolve(KEY_FILE), Pem.encode(Pem.PRIVATE_KEY, privateKey.getEncoded()));
+  }
+
+  /** The same node, which believes this CA beside its own; null for none. */
+  public NodeIdentity believing(@Nullable X509Certificate other) {
+    return new NodeIdentity(id, name, cluster, privateKey, certificate, caCertificate, other);
+  }
+
+  /** The CAs whose certificates are good here, the own one first. */
+  public List<X509Certificate> believed() {
+    return otherCa == null ? List.of(caCertificate) : List.of(caCertificate, otherCa);
+  }
+
+  /** Whether the CA of this fingerprint is among them. */
+  public boolean believes(String caFingerprint) {
+    return believed().stream().map(ClusterCa::fingerprint).anyMatch(caFingerprint::equals);
   }
 
   /** The fingerprint of the CA's certificate, as a join token pins it. */
@@ -118,9 +140,22 @@ public record NodeIdentity(
     return "NodeIdentity[" + name + " " + id.shortForm() + " of " + cluster + "]";
   }
 
-  private static X509Certificate readCertificate(Path file) throws IOException {
+  private static boolean signed(X509Certificate ca, X509Certificate certificate) {
     try {
-      return Pem.certificate(Pem.decode(Pem.CERTIFICATE, SecretFiles.read(file)));
+      certificate.verify(ca.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  private static List<X509Certificate> readCertificates(Path file) throws IOException {
+    try {
+      List<X509Certificate> all = new ArrayList<>();
+      for (byte[] der : Pem.decodeAll(Pem.CERTIFICATE, SecretFiles.read(file))) {
+        all.add(Pem.certificate(der));
+      }
+      return all;
     } catch (CertificateException e) {
       throw new IOException(file + " holds no certificate", e);
     }

@@ -3,12 +3,16 @@ package io.weft.security.identity;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Text form of keys and certificates (RFC 7468), one object a file. */
+/** Text form of keys and certificates (RFC 7468). */
 public final class Pem {
   /** Label of a certificate. */
   public static final String CERTIFICATE = "CERTIFICATE";
@@ -40,17 +44,32 @@ public final class Pem {
    * @throws IOException when there is no such object
    */
   public static byte[] decode(String label, byte[] text) throws IOException {
-    String pem = new String(text, StandardCharsets.US_ASCII);
-    String begin = "-----BEGIN " + label + "-----";
-    int from = pem.indexOf(begin);
-    int to = pem.indexOf("-----END " + label + "-----");
-    if (from < 0 || to < from) {
-      throw new IOException("no '" + label + "' block in PEM form");
-    }
+    return decodeAll(label, text).getFirst();
+  }
+
+  /** The same of all objects with the label; at least one. */
+  static List<byte[]> decodeAll(String label, byte[] text) throws IOException {
+    Matcher block =
+        Pattern.compile("(?s)-----BEGIN %1$s-----(.*?)-----END %1$s-----".formatted(label))
+            .matcher(new String(text, StandardCharsets.US_ASCII));
+    List<byte[]> all;
     try {
-      return Base64.getMimeDecoder().decode(pem.substring(from + begin.length(), to));
+      all = block.results().map(one -> Base64.getMimeDecoder().decode(one.group(1))).toList();
     } catch (IllegalArgumentException e) {
       throw new IOException("the '" + label + "' block is damaged", e);
+    }
+    if (all.isEmpty()) {
+      throw new IOException("no '" + label + "' block in PEM form");
+    }
+    return all;
+  }
+
+  /** The DER bytes of a certificate. */
+  public static byte[] der(X509Certificate certificate) {
+    try {
+      return certificate.getEncoded();
+    } catch (CertificateEncodingException e) {
+      throw new IllegalArgumentException("a certificate that has no encoding", e);
     }
   }
 

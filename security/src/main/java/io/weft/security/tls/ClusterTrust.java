@@ -10,13 +10,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes a peer's certificate good: signed by the one CA that is believed, valid now within a
+ * What makes a peer's certificate good: signed by a CA that is believed, valid now within a
  * tolerance, of the expected cluster, id and key in accord, and not revoked. Host names play no
  * part: the id is what counts.
  *
@@ -30,19 +31,19 @@ final class ClusterTrust extends X509ExtendedTrustManager {
   /** The node's certificate, and the CA's if the peer sends it. */
   private static final int MAX_CHAIN = 2;
 
-  private final String caFingerprint;
+  private final List<String> caFingerprints;
   private final @Nullable X509Certificate knownCa;
   private final @Nullable String cluster;
   private final PeerCheck peerCheck;
   private final InstantSource clock;
 
   private ClusterTrust(
-      String caFingerprint,
+      List<String> caFingerprints,
       @Nullable X509Certificate knownCa,
       @Nullable String cluster,
       PeerCheck peerCheck,
       InstantSource clock) {
-    this.caFingerprint = caFingerprint;
+    this.caFingerprints = caFingerprints;
     this.knownCa = knownCa;
     this.cluster = cluster;
     this.peerCheck = peerCheck;
@@ -50,13 +51,18 @@ final class ClusterTrust extends X509ExtendedTrustManager {
   }
 
   static ClusterTrust ofMember(
-      X509Certificate ca, String cluster, PeerCheck peerCheck, InstantSource clock) {
-    return new ClusterTrust(ClusterCa.fingerprint(ca), ca, cluster, peerCheck, clock);
+      List<X509Certificate> cas, String cluster, PeerCheck peerCheck, InstantSource clock) {
+    return new ClusterTrust(
+        cas.stream().map(ClusterCa::fingerprint).toList(),
+        cas.getFirst(),
+        cluster,
+        peerCheck,
+        clock);
   }
 
   static ClusterTrust ofJoiner(
       String caFingerprint, @Nullable String cluster, InstantSource clock) {
-    return new ClusterTrust(caFingerprint, null, cluster, PeerCheck.NONE, clock);
+    return new ClusterTrust(List.of(caFingerprint), null, cluster, PeerCheck.NONE, clock);
   }
 
   private void check(X509Certificate @Nullable [] chain) throws CertificateException {
@@ -99,14 +105,14 @@ final class ClusterTrust extends X509ExtendedTrustManager {
   private X509Certificate authority(X509Certificate[] chain) throws CertificateException {
     Optional<X509Certificate> sent =
         chain.length == MAX_CHAIN ? Optional.of(chain[1]) : Optional.empty();
-    if (sent.isPresent() && !ClusterCa.fingerprint(sent.get()).equals(caFingerprint)) {
+    if (sent.isPresent() && !caFingerprints.contains(ClusterCa.fingerprint(sent.get()))) {
       throw new CertificateException(
           knownCa == null
               ? "the server's CA is not the one that the join token names"
-              : "the peer's certificate is of another cluster's CA");
+              : "the peer's certificate is of another cluster's CA, or one of the two missed a rotation");
     }
     if (knownCa != null) {
-      return knownCa;
+      return sent.orElse(knownCa);
     }
     X509Certificate ca =
         sent.orElseThrow(() -> new CertificateException("the server does not show its CA"));
@@ -172,7 +178,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     check(chain);
   }
 
-  /** The CAs that a server names when it asks for a certificate: the one, where it is known. */
+  /** Whom a server names when it asks for a certificate: all of a cluster's CAs have one name. */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return knownCa == null ? new X509Certificate[0] : new X509Certificate[] {knownCa};

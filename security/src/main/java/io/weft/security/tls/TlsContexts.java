@@ -82,7 +82,7 @@ public final class TlsContexts {
 
   private static ClusterTrust trust(
       NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
-    return ClusterTrust.ofMember(identity.caCertificate(), identity.cluster(), peerCheck, clock);
+    return ClusterTrust.ofMember(identity.believed(), identity.cluster(), peerCheck, clock);
   }
 
   private static SslContext build(SslContextBuilder builder) {

@@ -99,4 +99,23 @@ class CertificatesTest {
     Files.writeString(home.resolve(NodeIdentity.CERTIFICATE_FILE), "no certificate");
     assertThatThrownBy(() -> NodeIdentity.load(home)).isInstanceOf(IOException.class);
   }
+
+  @Test
+  void aRenewalThatWasCutOffLeavesTheIdentityBefore() throws IOException {
+    Instant now = certificate().getNotBefore().toInstant();
+    ClusterCa next = ClusterCa.create(ca.cluster(), now);
+    NodeIdentity before =
+        NodeIdentity.of(keys.getPrivate(), certificate(), ca.certificate())
+            .believing(next.certificate());
+    X509Certificate renewed = next.sign(CertificateRequest.create(keys, "a"), "a", now);
+    NodeIdentity after =
+        NodeIdentity.of(keys.getPrivate(), renewed, next.certificate()).believing(ca.certificate());
+    Path home = directory.resolve("identity");
+    after.save(home);
+    assertThat(NodeIdentity.load(home)).isEqualTo(after);
+    Files.write(
+        home.resolve(NodeIdentity.CERTIFICATE_FILE),
+        Pem.encode(Pem.CERTIFICATE, Pem.der(before.certificate())));
+    assertThat(NodeIdentity.load(home)).isEqualTo(before);
+  }
 }

@@ -318,4 +318,21 @@ class TlsHandshakeTest {
             TlsContexts.client(BOB, PeerCheck.NONE, InstantSource.fixed(time)));
     return meeting.clientCause == null;
   }
+
+  @Test
+  void nodesOfTwoCasMeetWhileEachBelievesTheOthers() throws Exception {
+    NodeIdentity former = BOB.believing(FOREIGN.certificate());
+    NodeIdentity next = MALLORY.believing(BLUE.certificate());
+    assertThat(areMembers(former, next)).isTrue();
+    assertThat(areMembers(next, former)).isTrue();
+    assertThat(areMembers(next.believing(null), former)).isFalse();
+    assertThat(areMembers(former, next.believing(null))).isFalse();
+  }
+
+  private static boolean areMembers(NodeIdentity server, NodeIdentity client) throws Exception {
+    Meeting meeting =
+        meet(
+            TlsContexts.server(server, PeerCheck.NONE), TlsContexts.client(client, PeerCheck.NONE));
+    return meeting.bothAgree() && PeerIdentity.of(meeting.serverSession()).isPresent();
+  }
 }

@@ -82,8 +82,9 @@ public final class NettyTransport implements Transport {
   private static final int EVENT_LOOP_THREADS = 2;
   private static final int BIND_TRIES = 16;
 
-  private final SslContext serverTls;
-  private final SslContext clientTls;
+  private final PeerCheck peerCheck;
+  private volatile SslContext serverTls;
+  private volatile SslContext clientTls;
   private final EventLoopGroup loops;
   private final io.netty.channel.Channel server;
   private final io.netty.channel.Channel udp;
@@ -101,13 +102,19 @@ public final class NettyTransport implements Transport {
    * @throws PortTakenException when the port is taken or the address is not this host's
    */
   public NettyTransport(PeerAddress bind, NodeIdentity identity, PeerCheck peerCheck) {
-    this.serverTls = TlsContexts.server(identity, peerCheck);
-    this.clientTls = TlsContexts.client(identity, peerCheck);
+    this.peerCheck = peerCheck;
+    use(identity);
     this.loops = new MultiThreadIoEventLoopGroup(EVENT_LOOP_THREADS, NioIoHandler.newFactory());
     Sockets sockets = bindBoth(bind);
     this.server = sockets.tcp();
     this.udp = sockets.udp();
     this.local = PeerAddress.of((InetSocketAddress) server.localAddress());
+  }
+
+  /** New links show this certificate of the same node, and believe these CAs; open ones stay. */
+  public final void use(NodeIdentity identity) {
+    serverTls = TlsContexts.server(identity, peerCheck);
+    clientTls = TlsContexts.client(identity, peerCheck);
   }
 
   private record Sockets(io.netty.channel.Channel tcp, io.netty.channel.Channel udp) {}

@@ -1,9 +1,12 @@
 package io.weft.node.api.view;
 
+import java.util.List;
+
 /**
- * The cluster's CA.
+ * The CA that has signed this node's certificate.
  *
  * @param fingerprint SHA-256 of its certificate, in hex
  * @param expires when, in ISO 8601
+ * @param waitingFor names of the hosts that a rotation waits for; empty when none is under way
  */
-public record CaView(String fingerprint, String expires) {}
+public record CaView(String fingerprint, String expires, List<String> waitingFor) {}

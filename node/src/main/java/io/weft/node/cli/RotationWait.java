@@ -1,0 +1,39 @@
+package io.weft.node.cli;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** For how long a command waits for a rotation, which goes on without it. */
+final class RotationWait {
+  private static final long LOOK_MILLIS = 200;
+
+  private final long begunNanos = System.nanoTime();
+
+  @Option(names = "--no-wait", description = "Begin it and end; it goes on by itself.")
+  private boolean noWait;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      defaultValue = "5m",
+      converter = DurationConverter.class,
+      description = "How long to wait (default: ${DEFAULT-VALUE}).")
+  private Duration timeout = Duration.ofMinutes(5);
+
+  boolean isOff() {
+    return noWait;
+  }
+
+  /** Until the next look; when the time is over, fails with how it stands. */
+  void pause(String standing) throws InterruptedException {
+    if (System.nanoTime() - begunNanos >= timeout.toNanos()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "%s after %d s; it goes on by itself, and 'weft keys' shows when it is done"
+              .formatted(standing, timeout.toSeconds()));
+    }
+    Thread.sleep(LOOK_MILLIS);
+  }
+}

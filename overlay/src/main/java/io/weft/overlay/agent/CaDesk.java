@@ -1,0 +1,233 @@
+package io.weft.overlay.agent;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaRotation;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.security.identity.CertificateRequest;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.InvalidRequestException;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
+import io.weft.security.identity.Pem;
+import java.security.KeyPair;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes this host through a {@link CaRotation}. Each step is on the disk before the registry is
+ * told of it, and none is ever taken back, however old the registry's copy is after a crash.
+ */
+final class CaDesk {
+  /** A step that is not done is tried so often. */
+  static final long AGAIN_MILLIS = 500;
+
+  private final HostContext context;
+  private final Links links;
+  private final Voters voters;
+  private final RegistryMirror mirror;
+  private final Registrar registrar;
+  private final Authority authority;
+
+  /** What was last acted on. */
+  private CaRotation seen = CaRotation.NONE;
+
+  /** The last rotation that could not be followed; that is told once. */
+  private int refused;
+
+  private long againNanos = Long.MAX_VALUE;
+  private long renewNanos = Long.MIN_VALUE;
+  private boolean telling;
+  private int turns;
+
+  CaDesk(
+      HostContext context,
+      Links links,
+      Voters voters,
+      RegistryMirror mirror,
+      Registrar registrar,
+      Authority authority) {
+    this.context = context;
+    this.links = links;
+    this.voters = voters;
+    this.mirror = mirror;
+    this.registrar = registrar;
+    this.authority = authority;
+  }
+
+  /** What a CA signs for its successor: else any member that feeds a copy could name one. */
+  static String endorsement(X509Certificate next) {
+    return "weft CA is followed by " + ClusterCa.fingerprint(next);
+  }
+
+  void runDue() {
+    CaRotation rotation = mirror.view().caRotation();
+    if (rotation.equals(seen) && againNanos > context.now()) {
+      return;
+    }
+    seen = rotation;
+    againNanos = Long.MAX_VALUE;
+    if (rotation.unrenewed().contains(context.self)) {
+      againNanos = context.inMillis(AGAIN_MILLIS);
+      follow(rotation);
+    } else if (!rotation.isUnderWay()) {
+      retire(rotation);
+    }
+  }
+
+  private void follow(CaRotation rotation) {
+    if (isPresentCa(context.identity.caCertificate())) {
+      tell(rotation, true);
+    } else if (isPresentCa(context.identity.otherCa()) || believe(rotation)) {
+      if (rotation.unaware().contains(context.self)) {
+        tell(rotation, false);
+      } else if (rotation.unaware().isEmpty() && renewNanos <= context.now()) {
+        renewNanos = againNanos;
+        renew();
+      }
+    }
+  }
+
+  private boolean isPresentCa(@Nullable X509Certificate ca) {
+    return is(ca, mirror.view().caCertificate().orElse(Blob.EMPTY));
+  }
+
+  private static boolean is(@Nullable X509Certificate ca, Blob der) {
+    return ca != null && Blob.of(Pem.der(ca)).equals(der);
+  }
+
+  private boolean believe(CaRotation rotation) {
+    NodeIdentity own = context.identity;
+    try {
+      X509Certificate next =
+          Pem.certificate(mirror.view().caCertificate().orElse(Blob.EMPTY).toByteArray());
+      if (ClusterCa.vouched(
+          own.caCertificate(), endorsement(next), rotation.endorsement().toByteArray())) {
+        return take(own.believing(next));
+      }
+      refuse("this host's CA has not signed for the new one");
+    } catch (CertificateException e) {
+      refuse("the new CA's certificate cannot be read");
+    }
+    return false;
+  }
+
+  private void tell(CaRotation rotation, boolean renewed) {
+    if (!telling) {
+      telling = true;
+      registrar.submit(
+          new RegistryCommand.FollowCa(rotation.number(), context.self, renewed),
+          new Ignored<>(() -> telling = false));
+    }
+  }
+
+  private void renew() {
+    NodeIdentity own = context.identity;
+    KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.privateKey());
+    byte[] request = CertificateRequest.create(keys, own.name()).encoded();
+    byte[] certificate = sign(context.self, request);
+    NodeId voter = voters.linkedVoter(++turns);
+    if (certificate != null) {
+      renewed(certificate);
+    } else if (voter != null) {
+      send(voter, RegistryMessage.newBuilder().setRenewalRequest(ByteString.copyFrom(request)));
+    }
+  }
+
+  /** A member asks for a certificate of the new CA. */
+  void asked(NodeId from, byte[] request) {
+    byte[] certificate = sign(from, request);
+    if (certificate != null) {
+      send(from, RegistryMessage.newBuilder().setRenewal(ByteString.copyFrom(certificate)));
+    }
+  }
+
+  /** Only for a host that was in the cluster when the rotation began, and only for its own key. */
+  private byte @Nullable [] sign(NodeId host, byte[] request) {
+    RegistryView view = mirror.view();
+    ClusterCa ca = isDue(host) ? authority.ca() : null;
+    if (ca == null) {
+      return null;
+    }
+    try {
+      CertificateRequest parsed = CertificateRequest.parse(request);
+      String name = view.host(host).map(Host::name).orElse(host.shortForm());
+      return parsed.nodeId().equals(host)
+          ? Pem.der(ca.sign(parsed, name, Instant.ofEpochMilli(view.timeMillis())))
+          : null;
+    } catch (InvalidRequestException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private boolean isDue(NodeId host) {
+    CaRotation rotation = mirror.view().caRotation();
+    return rotation.unaware().isEmpty() && rotation.unrenewed().contains(host);
+  }
+
+  /** A voter's answer. */
+  void renewed(byte[] certificate) {
+    NodeIdentity own = context.identity;
+    X509Certificate next = own.otherCa();
+    if (next == null || !isPresentCa(next) || !isDue(context.self)) {
+      return;
+    }
+    try {
+      NodeIdentity made = NodeIdentity.of(own.privateKey(), Pem.certificate(certificate), next);
+      if (take(made.believing(own.caCertificate()))) {
+        context.event("certificate-renewed", own.name(), "by CA " + made.caFingerprint());
+        againNanos = context.now();
+      }
+    } catch (CertificateException | IllegalArgumentException e) {
+      refuse("a certificate that was sent is of no use: " + e.getMessage());
+    }
+  }
+
+  /** INV-SEC-3: the former CA opens no door any more, and who came in by it alone is put out. */
+  private void retire(CaRotation rotation) {
+    NodeIdentity own = context.identity;
+    if (!is(own.otherCa(), rotation.former()) || !take(own.believing(null))) {
+      return;
+    }
+    context.event(
+        "ca-retired", "rotation " + rotation.number(), "all hosts have a new certificate");
+    for (NodeId peer : links.up()) {
+      if (mirror.view().host(peer).filter(host -> host.state() == HostState.ACTIVE).isEmpty()) {
+        links.cut(peer);
+      }
+    }
+  }
+
+  private boolean take(NodeIdentity identity) {
+    context.saveRegistry();
+    if (!context.out().saveIdentity(identity)) {
+      againNanos = context.inMillis(AGAIN_MILLIS);
+      refuse("the disk takes nothing; see the log");
+      return false;
+    }
+    context.identity = identity;
+    return true;
+  }
+
+  private void refuse(String why) {
+    if (refused != seen.number()) {
+      refused = seen.number();
+      context.event("ca-refused", context.identity.name(), why);
+    }
+  }
+
+  private void send(NodeId to, RegistryMessage.Builder message) {
+    links.send(to, Channel.REGISTRY, message.build().toByteArray());
+  }
+
+  long nextDeadlineNanos() {
+    return againNanos;
+  }
+}

@@ -1,0 +1,66 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Nothing;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.RegistryCommand.FollowCa;
+import io.weft.overlay.registry.RegistryCommand.RotateCa;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for replacing the CA: one rotation at a time, and nobody comes in meanwhile. */
+final class CaRules {
+  private CaRules() {}
+
+  static CommandResult rotate(RegistryData data, RotateCa c) {
+    Refused bad = underWay(data);
+    bad = bad != null ? bad : Refusals.blob("the CA certificate", c.certificate());
+    bad = bad != null ? bad : Refusals.blob("the former CA's signature", c.endorsement());
+    for (Blob key : c.keys().values()) {
+      bad = bad != null ? bad : Refusals.blob("the sealed CA key", key);
+    }
+    if (bad != null) {
+      return bad;
+    }
+    if (data.isYoung()) {
+      return Refusals.young(
+          data, "hosts that it does not know yet would be shut out: ask again in %d s");
+    }
+    if (c.number() != data.caRotation.number() + 1
+        || !c.keys().keySet().equals(data.wantedVoters)) {
+      return new Refused(
+          RefusalCode.CONFLICT, "the CA or the voters have changed meanwhile; ask again");
+    }
+    List<NodeId> hosts =
+        data.hosts.values().stream()
+            .filter(h -> h.state() == HostState.ACTIVE)
+            .map(Host::id)
+            .toList();
+    data.caRotation =
+        new CaRotation(
+            c.number(), Objects.requireNonNull(data.caCertificate), c.endorsement(), hosts, hosts);
+    data.caCertificate = c.certificate();
+    data.wrappedCaKeys.clear();
+    data.wrappedCaKeys.putAll(c.keys());
+    data.tokens.clear(); // they name the former CA
+    return new Done(new Nothing());
+  }
+
+  static CommandResult follow(RegistryData data, FollowCa c) {
+    if (c.number() == data.caRotation.number()) {
+      data.caRotation = data.caRotation.followedBy(c.host(), c.renewed());
+    }
+    return new Done(new Nothing());
+  }
+
+  /** Who has the former key can make certificates, and must not get one of the new CA by them. */
+  static @Nullable Refused underWay(RegistryData data) {
+    return data.caRotation.isUnderWay()
+        ? new Refused(
+            RefusalCode.WRONG_PHASE,
+            "the CA is being replaced; ask again when that is done: 'weft keys' shows whom it waits for")
+        : null;
+  }
+}

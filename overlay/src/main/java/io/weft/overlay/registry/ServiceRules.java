@@ -1,0 +1,113 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.CommandResult.ServiceAnswer;
+import io.weft.overlay.registry.RegistryCommand.CreateService;
+import io.weft.overlay.registry.RegistryCommand.RemoveService;
+import io.weft.security.identity.NodeId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for services' addresses: no two have the same, and none is given up while in use. */
+final class ServiceRules {
+  private ServiceRules() {}
+
+  static CommandResult create(RegistryData data, CreateService c) {
+    Refused bad = mayCreate(data, c.name());
+    if (bad != null) {
+      return bad;
+    }
+    Network network = data.networks.named(c.network());
+    if (network == null) {
+      return Refusals.noNetwork(c.network());
+    }
+    AddressBlock reserved = network.reserved();
+    if (reserved == null) {
+      return Refusals.invalid(
+          "network '%s' reserves no addresses for services: make one with 'weft network create --reserve'"
+              .formatted(network.name()));
+    }
+    TreeMap<IpAddress, String> named = new TreeMap<>(); // subnets do not overlap
+    data.services.values().forEach(service -> named.put(service.address(), service.name()));
+    IpAddress address = c.address();
+    if (address == null && data.isYoung()) {
+      return Refusals.young(
+          data, "an address that seems free may be in use: name one with --ip, or wait for %d s");
+    }
+    address = address != null ? address : lowestFree(data, network, reserved, named.keySet());
+    if (address == null) {
+      return new Refused(
+          RefusalCode.EXHAUSTED,
+          "no address of %s is free; 'weft service ls' and 'weft leases' show who has them"
+              .formatted(reserved));
+    }
+    bad = ReservedRules.askable(network, address);
+    if (bad != null) {
+      return bad;
+    }
+    if (named.containsKey(address)) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "%s is the address of service '%s'; choose another"
+              .formatted(address, named.get(address)));
+    }
+    Service service = new Service(c.name(), network.name(), address);
+    data.services.put(service.name(), service);
+    return new Done(new ServiceAnswer(service));
+  }
+
+  private static @Nullable Refused mayCreate(RegistryData data, String name) {
+    Service same = data.services.get(name);
+    if (same != null) {
+      return new Refused(
+          RefusalCode.EXISTS,
+          "a service '%s' is there already, with address %s".formatted(name, same.address()));
+    }
+    return data.services.size() < RegistryLimits.MAX_SERVICES
+        ? Refusals.label("service", name)
+        : new Refused(
+            RefusalCode.LIMIT, "there are %d services already".formatted(data.services.size()));
+  }
+
+  private static @Nullable IpAddress lowestFree(
+      RegistryData data, Network network, AddressBlock reserved, Set<IpAddress> named) {
+    return LongStream.range(0, reserved.size().longValueExact())
+        .mapToObj(reserved.base()::plus)
+        .filter(
+            address -> !named.contains(address) && ReservedRules.askable(network, address) == null)
+        .filter(address -> data.leases.at(network.id(), address).isEmpty())
+        .findFirst()
+        .orElse(null);
+  }
+
+  static CommandResult remove(RegistryData data, RemoveService c) {
+    Service service = data.services.get(c.name());
+    if (service == null) {
+      return new Refused(
+          RefusalCode.UNKNOWN,
+          "there is no service '%s'; 'weft service ls' shows those there are".formatted(c.name()));
+    }
+    Optional<NodeId> holder = holder(data, service);
+    if (holder.isPresent()) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "service '%s' runs on host %s: detach its endpoint first"
+              .formatted(c.name(), LeaseRules.nameOf(data, holder.get())));
+    }
+    data.services.remove(c.name());
+    return new Done(new ServiceAnswer(service));
+  }
+
+  static Optional<NodeId> holder(RegistryData data, Service service) {
+    return Optional.ofNullable(data.networks.named(service.network()))
+        .flatMap(network -> data.leases.at(network.id(), service.address()))
+        .filter(lease -> lease.state() == LeaseState.LEASED)
+        .map(Lease::holder);
+  }
+}
