@@ -85,12 +85,14 @@ final class Segmenter {
       return false;
     }
     boolean six = u8(buffer, ip) >> 4 == 6;
-    if (transport < ip + (six ? IPV6_BYTES : IPV4_BYTES)) {
+    // An endpoint may write any length into its headers: none may reach into the next.
+    int ipBytes = six ? IPV6_BYTES : (u8(buffer, ip) & 0xf) * 4;
+    if (ipBytes < IPV4_BYTES || transport < ip + ipBytes) {
       return false;
     }
     long payload = transport + (tcp ? (u8(buffer, transport + 12) >> 4) * 4 : UDP_BYTES);
     int headerBytes = (int) (payload - udp);
-    if (headerBytes > MAX_HEADER_BYTES || payload >= end || payload < transport + UDP_BYTES) {
+    if (headerBytes > MAX_HEADER_BYTES || payload >= end || payload < transport + least) {
       return false;
     }
     MemorySegment.copy(buffer, udp, headers, 0, headerBytes);

@@ -68,6 +68,10 @@ final class SendBatch {
   void add(
       TunnelTable.Path to, OutboundSa sa, MemorySegment from, long payloadAt, int payloadBytes) {
     int sealed = Esp.sealedBytes(payloadBytes);
+    if (sealed > MAX_BYTES) { // no datagram holds it, nor is there room to seal it
+      drops.add(DropCause.TOO_BIG, 1, to.counters(), "a packet was too big for ESP in UDP");
+      return;
+    }
     if (segments > 0
         && (to != path
             || sealed > segmentBytes

@@ -90,6 +90,77 @@ class SuperFrameTest {
     }
   }
 
+  /**
+   * Puts VLAN tags (IEEE 802.1Q) into the inner frame behind the outer UDP header at {@code udp}.
+   */
+  private static byte[] tagged(byte[] plain, int udp, int tags) {
+    int type = udp + Inner.IP_AT - 2;
+    byte[] all = new byte[plain.length + 4 * tags];
+    ByteBuffer b = ByteBuffer.wrap(all).put(plain, 0, type);
+    for (int vlan = 1; vlan <= tags; vlan++) {
+      b.putShort((short) 0x8100).putShort((short) vlan);
+    }
+    b.put(plain, type, plain.length - type).putShort(udp + 4, (short) (all.length - udp));
+    return all;
+  }
+
+  private static byte[] taggedSuperFrame(Inner whole, int tags) {
+    byte[] frame = tagged(whole.superFrame(1000), UDP_AT, tags);
+    ByteBuffer vnet = ByteBuffer.wrap(frame).order(ByteOrder.nativeOrder());
+    for (int at : new int[] {6, 22}) { // where the transport's header is, and the inner IP's
+      vnet.putShort(at, (short) (vnet.getShort(at) + 4 * tags));
+    }
+    return frame;
+  }
+
+  @Property
+  void vlanTagsAreOnEachPacketAndComeOutAsTheyWentIn(
+      @ForAll boolean six, @ForAll boolean tcp, @ForAll @IntRange(min = 1, max = 2) int tags) {
+    Inner whole = new Inner(six, tcp, 1, 1, 1, Inner.ACK, random(4500, 1));
+    List<byte[]> expected = whole.cut(1000).stream().map(p -> tagged(p.bytes(), 0, tags)).toList();
+    try (Wire wire = new Wire()) {
+      assertThat(split(wire, taggedSuperFrame(whole, tags))).isTrue();
+      assertThat(delivered(take(wire, true, wire.drain()))).containsExactlyElementsOf(expected);
+    }
+  }
+
+  @Test
+  void anIpHeaderThatReachesIntoTheTransportsIsRefused() {
+    int tags = 44; // so many that it also reaches beyond the room for headers
+    Inner whole = new Inner(false, false, 1, 1, 1, 0, random(5000, 1));
+    byte[] frame = taggedSuperFrame(whole, tags);
+    frame[UDP_AT + Inner.IP_AT + 4 * tags] = 0x4f;
+    assertRefused(frame);
+  }
+
+  @Test
+  void aTcpHeaderThatEndsBeforeItsChecksumIsRefused() {
+    int tags = 49; // so many that the checksum lies beyond the room for headers
+    Inner whole = new Inner(false, true, 1, 1, 1, Inner.ACK, random(5000, 1));
+    byte[] frame = taggedSuperFrame(whole, tags);
+    frame[UDP_AT + whole.transportAt() + 4 * tags + 12] = 0x20;
+    assertRefused(frame);
+  }
+
+  private static void assertRefused(byte[] frame) {
+    try (Wire wire = new Wire()) {
+      assertThat(split(wire, frame)).isFalse();
+      assertThat(wire.drain()).isEmpty();
+    }
+  }
+
+  @Property
+  void aSegmentOfAbout64KiBIsSentOrCountedAsTooBig(
+      @ForAll @IntRange(min = 65_400, max = 65_535) int size) {
+    Inner whole = new Inner(false, false, 1, 1, 1, 0, new byte[size]);
+    boolean fits = Esp.sealedBytes(whole.headerBytes() + size) <= SendBatch.MAX_BYTES;
+    try (Wire wire = new Wire()) {
+      assertThat(split(wire, whole.superFrame(size))).isTrue();
+      assertThat(wire.drain()).hasSize(fits ? 1 : 0);
+      assertThat(wire.drops.of(DropCause.TOO_BIG)).isEqualTo(fits ? 0 : 1);
+    }
+  }
+
   /** What comes out of the TAP, cut again as its headers say; each as from the UDP header on. */
   private static List<byte[]> delivered(List<byte[]> frames) {
     List<byte[]> all = new ArrayList<>();
