@@ -20,7 +20,9 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,7 +46,9 @@ final class TunnelDesk implements TunnelKeyEffects {
     /** Whether the key core was told of the peer's link. */
     boolean up;
 
-    final TreeMap<Integer, SecurityAssociation> inbound = new TreeMap<>();
+    /** By SPI, the newest last. */
+    final Map<Integer, SecurityAssociation> inbound = new LinkedHashMap<>();
+
     @Nullable SecurityAssociation outbound;
 
     /** The associations in use that others took from the kernel, as last heard. */

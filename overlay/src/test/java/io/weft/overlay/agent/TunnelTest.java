@@ -149,6 +149,17 @@ class TunnelTest {
     assertThat(sendsOn(world.get(1))).isNotEqualTo(before);
   }
 
+  @Test
+  void theNewestInboundAssociationIsTheLastWhileOthersDrain() {
+    world.founded().joined(2, 1);
+    bothKeyed();
+    for (int i = 0; i < 6; i++) { // SPIs are drawn: one of them is less than one before it
+      world.get(2).put(new HostInput.RotateTunnelKeys(new Answer<>()));
+      world.run(1_000);
+      assertThat(accepted(world.get(1))).hasSizeGreaterThan(1).endsWith(sendsOn(world.get(2)));
+    }
+  }
+
   /** The SPI that a host's kernel sends to its one peer with. */
   private static int sendsOn(SimHost host) {
     DesiredState kernel = Objects.requireNonNull(host.applied);

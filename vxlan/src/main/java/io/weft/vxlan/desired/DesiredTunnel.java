@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param peer its underlay address
  * @param udpPort the peer's port for ESP in UDP, 1..65535
  * @param encapsulation how ESP travels
- * @param inbound what we accept from the peer: the newest and those that are draining
+ * @param inbound what we accept from the peer: those that are draining, and last the newest
  * @param outbound what we send with; null until keys are agreed, and then nothing is sent
  */
 public record DesiredTunnel(
