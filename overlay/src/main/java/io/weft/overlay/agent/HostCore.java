@@ -411,6 +411,7 @@ public final class HostCore {
             options.address().ip(),
             options.espPort(),
             options.driver(),
+            options.alwaysUdp(),
             options.innerMtu(),
             voters.ownRole(),
             mirror.index(),

@@ -198,8 +198,13 @@ final class Schema {
               "esp.alwaysUdp",
               new Flag(),
               "false",
-              "Whether ESP goes in UDP also between two kernel hosts, for a NAT or firewall."),
-          key("vxlan.port", port(), "7943", "UDP port of VXLAN; only ever inside ESP."),
+              "Whether ESP goes in UDP also between two kernel hosts, for a firewall that"
+                  + " drops IP protocol 50; it is enough that one of the two says so."),
+          key(
+              "vxlan.port",
+              port(),
+              "7943",
+              "UDP port of VXLAN; only ever inside ESP. Must be the same on all hosts."),
           duration(
               "raft.electionTimeout",
               "1s",

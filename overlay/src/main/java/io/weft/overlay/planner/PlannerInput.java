@@ -13,7 +13,7 @@ import java.util.List;
  * @param self this host
  * @param localVtep where its tunnels end
  * @param driver its data plane
- * @param alwaysUdp whether even two kernel hosts put ESP into UDP (a NAT or firewall between them)
+ * @param alwaysUdp whether even two kernel hosts put ESP into UDP (a firewall between them)
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
  * @param registry networks and leases
  * @param localEndpoints those attached here

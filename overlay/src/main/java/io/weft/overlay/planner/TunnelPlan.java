@@ -83,8 +83,10 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
       keys = PeerKeys.NONE;
     }
     boolean kernels = input.driver() == DriverKind.KERNEL && host.driver() == DriverKind.KERNEL;
+    // Both ends must choose alike: a kernel drops what comes otherwise than it expects.
+    boolean udpWanted = input.alwaysUdp() || host.alwaysUdp();
     Encapsulation encapsulation =
-        kernels && !input.alwaysUdp() ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
+        kernels && !udpWanted ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
     return new DesiredTunnel(
         host.vtep(), host.espPort(), encapsulation, keys.inbound(), keys.outbound());
   }

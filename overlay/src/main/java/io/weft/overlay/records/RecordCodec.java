@@ -51,6 +51,7 @@ public final class RecordCodec {
         .setVtep(ByteString.copyFrom(h.vtep().getAddress()))
         .setEspPort(h.espPort())
         .setDriver(h.driver().text())
+        .setAlwaysUdp(h.alwaysUdp())
         .setInnerMtu(h.innerMtu())
         .setRegistryRole(h.registryRole())
         .setRegistryIndex(h.registryIndex())
@@ -168,6 +169,7 @@ public final class RecordCodec {
             vtep.get(),
             proto.getEspPort(),
             driver.get(),
+            proto.getAlwaysUdp(),
             proto.getInnerMtu(),
             proto.getRegistryRole(),
             proto.getRegistryIndex(),

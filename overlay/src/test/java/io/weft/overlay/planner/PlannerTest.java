@@ -98,7 +98,7 @@ class PlannerTest {
   }
 
   @Test
-  void only_two_kernel_hosts_without_a_nat_use_bare_esp() {
+  void only_two_kernel_hosts_of_which_neither_wants_udp_use_bare_esp() {
     Peer peer = world.peer(2);
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP);
@@ -106,6 +106,10 @@ class PlannerTest {
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);
     world.alwaysUdp = false;
+    peer.alwaysUdp = true;
+    assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
+        .isEqualTo(Encapsulation.ESP_IN_UDP);
+    peer.alwaysUdp = false;
     peer.driver = DriverKind.USER;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);

@@ -32,6 +32,7 @@ final class World {
     PeerKeys keys = PeerKeys.NONE;
     int innerMtu;
     long fence;
+    boolean alwaysUdp;
     boolean known = true;
     private final World world;
     private final int number;
@@ -55,7 +56,8 @@ final class World {
         records.add(world.record(number, e[0], e[1], fence));
       }
       HostRecord host =
-          new HostRecord(vtep, 7942, driver, innerMtu, "client", 0, HostRecord.HeldKeys.UNKNOWN);
+          new HostRecord(
+              vtep, 7942, driver, alwaysUdp, innerMtu, "client", 0, HostRecord.HeldKeys.UNKNOWN);
       return new PlannedPeer(id, state, generation, known ? host : null, records, keys);
     }
   }

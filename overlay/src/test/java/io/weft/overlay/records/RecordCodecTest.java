@@ -33,6 +33,7 @@ class RecordCodecTest {
             IP,
             7942,
             DriverKind.USER,
+            true,
             1400,
             "leader",
             12,
@@ -57,7 +58,7 @@ class RecordCodecTest {
             RecordCodec.host(
                 RecordCodec.encode(
                     new HostRecord(
-                        IP, 0, DriverKind.USER, 1400, "", 0, HostRecord.HeldKeys.UNKNOWN))))
+                        IP, 0, DriverKind.USER, false, 1400, "", 0, HostRecord.HeldKeys.UNKNOWN))))
         .isInstanceOf(Parsed.Malformed.class);
     assertThat(RecordCodec.host(new byte[RecordLimits.MAX_RECORD_BYTES + 1]))
         .isInstanceOf(Parsed.Malformed.class);

@@ -4,6 +4,6 @@ package io.weft.vxlan.desired;
 public enum Encapsulation {
   /** IP protocol 50 (RFC 4303). */
   ESP,
-  /** Inside UDP (RFC 3948): through NAT and firewalls, and always with a host in user mode. */
+  /** Inside UDP (RFC 3948): through firewalls, and always with a host in user mode. */
   ESP_IN_UDP
 }
