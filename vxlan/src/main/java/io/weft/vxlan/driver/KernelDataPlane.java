@@ -12,16 +12,13 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.xfrm.LinuxXfrm;
-import io.weft.vxlan.xfrm.SaState;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -38,9 +35,6 @@ final class KernelDataPlane implements DataPlane {
   private static final Logger LOG = LoggerFactory.getLogger(KernelDataPlane.class);
   private static final int ESP_PROTOCOL = 50;
 
-  /** What names an SA on the wire. */
-  private record Id(InetAddress destination, int spi) {}
-
   private final DataPlaneConfig config;
   private final String why;
   private final Xfrm xfrm;
@@ -49,7 +43,7 @@ final class KernelDataPlane implements DataPlane {
   private final ProbeNetwork probes;
   private final EncapsulationSocket encapsulation;
   private final NetlinkWatch policies;
-  private final Map<Id, SaState> seen = new HashMap<>();
+  private final SaCounters counters = new SaCounters();
 
   /** What was put back since the last apply. */
   private final List<String> guarded = new ArrayList<>();
@@ -185,13 +179,11 @@ final class KernelDataPlane implements DataPlane {
 
   /** The kernel forgets an SA's counters with the SA: they are read before one can go. */
   private void remember() {
-    xfrm.associations().forEach(sa -> seen.put(new Id(sa.destination(), sa.spi()), sa));
     DesiredState desired = last;
     if (desired != null) {
       Set<InetAddress> peers = new TreeSet<>(AddressOrder.BY_OCTETS);
       desired.tunnels().forEach(tunnel -> peers.add(tunnel.peer()));
-      seen.values()
-          .removeIf(sa -> !peers.contains(sa.destination()) && !peers.contains(sa.source()));
+      counters.read(xfrm.associations(), peers);
     }
   }
 
@@ -209,23 +201,8 @@ final class KernelDataPlane implements DataPlane {
   }
 
   private TunnelStats stats(DesiredTunnel tunnel) {
-    long txPackets = 0;
-    long txBytes = 0;
-    long rxPackets = 0;
-    long rxBytes = 0;
-    long replayDrops = 0;
-    long authDrops = 0;
-    for (SaState sa : seen.values()) {
-      if (sa.destination().equals(tunnel.peer())) {
-        txPackets += sa.packets();
-        txBytes += sa.bytes();
-      } else if (sa.source().equals(tunnel.peer())) {
-        rxPackets += sa.packets();
-        rxBytes += sa.bytes();
-        replayDrops += sa.replayDrops();
-        authDrops += sa.authDrops();
-      }
-    }
+    SaCounters.Sum sent = counters.sentTo(tunnel.peer());
+    SaCounters.Sum received = counters.receivedFrom(tunnel.peer());
     SecurityAssociation out = tunnel.outbound();
     List<SecurityAssociation> in = tunnel.inbound();
     return new TunnelStats(
@@ -235,12 +212,12 @@ final class KernelDataPlane implements DataPlane {
         mtu,
         in.isEmpty() ? 0 : Integer.toUnsignedLong(in.getLast().spi()),
         out == null ? 0 : Integer.toUnsignedLong(out.spi()),
-        txPackets,
-        rxPackets,
-        txBytes,
-        rxBytes,
-        replayDrops,
-        authDrops,
+        sent.packets(),
+        received.packets(),
+        sent.bytes(),
+        received.bytes(),
+        received.replayDrops(),
+        received.authDrops(),
         lastError);
   }
 

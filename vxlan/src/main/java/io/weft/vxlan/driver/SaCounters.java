@@ -1,0 +1,66 @@
+package io.weft.vxlan.driver;
+
+import io.weft.vxlan.xfrm.SaState;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What went to and came from each peer, under all keys that there have been. The kernel forgets an
+ * association's counters with the association: here they live on in their peer's sums.
+ */
+final class SaCounters {
+  /** Of one direction. */
+  record Sum(long packets, long bytes, long replayDrops, long authDrops) {
+    static final Sum ZERO = new Sum(0, 0, 0, 0);
+
+    private Sum plus(Sum more) {
+      return new Sum(
+          packets + more.packets,
+          bytes + more.bytes,
+          replayDrops + more.replayDrops,
+          authDrops + more.authDrops);
+    }
+  }
+
+  private record Way(InetAddress peer, boolean outbound) {}
+
+  private record Id(Way way, int spi) {}
+
+  private final Map<Way, Sum> ended = new HashMap<>();
+  private Map<Id, Sum> live = new HashMap<>();
+  private Map<Way, Sum> sums = new HashMap<>();
+
+  /** Takes in the associations that the kernel has now, and forgets all but these peers. */
+  void read(List<SaState> associations, Set<InetAddress> peers) {
+    Map<Id, Sum> gone = live;
+    live = new HashMap<>();
+    for (SaState sa : associations) {
+      boolean outbound = peers.contains(sa.destination());
+      if (outbound || peers.contains(sa.source())) {
+        Id id = new Id(new Way(outbound ? sa.destination() : sa.source(), outbound), sa.spi());
+        live.put(id, new Sum(sa.packets(), sa.bytes(), sa.replayDrops(), sa.authDrops()));
+        gone.remove(id);
+      }
+    }
+    gone.forEach((id, last) -> ended.merge(id.way(), last, Sum::plus));
+    ended.keySet().removeIf(way -> !peers.contains(way.peer()));
+    sums = new HashMap<>(ended);
+    live.forEach((id, now) -> sums.merge(id.way(), now, Sum::plus));
+  }
+
+  Sum sentTo(InetAddress peer) {
+    return sums.getOrDefault(new Way(peer, true), Sum.ZERO);
+  }
+
+  Sum receivedFrom(InetAddress peer) {
+    return sums.getOrDefault(new Way(peer, false), Sum.ZERO);
+  }
+
+  /** How many entries are carried from one reading to the next. */
+  int kept() {
+    return live.size() + ended.size();
+  }
+}
