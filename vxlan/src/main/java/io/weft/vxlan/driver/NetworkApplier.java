@@ -14,6 +14,7 @@ import io.weft.vxlan.xfrm.XfrmReconciler;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,8 +77,21 @@ final class NetworkApplier implements AutoCloseable {
    * block those of another driver. After those devices are gone, or where none are to be protected.
    */
   static void deleteXfrm(DataPlaneConfig config) {
+    cleanXfrm(config, XfrmReconciler::removeAll);
+  }
+
+  /**
+   * Takes away the keys of such a run, before its devices go: what a key opens for a port without a
+   * socket, the kernel sends back in clear, in an ICMP error (INV-SEC-1).
+   */
+  static void deleteKeys(DataPlaneConfig config) {
+    cleanXfrm(config, XfrmReconciler::removeKeys);
+  }
+
+  private static void cleanXfrm(DataPlaneConfig config, Consumer<XfrmReconciler> removal) {
     try (Xfrm xfrm = LinuxXfrm.open()) {
-      new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort()).removeAll();
+      removal.accept(
+          new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort()));
     } catch (KernelException e) {
       // Without XFRM in the kernel there is nothing of it either.
       LOG.debug("No XFRM to clean up: {}", e.getMessage());

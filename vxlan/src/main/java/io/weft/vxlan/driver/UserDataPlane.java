@@ -62,6 +62,7 @@ final class UserDataPlane implements DataPlane {
       UserEncryptor encryptor = encryptor(config);
       try {
         UserDataPlane made = new UserDataPlane(config, why, encryptor, host);
+        NetworkApplier.deleteKeys(config);
         // They were made elsewhere, perhaps with a socket in the host's namespace: never adopted.
         made.networks.deleteVxlanDevices();
         NetworkApplier.deleteXfrm(config);

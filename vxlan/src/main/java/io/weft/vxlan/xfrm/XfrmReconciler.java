@@ -94,8 +94,8 @@ public final class XfrmReconciler {
 
   /** Takes all of Weft's associations and policies away; after the last VXLAN device is gone. */
   public void removeAll() {
-    xfrm.policies().forEach(xfrm::remove);
     removeKeys();
+    xfrm.policies().forEach(xfrm::remove);
     added.clear();
     inherited.clear();
     looked = true;

@@ -2,6 +2,8 @@ package io.weft.vxlan.kernel;
 
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 
@@ -25,5 +27,17 @@ public final class Namespaces {
   /** A path by which others can open it. */
   public static Path path(NetworkNamespace namespace) {
     return Path.of("/proc/self/fd/" + namespace.fd());
+  }
+
+  /** Runs {@code ip} in there, as somebody else on the host would. */
+  public static void ip(NetworkNamespace namespace, String arguments)
+      throws IOException, InterruptedException {
+    ProcessBuilder command =
+        new ProcessBuilder(("ip " + arguments).split(" ", -1)).redirectErrorStream(true);
+    Process ip = namespace.call(command::start);
+    String said = new String(ip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (ip.waitFor() != 0) {
+      throw new IOException("ip " + arguments + ": " + said);
+    }
   }
 }
