@@ -12,7 +12,6 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.xfrm.LinuxXfrm;
-import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
 import java.net.InetAddress;
@@ -37,7 +36,7 @@ final class KernelDataPlane implements DataPlane {
 
   private final DataPlaneConfig config;
   private final String why;
-  private final Xfrm xfrm;
+  private final LinuxXfrm xfrm;
   private final XfrmReconciler associations;
   private final NetworkApplier networks;
   private final ProbeNetwork probes;
@@ -57,7 +56,7 @@ final class KernelDataPlane implements DataPlane {
       DataPlaneConfig config,
       String why,
       Kernel host,
-      Xfrm xfrm,
+      LinuxXfrm xfrm,
       EncapsulationSocket encapsulation) {
     this.config = config;
     this.why = why;
@@ -113,6 +112,7 @@ final class KernelDataPlane implements DataPlane {
   /** Devices of a former run stay up: they are behind the policies before anything else is done. */
   private static KernelDataPlane adopt(KernelDataPlane made, Kernel host) {
     try {
+      made.xfrm.takeOverFormerPolicies();
       if (host.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
         made.associations.guard();
       }
@@ -160,8 +160,9 @@ final class KernelDataPlane implements DataPlane {
     XfrmReport keys = associations.reconcile(desired.tunnels(), desired::isSettled);
     List<ApplyFailure> failures = new ArrayList<>();
     keys.failures().forEach(text -> failures.add(new ApplyFailure(null, text)));
+    xfrm.rivals(config.vxlanPort()).forEach(text -> failures.add(new ApplyFailure(null, text)));
+    lastError = failures.isEmpty() ? null : failures.getLast().text();
     failures.addAll(devices.failures());
-    lastError = keys.failures().isEmpty() ? null : keys.failures().getLast();
     found.addAll(keys.found());
     found.addAll(devices.found());
     return new ApplyReport(found, failures, keys.lost());

@@ -12,6 +12,7 @@ import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -53,6 +54,31 @@ public final class LinuxXfrm implements Xfrm {
   @Override
   public List<Policy> policies() {
     return dump("dump IPsec policies", XfrmCodec.dumpPolicies(), XfrmCodec::decodePolicy);
+  }
+
+  /**
+   * Gives the policies that an earlier build left the present priorities, each in its place. Blocks
+   * come last: one that stood before a tunnel's policy would stop its frames (INV-NET-4).
+   */
+  public void takeOverFormerPolicies() {
+    dump("dump IPsec policies", XfrmCodec.dumpPolicies(), XfrmCodec::decodeFormerPolicy).stream()
+        .sorted(Comparator.comparing(policy -> policy.rule() instanceof Policy.Block))
+        .forEachOrdered(this::put);
+  }
+
+  /** A line for people about each policy of others that may beat Weft's for this UDP port. */
+  public List<String> rivals(int udpPort) {
+    return dump(
+            "dump IPsec policies", XfrmCodec.dumpPolicies(), m -> XfrmCodec.decodeRival(m, udpPort))
+        .stream()
+        .map(
+            words ->
+                "frames may pass in clear: "
+                    + words
+                    + ", is somebody else's and may come before Weft's; give it a priority above "
+                    + BLOCK_PRIORITY
+                    + " (ip xfrm policy), or use the user driver")
+        .toList();
   }
 
   private <T> List<T> dump(

@@ -5,20 +5,19 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * The IPsec of one network namespace, as far as it is Weft's: associations that carry {@link
- * #REQUEST_ID}, policies that carry one of Weft's two priorities. Not safe for use by several
- * threads at once.
+ * The IPsec of one network namespace, as far as it is Weft's: associations and policies that carry
+ * {@link #REQUEST_ID}. Not safe for use by several threads at once.
  */
 public interface Xfrm extends AutoCloseable {
 
-  /** By this Weft knows its associations ("Weft" in ASCII). */
+  /** By this Weft knows its associations and policies ("Weft" in ASCII). */
   int REQUEST_ID = 0x57656674;
 
-  /** Priority of policies that protect; a lower number wins. */
-  int PROTECT_PRIORITY = 0x57656600;
+  /** Priority of policies that protect; a lower number wins, so none comes before them. */
+  int PROTECT_PRIORITY = 0;
 
   /** Priority of policies that block what nothing protects. */
-  int BLOCK_PRIORITY = 0x57656680;
+  int BLOCK_PRIORITY = 1;
 
   /** Packets of the replay window (RFC 4303, section 3.4.3). */
   int REPLAY_WINDOW_PACKETS = 2048;

@@ -33,6 +33,7 @@ final class XfrmCodec {
   private static final int XFRMA_TMPL = 5;
   private static final int XFRMA_ALG_AEAD = 18;
   private static final int XFRMA_REPLAY_ESN_VAL = 23;
+  private static final int XFRMA_IF_ID = 31;
   private static final int STATE_ESN = 0x80;
   private static final int MODE_TRANSPORT = 0;
   private static final int IPPROTO_UDP = 17;
@@ -46,6 +47,10 @@ final class XfrmCodec {
   private static final int ICV_BITS = 128;
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
+
+  // Earlier builds knew their policies by these priorities, and a kernel may still have them.
+  private static final int FORMER_PROTECT_PRIORITY = 0x57656600;
+  private static final int FORMER_BLOCK_PRIORITY = 0x57656680;
 
   private XfrmCodec() {}
 
@@ -109,7 +114,10 @@ final class XfrmCodec {
     lifetime(message);
     message.zeros(32);
     switch (policy.rule()) {
-      case Policy.Block _ -> policyTail(message, policy, Xfrm.BLOCK_PRIORITY, ACTION_BLOCK);
+      case Policy.Block _ -> {
+        policyTail(message, policy, Xfrm.BLOCK_PRIORITY, ACTION_BLOCK);
+        template(message, policy, 0); // never used, but by its request id the policy is known
+      }
       case Policy.Protect protect -> {
         policyTail(message, policy, Xfrm.PROTECT_PRIORITY, ACTION_ALLOW);
         template(message, policy, protect.spi());
@@ -191,17 +199,60 @@ final class XfrmCodec {
 
   /** A policy of Weft's; empty for any other. */
   static Optional<Policy> decodePolicy(NetlinkMessage message) {
+    return isOwn(message) ? Optional.of(policy(message)) : Optional.empty();
+  }
+
+  /** A policy of Weft's that has one of the former priorities; empty for any other. */
+  static Optional<Policy> decodeFormerPolicy(NetlinkMessage message) {
+    return decodePolicy(message).filter(_ -> hasFormerPriority(message.payload()));
+  }
+
+  /**
+   * Somebody else's policy that lets UDP to this port pass and may be chosen before one of Weft's,
+   * in words; empty for any other. Addresses do not matter, as Weft blocks the port for all.
+   */
+  static Optional<String> decodeRival(NetlinkMessage message, int udpPort) {
     ByteBuffer policy = message.payload();
-    if (policy.limit() < POLICY_BYTES) {
+    if (!isInOrOut(policy) || isOwn(message)) {
       return Optional.empty();
     }
+    int protocol = Byte.toUnsignedInt(policy.get(44));
+    boolean rival =
+        isAmongTheFirst(policy)
+            && policy.get(161) == ACTION_ALLOW
+            && (protocol == 0 || protocol == IPPROTO_UDP)
+            && ((be16(policy, 32) ^ udpPort) & be16(policy, 34)) == 0
+            // One of an XFRM interface is only about what is routed through that.
+            && message.attributes(POLICY_BYTES).find(XFRMA_IF_ID) == null;
+    return rival ? Optional.of(policy(message).words()) : Optional.empty();
+  }
+
+  private static boolean isOwn(NetlinkMessage message) {
+    ByteBuffer policy = message.payload();
+    if (!isInOrOut(policy) || Byte.toUnsignedInt(policy.get(44)) != IPPROTO_UDP) {
+      return false;
+    }
+    ByteBuffer template = message.attributes(POLICY_BYTES).find(XFRMA_TMPL);
+    return hasFormerPriority(policy)
+        || (isAmongTheFirst(policy) && template != null && template.getInt(44) == Xfrm.REQUEST_ID);
+  }
+
+  private static boolean isInOrOut(ByteBuffer policy) {
+    return policy.limit() >= POLICY_BYTES && policy.get(160) <= Direction.OUT.code();
+  }
+
+  private static boolean isAmongTheFirst(ByteBuffer policy) {
     int priority = policy.getInt(152);
-    int direction = policy.get(160);
-    if ((priority != Xfrm.PROTECT_PRIORITY && priority != Xfrm.BLOCK_PRIORITY)
-        || direction > Direction.OUT.code()
-        || Byte.toUnsignedInt(policy.get(44)) != IPPROTO_UDP) {
-      return Optional.empty();
-    }
+    return priority == Xfrm.PROTECT_PRIORITY || priority == Xfrm.BLOCK_PRIORITY;
+  }
+
+  private static boolean hasFormerPriority(ByteBuffer policy) {
+    int priority = policy.getInt(152);
+    return priority == FORMER_PROTECT_PRIORITY || priority == FORMER_BLOCK_PRIORITY;
+  }
+
+  private static Policy policy(NetlinkMessage message) {
+    ByteBuffer policy = message.payload();
     int family = policy.getShort(40);
     Policy.Rule rule = new Policy.Block();
     if (policy.get(161) == ACTION_ALLOW) {
@@ -210,13 +261,12 @@ final class XfrmCodec {
       // Without a template it would let clear frames through: a rule that equals no desired one.
       rule = new Policy.Protect(template == null ? -1 : be32(template, 16));
     }
-    return Optional.of(
-        new Policy(
-            Direction.of(direction),
-            new IpPrefix(address(policy, 16, family), policy.get(43) & 0xff),
-            new IpPrefix(address(policy, 0, family), policy.get(42) & 0xff),
-            be16(policy, 32),
-            rule));
+    return new Policy(
+        Direction.of(policy.get(160)),
+        new IpPrefix(address(policy, 16, family), policy.get(43) & 0xff),
+        new IpPrefix(address(policy, 0, family), policy.get(42) & 0xff),
+        be16(policy, 32),
+        rule);
   }
 
   private static int be16(ByteBuffer from, int at) {

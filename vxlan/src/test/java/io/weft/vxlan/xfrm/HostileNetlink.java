@@ -25,7 +25,9 @@ final class HostileNetlink {
       Stream.concat(
               Decoders.all().stream(),
               Stream.<Function<NetlinkMessage, Object>>of(
-                  XfrmCodec::decodeAssociation, XfrmCodec::decodePolicy))
+                  XfrmCodec::decodeAssociation,
+                  XfrmCodec::decodePolicy,
+                  message -> XfrmCodec.decodeRival(message, 7943)))
           .toList();
 
   private HostileNetlink() {}

@@ -17,6 +17,7 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** IPsec of the real kernel, with or without ESP (INV-SEC-1). */
@@ -66,7 +67,7 @@ class LinuxXfrmTest {
 
   @ParameterizedTest(name = "guard on the receiver: {0}")
   @ValueSource(booleans = {true, false})
-  void aGuardStopsClearDatagramsOfThatPortOnlyIpv4AndIpv6(boolean onReceiver) throws IOException {
+  void aGuardStopsClearDatagramsOfThatPortOnlyIpv4AndIpv6(boolean onReceiver) throws Exception {
     try (NetworkNamespace a = Namespaces.create();
         NetworkNamespace b = Namespaces.create();
         Kernel kernelA = LinuxKernel.open(a);
@@ -76,6 +77,11 @@ class LinuxXfrmTest {
           new KernelChange.CreateVeth(new VethSpec("eth0", "", 1500, "eth0", null, b.fd())));
       up(kernelA, 1);
       up(kernelB, 2);
+      // Somebody else's bypass, as IPsec daemons make them for the local network, changes nothing.
+      for (String lan : List.of("10.98.0.0/24", "fd98::/64")) {
+        Namespaces.ip(a, "xfrm policy add dst " + lan + " dir out priority 2");
+        Namespaces.ip(b, "xfrm policy add dst " + lan + " dir in priority 2");
+      }
       for (String to : List.of("10.98.0.2", "fd98::2")) {
         InetAddress address = InetAddress.ofLiteral(to);
         XfrmReconciler guard = new XfrmReconciler(xfrm, address, PORT, 7942);
@@ -89,6 +95,52 @@ class LinuxXfrmTest {
         assertThat(xfrm.policies()).isEmpty();
         assertThat(arrives(a, b, address, PORT, MANY)).as("after").isTrue();
       }
+    }
+  }
+
+  @Test
+  void policiesOfTheFormerPrioritiesAreTakenOverInPlace() throws Exception {
+    try (NetworkNamespace here = Namespaces.create();
+        LinuxXfrm xfrm = LinuxXfrm.open(here)) {
+      String add = "xfrm policy add dir out priority ";
+      String udp = " proto udp dport 7943 ";
+      Namespaces.ip(here, add + "0x57656600 dst 10.0.0.2" + udp + "tmpl proto esp spi 300");
+      Namespaces.ip(here, add + "0x57656680 dst 0.0.0.0/0" + udp + "action block");
+      List<Policy> former = xfrm.policies();
+      // The kernel lists first what was put last.
+      assertThat(former)
+          .extracting(Policy::rule)
+          .containsExactly(new Policy.Block(), new Policy.Protect(300));
+      xfrm.takeOverFormerPolicies();
+      assertThat(xfrm.policies()).as("the same, and the block was put last").isEqualTo(former);
+      Namespaces.ip(here, "xfrm policy deleteall priority 0x57656600");
+      Namespaces.ip(here, "xfrm policy deleteall priority 0x57656680");
+      assertThat(xfrm.policies()).as("none has a former priority").isEqualTo(former);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dir out, 1",
+    "dir in priority 1, 1",
+    "proto udp dport 7943 dir out tmpl proto esp reqid 7, 1",
+    "dir out priority 2, 0",
+    "dir out action block, 0",
+    "dir fwd, 0",
+    "dir out if_id 7, 0",
+    "proto tcp dir out, 0",
+    "proto udp dport 4789 dir out, 0"
+  })
+  void aPolicyOfOthersIsNeverTakenForWeftsAndIsNamedIfItMayWin(String policy, int rivals)
+      throws Exception {
+    try (NetworkNamespace here = Namespaces.create();
+        LinuxXfrm xfrm = LinuxXfrm.open(here)) {
+      IpPrefix host = IpPrefix.parse("10.98.0.1/32");
+      Policy own = new Policy(Direction.OUT, host, host, PORT, new Policy.Protect(300));
+      xfrm.put(own);
+      Namespaces.ip(here, "xfrm policy add dst 10.98.0.0/24 " + policy);
+      assertThat(xfrm.policies()).containsExactly(own);
+      assertThat(xfrm.rivals(PORT)).hasSize(rivals).allMatch(line -> line.contains("10.98.0.0/24"));
     }
   }
 

@@ -76,7 +76,7 @@ class XfrmCodecTest {
         .containsExactly(1, 2, 3, 4, 50);
     assertThat(message.getInt(template + 48)).isEqualTo(Xfrm.REQUEST_ID);
     byte[] block = XfrmCodec.putPolicy(policy.withRule(new Policy.Block())).finish(1);
-    assertThat(block).as("no template").hasSize(template);
+    assertThat(block).as("a template to be known by").hasSize(template + 4 + 64);
     assertThat(block[HEADER + 161]).as("action").isEqualTo((byte) 1);
   }
 }
