@@ -1,9 +1,12 @@
 package io.weft.node.agent;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.PlanFailure;
 import io.weft.overlay.agent.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
@@ -14,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +56,7 @@ final class DataPlaneWorker implements AutoCloseable {
   private final Map<InetAddress, Sent> told = new HashMap<>();
   private final Thread thread;
   private @Nullable Plan current;
+  private Set<InetAddress> keysPending = Set.of();
   private String lastFailure = "";
   private String lastMended = "";
   private long mendedToldNanos;
@@ -154,8 +159,10 @@ final class DataPlaneWorker implements AutoCloseable {
   private void apply(Plan plan, boolean tell) {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
+    Set<InetAddress> pendingBefore = keysPending;
     try {
       ApplyReport report = plane.apply(plan.desired());
+      keysPending = report.keysPending();
       for (ApplyFailure failure : report.failures()) {
         lines.add(failure.text());
         String device = failure.device();
@@ -171,6 +178,7 @@ final class DataPlaneWorker implements AutoCloseable {
       LOG.debug("apply failed", e);
       lines.add(line(e));
       failures.add(new PlanFailure(null, line(e)));
+      keysPending = plan.desired().tunnels().stream().map(DesiredTunnel::peer).collect(toSet());
     }
     String failure = String.join("; ", lines);
     if (!failure.equals(lastFailure)) {
@@ -179,8 +187,8 @@ final class DataPlaneWorker implements AutoCloseable {
         LOG.warn("event=dataplane-incomplete cause=\"{}\"", failure);
       }
     }
-    if (tell) {
-      inputs.accept(new HostInput.PlanApplied(plan.version(), failures));
+    if (tell || !keysPending.equals(pendingBefore)) {
+      inputs.accept(new HostInput.PlanApplied(plan.version(), failures, keysPending));
     }
   }
 

@@ -11,9 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Carries nothing, and says what it was told to; it may have stopped for a reason. */
-record StillPlane(List<TunnelStats> tunnels, Optional<String> failure) implements DataPlane {
+record StillPlane(
+    List<TunnelStats> tunnels, Optional<String> failure, Supplier<ApplyReport> reports)
+    implements DataPlane {
+  StillPlane(List<TunnelStats> tunnels, Optional<String> failure) {
+    this(tunnels, failure, () -> new ApplyReport(List.of(), List.of()));
+  }
+
   StillPlane(List<TunnelStats> tunnels) {
     this(tunnels, Optional.empty());
   }
@@ -35,7 +42,7 @@ record StillPlane(List<TunnelStats> tunnels, Optional<String> failure) implement
 
   @Override
   public ApplyReport apply(DesiredState desired) {
-    return new ApplyReport(List.of(), List.of());
+    return reports.get();
   }
 
   @Override

@@ -228,7 +228,7 @@ public final class HostCore {
       case HostInput.SubmitFailed f -> registrar.submitFailed(f.requestId(), f.cause());
       case HostInput.PlanApplied p -> {
         plans.applied(p.version());
-        tunnels.applied(p.version());
+        tunnels.applied(p.version(), p.keysPending());
         endpoints.planApplied(p.version(), p.failures());
       }
       case HostInput.Mended m ->

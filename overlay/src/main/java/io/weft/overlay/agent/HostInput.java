@@ -68,8 +68,19 @@ public sealed interface HostInput {
   /** The engine could not commit a submitted command; it may still take effect later. */
   record SubmitFailed(long requestId, String cause) implements HostInput {}
 
-  /** The data plane has applied a plan, except for what failed. */
-  record PlanApplied(long version, List<PlanFailure> failures) implements HostInput {}
+  /**
+   * The data plane has applied a plan, except for what failed.
+   *
+   * @param keysPending the peers whose associations are not all at work yet; when that changes, the
+   *     same version is told again
+   */
+  record PlanApplied(long version, List<PlanFailure> failures, Set<InetAddress> keysPending)
+      implements HostInput {
+    /** With all associations at work. */
+    public PlanApplied(long version, List<PlanFailure> failures) {
+      this(version, failures, Set.of());
+    }
+  }
 
   /**
    * Somebody else had changed what Weft keeps in the kernel; all is as planned again.

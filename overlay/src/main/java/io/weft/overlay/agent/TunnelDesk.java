@@ -72,6 +72,9 @@ final class TunnelDesk implements TunnelKeyEffects {
   /** Peers that have no tunnel because another has their address. */
   private final TreeSet<NodeId> displaced = new TreeSet<>();
 
+  /** Addresses of the peers whose associations the data plane has yet to put to work. */
+  private Set<InetAddress> keysPending = Set.of();
+
   private boolean installed;
   private long appliedVersion;
   private long plannedVersion;
@@ -243,22 +246,33 @@ final class TunnelDesk implements TunnelKeyEffects {
     release();
   }
 
-  /** The data plane has applied a plan. */
-  void applied(long version) {
-    appliedVersion = Math.max(appliedVersion, version);
-    release();
+  /** The data plane has applied a plan, but for associations with the peers at these addresses. */
+  void applied(long version, Set<InetAddress> pending) {
+    if (version >= appliedVersion) {
+      appliedVersion = version;
+      keysPending = pending;
+      release();
+    }
   }
 
   private void release() {
-    while (!held.isEmpty() && held.getFirst().planVersion() <= appliedVersion) {
-      Held next = held.removeFirst();
-      links.send(next.peer(), Channel.TUNNEL, next.payload());
-    }
+    List<Held> due = held.stream().filter(this::isDue).toList();
+    held.removeIf(this::isDue);
+    due.forEach(h -> links.send(h.peer(), Channel.TUNNEL, h.payload()));
+  }
+
+  private boolean isDue(Held message) {
+    return message.planVersion() <= appliedVersion && !isPending(message.peer());
+  }
+
+  private boolean isPending(NodeId peer) {
+    Tunnel tunnel = tunnels.get(peer);
+    return tunnel != null && tunnel.madeFor != null && keysPending.contains(tunnel.madeFor);
   }
 
   @Override
   public void send(NodeId peer, byte[] payload) {
-    if (!installed && held.isEmpty()) {
+    if (!installed && held.isEmpty() && !isPending(peer)) {
       links.send(peer, Channel.TUNNEL, payload);
       return;
     }
@@ -267,6 +281,7 @@ final class TunnelDesk implements TunnelKeyEffects {
     }
     // What was installed in this step is in the next plan.
     held.addLast(new Held(plannedVersion + (installed ? 1 : 0), peer, payload));
+    release(); // what is held before it may only wait for the keys of other peers
   }
 
   @Override

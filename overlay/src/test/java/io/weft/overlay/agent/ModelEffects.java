@@ -115,7 +115,8 @@ final class ModelEffects implements HostEffects {
           () -> {
             host.trail.add("applied " + version);
             host.applied = desired;
-            host.putIn(life, new HostInput.PlanApplied(version, host.applyFailures));
+            host.putIn(
+                life, new HostInput.PlanApplied(version, host.applyFailures, host.keysPending));
           });
     }
   }

@@ -19,9 +19,11 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,6 +58,7 @@ final class SimHost {
   boolean diskFull;
   boolean wirerStuck;
   List<PlanFailure> applyFailures = List.of();
+  Set<InetAddress> keysPending = Set.of();
   @Nullable String wireError;
   @Nullable String unwireError;
 
@@ -256,6 +259,7 @@ final class SimHost {
   /** The data plane works again, and says that it has applied the last plan. */
   void unstick() {
     dataPlaneStuck = false;
+    keysPending = Set.of();
     applied = plan;
     put(new HostInput.PlanApplied(planVersion, List.of()));
   }

@@ -71,6 +71,25 @@ class TunnelTest {
   }
 
   @Test
+  void aPeerHearsNothingOfKeysThatTheKernelRefusedAndOthersDoNotWait_INV_SEC_3() {
+    world.founded().joined(2, 1);
+    bothKeyed();
+    world.run(5_000);
+    SimHost one = world.get(1);
+    SimHost two = world.get(2);
+    int before = sendsOn(two);
+    one.keysPending = Set.of(two.address.ip());
+    two.put(new HostInput.RotateTunnelKeys(new Answer<>()));
+    world.joined(3, 1);
+    world.until("1 and 3 have keys", () -> keyed(one, world.get(3)) && keyed(world.get(3), one));
+    world.run(60_000);
+    assertThat(sendsOn(two)).isEqualTo(before);
+    assertThat(accepted(one)).contains(before);
+    one.unstick();
+    world.until("2 sends on new keys", () -> sendsOn(two) != before);
+  }
+
+  @Test
   void associationsAreKeptWhileTheLinkAndThePeerAreLost() {
     world.founded().joined(2, 1);
     bothKeyed();
@@ -160,7 +179,7 @@ class TunnelTest {
     }
   }
 
-  /** The SPI that a host's kernel sends to its one peer with. */
+  /** The SPI that a host's kernel sends to its first peer with. */
   private static int sendsOn(SimHost host) {
     DesiredState kernel = Objects.requireNonNull(host.applied);
     return Objects.requireNonNull(kernel.tunnels().getFirst().outbound()).spi();

@@ -3,6 +3,7 @@ package io.weft.vxlan.driver;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,19 +15,24 @@ import java.util.Set;
  * @param failures what could not be done; the next apply tries it again
  * @param lostKeys SPIs of associations that somebody else took away, by peer: they never come back
  *     (INV-SEC-2), new ones must be agreed
+ * @param keysPending the peers whose associations could not all be put to work yet
  */
 public record ApplyReport(
-    List<String> found, List<ApplyFailure> failures, Map<InetAddress, Set<Integer>> lostKeys) {
-  /** Copies all three. */
+    List<String> found,
+    List<ApplyFailure> failures,
+    Map<InetAddress, Set<Integer>> lostKeys,
+    Set<InetAddress> keysPending) {
+  /** Copies them all. */
   public ApplyReport {
     found = List.copyOf(found);
     failures = List.copyOf(failures);
     lostKeys = Map.copyOf(lostKeys);
+    keysPending = Set.copyOf(keysPending);
   }
 
   /** Of what has no keys. */
   public ApplyReport(List<String> found, List<ApplyFailure> failures) {
-    this(found, failures, Map.of());
+    this(found, failures, Map.of(), Set.of());
   }
 
   /** The same with more failures. */
@@ -36,7 +42,7 @@ public record ApplyReport(
     }
     List<ApplyFailure> all = new ArrayList<>(failures);
     all.addAll(more);
-    return new ApplyReport(found, all, lostKeys);
+    return new ApplyReport(found, all, lostKeys, keysPending);
   }
 
   /** What both did, one after the other. */
@@ -45,7 +51,9 @@ public record ApplyReport(
     all.addAll(other.found);
     Map<InetAddress, Set<Integer>> lost = new HashMap<>(lostKeys);
     lost.putAll(other.lostKeys);
-    return new ApplyReport(all, failures, lost).and(other.failures);
+    Set<InetAddress> pending = new HashSet<>(keysPending);
+    pending.addAll(other.keysPending);
+    return new ApplyReport(all, failures, lost, pending).and(other.failures);
   }
 
   /** Whether the host is now as desired. */

@@ -165,7 +165,7 @@ final class KernelDataPlane implements DataPlane {
     failures.addAll(devices.failures());
     found.addAll(keys.found());
     found.addAll(devices.found());
-    return new ApplyReport(found, failures, keys.lost());
+    return new ApplyReport(found, failures, keys.lost(), keys.refused());
   }
 
   /** Keys go before devices, as they come after them; what blocks clear frames goes last. */

@@ -14,6 +14,12 @@ public final class ModelXfrm implements Xfrm {
 
   private final List<SaState> associations = new ArrayList<>();
   private final List<Policy> policies = new ArrayList<>();
+  private int room = Integer.MAX_VALUE;
+
+  /** From now on it refuses to hold more associations than so many, as a kernel short of memory. */
+  public void room(int most) {
+    room = most;
+  }
 
   @Override
   public List<SaState> associations() {
@@ -27,6 +33,9 @@ public final class ModelXfrm implements Xfrm {
 
   @Override
   public void add(SaSpec sa) {
+    if (associations.size() >= room) {
+      throw new KernelException(KernelException.Kind.OTHER, "no room for " + sa.keys());
+    }
     int spi = sa.keys().spi();
     for (SaState other : associations) {
       if (other.spi() == spi && other.destination().equals(sa.destination())) {

@@ -128,6 +128,7 @@ public final class XfrmReconciler {
     xfrm.associations().forEach(sa -> present.put(new Id(sa.destination(), sa.spi()), sa));
     blocks().forEach(block -> run.put(block, presentPolicies));
     for (DesiredTunnel tunnel : tunnels) {
+      int refusalsBefore = run.refusals;
       for (SecurityAssociation inbound : tunnel.inbound()) {
         run.add(inbound(tunnel, inbound), present, wanted);
       }
@@ -143,6 +144,9 @@ public final class XfrmReconciler {
         wantedPolicies.add(send);
         run.put(send, presentPolicies);
       }
+      if (run.refusals > refusalsBefore) {
+        run.refusedPeers.add(tunnel.peer());
+      }
     }
     Set<Id> keep = new HashSet<>(wanted.keySet());
     for (SaState sa : stillInherited(tunnels, settled, present, wanted.keySet())) {
@@ -153,7 +157,7 @@ public final class XfrmReconciler {
     }
     removeStale(run, wantedPolicies, presentPolicies, keep, present);
     added.retainAll(wanted.keySet());
-    return new XfrmReport(run.found, run.failures, run.lost);
+    return new XfrmReport(run.found, run.failures, run.lost, run.refusedPeers);
   }
 
   /** What a former run left and is still needed. */
@@ -254,6 +258,8 @@ public final class XfrmReconciler {
     private final List<String> found = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Map<InetAddress, Set<Integer>> lost = new HashMap<>();
+    private final Set<InetAddress> refusedPeers = new HashSet<>();
+    private int refusals;
 
     private void put(Policy policy, Set<Policy> present) {
       if (!present.contains(policy)) {
@@ -292,6 +298,7 @@ public final class XfrmReconciler {
         change.run();
         return true;
       } catch (KernelException refused) {
+        refusals++;
         failures.add(String.valueOf(refused.getMessage()));
         return false;
       }

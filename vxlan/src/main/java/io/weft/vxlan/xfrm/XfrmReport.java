@@ -11,14 +11,19 @@ import java.util.Set;
  * @param found what was not as desired, in words, one line for each change that was tried
  * @param failures one line for each that failed, and for each association that must be replaced
  * @param lost SPIs of the associations that must be replaced, by peer
+ * @param refused the peers for which the kernel did not take an association or its policy
  */
 public record XfrmReport(
-    List<String> found, List<String> failures, Map<InetAddress, Set<Integer>> lost) {
+    List<String> found,
+    List<String> failures,
+    Map<InetAddress, Set<Integer>> lost,
+    Set<InetAddress> refused) {
 
-  /** Copies all three. */
+  /** Copies them all. */
   public XfrmReport {
     found = List.copyOf(found);
     failures = List.copyOf(failures);
     lost = Map.copyOf(lost);
+    refused = Set.copyOf(refused);
   }
 }

@@ -76,6 +76,7 @@ class XfrmReconcilerTest {
     XfrmReport report = reconciler.reconcile(desired, XfrmReconcilerTest::any);
     assertThat(report.failures()).hasSize(1);
     assertThat(report.lost()).isEqualTo(Map.of(PEER, Set.of(2000)));
+    assertThat(report.refused()).as("the exchange of new keys must not wait for it").isEmpty();
     assertThat(xfrm.associations()).extracting(SaState::spi).containsExactly(1000);
     assertThat(xfrm.policies())
         .as("nothing may be sent any more")
@@ -111,6 +112,21 @@ class XfrmReconcilerTest {
     next.reconcile(List.of(), PEER::equals);
     assertThat(xfrm.associations()).isEmpty();
     assertThat(xfrm.policies()).allMatch(policy -> policy.rule() instanceof Policy.Block);
+  }
+
+  @Test
+  void thePeerWhoseAssociationTheKernelRefusesIsNamed_INV_SEC_3() {
+    InetAddress other = InetAddress.ofLiteral("10.99.0.3");
+    List<DesiredTunnel> both =
+        List.of(
+            tunnel(List.of(sa(1000)), null),
+            new DesiredTunnel(other, 7942, Encapsulation.ESP, List.of(sa(1001)), null));
+    xfrm.room(1);
+    assertThat(reconciler.reconcile(both, XfrmReconcilerTest::any).refused())
+        .containsExactly(other);
+    xfrm.room(2);
+    assertThat(reconciler.reconcile(both, XfrmReconcilerTest::any).refused()).isEmpty();
+    assertThat(xfrm.associations()).hasSize(2);
   }
 
   @Test
