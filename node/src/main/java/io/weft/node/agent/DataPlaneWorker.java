@@ -170,8 +170,10 @@ final class DataPlaneWorker implements AutoCloseable {
           failures.add(new PlanFailure(device, failure.text()));
         }
       }
-      if (!tell && !report.found().isEmpty()) {
-        tellMended(report.found());
+      // Most of what a fresh plan changes is merely new.
+      List<String> mended = tell ? report.damage() : report.found();
+      if (!mended.isEmpty()) {
+        tellMended(mended);
       }
       report.lostKeys().forEach((peer, spis) -> inputs.accept(new HostInput.KeysLost(peer, spis)));
     } catch (RuntimeException e) {

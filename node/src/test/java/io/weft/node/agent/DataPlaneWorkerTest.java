@@ -90,7 +90,10 @@ class DataPlaneWorkerTest {
     AtomicReference<Set<InetAddress>> once = new AtomicReference<>(Set.of(PEER));
     assertThat(
             heard(
-                2, () -> new ApplyReport(List.of(), List.of(), Map.of(), once.getAndSet(Set.of()))))
+                2,
+                () ->
+                    new ApplyReport(
+                        List.of(), List.of(), List.of(), Map.of(), once.getAndSet(Set.of()))))
         .containsExactly(
             new HostInput.PlanApplied(1, List.of(), Set.of(PEER)),
             new HostInput.PlanApplied(1, List.of(), Set.of()));
@@ -106,5 +109,13 @@ class DataPlaneWorkerTest {
         .containsExactly(
             new HostInput.PlanApplied(
                 1, List.of(new PlanFailure(null, "no answer")), Set.of(PEER)));
+  }
+
+  @Test
+  void ofWhatAFreshPlanChangesOnlyDamageIsToldAsMended() throws Exception {
+    ApplyReport report =
+        new ApplyReport(
+            List.of("wfx7 was down", "wfx8 was gone"), List.of("wfx7 was down"), List.of());
+    assertThat(heard(1, () -> report)).containsExactly(new HostInput.Mended("wfx7 was down"));
   }
 }

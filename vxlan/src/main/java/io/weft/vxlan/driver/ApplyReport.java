@@ -12,6 +12,7 @@ import java.util.Set;
  * What applying a desired state did.
  *
  * @param found what was not as desired and was changed, in words; empty when all was
+ * @param damage the part of it that was not as the state before had it either: the work of others
  * @param failures what could not be done; the next apply tries it again
  * @param lostKeys SPIs of associations that somebody else took away, by peer: they never come back
  *     (INV-SEC-2), new ones must be agreed
@@ -19,20 +20,27 @@ import java.util.Set;
  */
 public record ApplyReport(
     List<String> found,
+    List<String> damage,
     List<ApplyFailure> failures,
     Map<InetAddress, Set<Integer>> lostKeys,
     Set<InetAddress> keysPending) {
   /** Copies them all. */
   public ApplyReport {
     found = List.copyOf(found);
+    damage = List.copyOf(damage);
     failures = List.copyOf(failures);
     lostKeys = Map.copyOf(lostKeys);
     keysPending = Set.copyOf(keysPending);
   }
 
-  /** Of what has no keys. */
+  /** Of what has no keys, and knows of no damage. */
   public ApplyReport(List<String> found, List<ApplyFailure> failures) {
-    this(found, failures, Map.of(), Set.of());
+    this(found, List.of(), failures);
+  }
+
+  /** Of what has no keys. */
+  public ApplyReport(List<String> found, List<String> damage, List<ApplyFailure> failures) {
+    this(found, damage, failures, Map.of(), Set.of());
   }
 
   /** The same with more failures. */
@@ -42,18 +50,20 @@ public record ApplyReport(
     }
     List<ApplyFailure> all = new ArrayList<>(failures);
     all.addAll(more);
-    return new ApplyReport(found, all, lostKeys, keysPending);
+    return new ApplyReport(found, damage, all, lostKeys, keysPending);
   }
 
   /** What both did, one after the other. */
   ApplyReport and(ApplyReport other) {
     List<String> all = new ArrayList<>(found);
     all.addAll(other.found);
+    List<String> damaged = new ArrayList<>(damage);
+    damaged.addAll(other.damage);
     Map<InetAddress, Set<Integer>> lost = new HashMap<>(lostKeys);
     lost.putAll(other.lostKeys);
     Set<InetAddress> pending = new HashSet<>(keysPending);
     pending.addAll(other.keysPending);
-    return new ApplyReport(all, failures, lost, pending).and(other.failures);
+    return new ApplyReport(all, damaged, failures, lost, pending).and(other.failures);
   }
 
   /** Whether the host is now as desired. */

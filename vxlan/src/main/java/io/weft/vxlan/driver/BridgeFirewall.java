@@ -117,6 +117,7 @@ public final class BridgeFirewall implements AutoCloseable {
       return new ApplyReport(List.of(), failures);
     }
     changed = false;
+    boolean wantedBefore = networks && wanted;
     wanted = networks;
     lookedNanos = now;
     List<String> found = new ArrayList<>();
@@ -135,7 +136,7 @@ public final class BridgeFirewall implements AutoCloseable {
           }
         });
     failures = networks ? failed : List.of(); // a rule that is left over opens nothing
-    return new ApplyReport(found, failures);
+    return new ApplyReport(found, wantedBefore ? found : List.of(), failures);
   }
 
   private static void see(Family family, boolean networks, List<String> found) throws IOException {

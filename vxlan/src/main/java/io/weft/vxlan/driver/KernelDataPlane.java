@@ -143,6 +143,7 @@ final class KernelDataPlane implements DataPlane {
   public synchronized ApplyReport apply(DesiredState desired) {
     Setting.checkLocal(config, desired);
     mtu = innerMtu(networks.underlayMtu(config.local()));
+    boolean wasGuarded = last != null && !isNothing(last);
     last = desired;
     if (isNothing(desired)) {
       return removeAll(desired);
@@ -151,6 +152,7 @@ final class KernelDataPlane implements DataPlane {
     List<String> found = new ArrayList<>(guarded);
     guarded.clear();
     found.addAll(associations.guard());
+    List<String> damage = new ArrayList<>(wasGuarded ? found : List.of());
     remember();
     // Devices before keys: what a key opens for a port without a socket, the kernel sends back in
     // clear, in an ICMP error. The probes' device holds the port while there is no network here.
@@ -165,7 +167,9 @@ final class KernelDataPlane implements DataPlane {
     failures.addAll(devices.failures());
     found.addAll(keys.found());
     found.addAll(devices.found());
-    return new ApplyReport(found, failures, keys.lost(), keys.refused());
+    damage.addAll(keys.damage());
+    damage.addAll(devices.damage());
+    return new ApplyReport(found, damage, failures, keys.lost(), keys.refused());
   }
 
   /** Keys go before devices, as they come after them; what blocks clear frames goes last. */

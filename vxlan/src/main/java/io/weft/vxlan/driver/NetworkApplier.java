@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ final class NetworkApplier implements AutoCloseable {
   private final VxlanFactory factory;
   private final Reconciler reconciler;
   private final BridgeFirewall firewall = new BridgeFirewall();
+  private @Nullable DesiredState last;
 
   NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort) {
     this.host = host;
@@ -37,13 +39,14 @@ final class NetworkApplier implements AutoCloseable {
   }
 
   ApplyReport apply(DesiredState desired) {
-    ReconcileReport report = reconciler.reconcile(host, factory, desired);
+    ReconcileReport report = reconciler.reconcile(host, factory, desired, last);
+    last = desired;
     List<ApplyFailure> failures = new ArrayList<>();
     report.plan().conflicts().forEach(c -> failures.add(new ApplyFailure(c.device(), c.text())));
     report
         .failures()
         .forEach(f -> failures.add(new ApplyFailure(f.change().device(), f.toString())));
-    return new ApplyReport(report.found(), failures)
+    return new ApplyReport(report.found(), report.damage(), failures)
         .and(firewall.apply(!desired.networks().isEmpty()));
   }
 

@@ -26,6 +26,15 @@ final class Damage {
     return found;
   }
 
+  /** What two plans for the same dump both find wrong. */
+  static List<String> inBoth(List<KernelChange> former, List<KernelChange> present) {
+    List<KernelChange> overdue = new ArrayList<>(former);
+    // An endpoint is wired before a plan has it: a port too many may well be Weft's own doing.
+    overdue.removeIf(c -> c instanceof KernelChange.SetMaster set && set.bridge() == null);
+    Set<String> wrongBefore = new HashSet<>(of(overdue));
+    return of(present).stream().filter(wrongBefore::contains).toList();
+  }
+
   private static String words(KernelChange change) {
     String device = change.device();
     return switch (change) {

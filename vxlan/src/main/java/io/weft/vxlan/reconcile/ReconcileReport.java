@@ -8,12 +8,15 @@ import java.util.List;
  *
  * @param plan what had to change
  * @param failures which of the plan's changes the kernel refused
+ * @param damage what was neither as desired nor as desired before, in words: the work of others
  */
-public record ReconcileReport(ReconcilePlan plan, List<ChangeFailure> failures) {
+public record ReconcileReport(
+    ReconcilePlan plan, List<ChangeFailure> failures, List<String> damage) {
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public ReconcileReport {
     failures = List.copyOf(failures);
+    damage = List.copyOf(damage);
   }
 
   /** What was not as desired, in words; empty when there was nothing to change. */

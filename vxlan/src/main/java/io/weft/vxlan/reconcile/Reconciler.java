@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a host's bridges, VXLAN devices, forwarding entries and neighbours to what is desired.
@@ -61,7 +62,22 @@ public final class Reconciler {
    * @throws KernelException when the kernel does not answer at all
    */
   public ReconcileReport reconcile(Kernel kernel, VxlanFactory factory, DesiredState desired) {
-    ReconcilePlan plan = plan(desired, kernel.dump());
+    return reconcile(kernel, factory, desired, null);
+  }
+
+  /**
+   * The same, and tells damage from what is merely new.
+   *
+   * @param before what the kernel was last brought to; null when that is not known
+   */
+  public ReconcileReport reconcile(
+      Kernel kernel, VxlanFactory factory, DesiredState desired, @Nullable DesiredState before) {
+    KernelState actual = kernel.dump();
+    ReconcilePlan plan = plan(desired, actual);
+    List<String> damage =
+        before == null || plan.changes().isEmpty()
+            ? List.of()
+            : Damage.inBoth(plan(before, actual).changes(), plan.changes());
     List<ChangeFailure> failures = new ArrayList<>();
     List<KernelChange> run = new ArrayList<>();
     for (KernelChange change : plan.changes()) {
@@ -78,7 +94,7 @@ public final class Reconciler {
       }
     }
     failures.addAll(kernel.apply(run));
-    return new ReconcileReport(plan, failures);
+    return new ReconcileReport(plan, failures, damage);
   }
 
   /** What has to change so that what was dumped becomes what is desired. */

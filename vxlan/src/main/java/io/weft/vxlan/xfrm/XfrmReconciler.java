@@ -53,6 +53,7 @@ public final class XfrmReconciler {
   private final int espUdpPort;
   private final Set<Id> added = new HashSet<>();
   private final Set<Id> inherited = new HashSet<>();
+  private Set<Policy> wantedBefore = Set.of();
   private boolean looked;
 
   /**
@@ -98,6 +99,7 @@ public final class XfrmReconciler {
     xfrm.policies().forEach(xfrm::remove);
     added.clear();
     inherited.clear();
+    wantedBefore = Set.of();
     looked = true;
   }
 
@@ -157,7 +159,8 @@ public final class XfrmReconciler {
     }
     removeStale(run, wantedPolicies, presentPolicies, keep, present);
     added.retainAll(wanted.keySet());
-    return new XfrmReport(run.found, run.failures, run.lost, run.refusedPeers);
+    wantedBefore = wantedPolicies;
+    return new XfrmReport(run.found, run.damage, run.failures, run.lost, run.refusedPeers);
   }
 
   /** What a former run left and is still needed. */
@@ -256,6 +259,7 @@ public final class XfrmReconciler {
   private final class Run {
 
     private final List<String> found = new ArrayList<>();
+    private final List<String> damage = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Map<InetAddress, Set<Integer>> lost = new HashMap<>();
     private final Set<InetAddress> refusedPeers = new HashSet<>();
@@ -263,7 +267,10 @@ public final class XfrmReconciler {
 
     private void put(Policy policy, Set<Policy> present) {
       if (!present.contains(policy)) {
-        attempt(policy.words() + ", was gone or another", () -> xfrm.put(policy));
+        String what = policy.words() + ", was gone or another";
+        if (attempt(what, () -> xfrm.put(policy)) && wantedBefore.contains(policy)) {
+          damage.add(what);
+        }
       }
     }
 

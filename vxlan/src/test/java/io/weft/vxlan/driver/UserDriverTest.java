@@ -3,6 +3,7 @@ package io.weft.vxlan.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
@@ -385,5 +386,24 @@ class UserDriverTest {
     assertThat(contains(content(100), "INNER-CONTENT")).isTrue();
     assertThat(Arrays.equals(content(14), "INNER-CONTENT-".getBytes(StandardCharsets.US_ASCII)))
         .isTrue();
+  }
+
+  @Test
+  void damageIsToldApartFromWhatANewStateAsksFor() {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      DataPlane plane = hosts.one.open(DriverChoice.USER);
+      assertThat(plane.apply(withoutPorts(hosts.one, 1400)).damage()).isEmpty();
+      hosts.one.attach(1400); // no plan has this endpoint yet
+      String vxlan = DeviceNames.vxlan(TwoHosts.VNI);
+      hosts.one.kernel.change(new KernelChange.SetUp(vxlan, false));
+      ApplyReport report = plane.apply(withoutPorts(hosts.one, 1300));
+      assertThat(report.found()).contains("the MTU of " + vxlan + " was not 1300");
+      assertThat(report.damage()).containsExactly(vxlan + " was down");
+    }
+  }
+
+  private static DesiredState withoutPorts(TwoHosts.Host host, int mtu) {
+    DesiredNetwork network = new DesiredNetwork(TwoHosts.VNI, mtu, List.of(), List.of(), List.of());
+    return new DesiredState(host.vtep(), List.of(network), List.of());
   }
 }

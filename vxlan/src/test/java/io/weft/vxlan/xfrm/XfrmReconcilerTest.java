@@ -136,4 +136,22 @@ class XfrmReconcilerTest {
     assertThat(xfrm.policies()).isEmpty();
     assertThat(xfrm.associations()).isEmpty();
   }
+
+  @Test
+  void aPolicyThatOthersTookIsDamageAndOneForNewKeysIsNot() {
+    assertThat(
+            reconciler
+                .reconcile(List.of(tunnel(List.of(sa(1000)), sa(2000))), XfrmReconcilerTest::any)
+                .damage())
+        .isEmpty();
+    xfrm.policies().stream()
+        .filter(p -> p.rule().equals(new Policy.Protect(0)))
+        .forEach(xfrm::remove);
+    assertThat(
+            reconciler
+                .reconcile(List.of(tunnel(List.of(sa(1001)), sa(2001))), XfrmReconcilerTest::any)
+                .damage())
+        .containsExactly(
+            "the policy for what arrives, from 10.99.0.2/32 to 10.99.0.1/32, was gone or another");
+  }
 }
