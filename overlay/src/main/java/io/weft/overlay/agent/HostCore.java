@@ -232,7 +232,7 @@ public final class HostCore {
       case HostInput.SubmitFailed f -> registrar.submitFailed(f.requestId(), f.cause());
       case HostInput.PlanApplied p -> {
         plans.applied(p.version());
-        tunnels.applied(p.version());
+        tunnels.applied(p.version(), p.keysPending());
         endpoints.planApplied(p.version(), p.failures());
       }
       case HostInput.Mended m ->
@@ -418,6 +418,7 @@ public final class HostCore {
             options.address().ip(),
             options.espPort(),
             options.driver(),
+            options.alwaysUdp(),
             options.innerMtu(),
             voters.ownRole(),
             mirror.index(),

@@ -14,6 +14,8 @@ import io.weft.vxlan.xfrm.XfrmReconciler;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ final class NetworkApplier implements AutoCloseable {
   private final VxlanFactory factory;
   private final Reconciler reconciler;
   private final BridgeFirewall firewall = new BridgeFirewall();
+  private @Nullable DesiredState last;
 
   NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort) {
     this.host = host;
@@ -36,13 +39,14 @@ final class NetworkApplier implements AutoCloseable {
   }
 
   ApplyReport apply(DesiredState desired) {
-    ReconcileReport report = reconciler.reconcile(host, factory, desired);
+    ReconcileReport report = reconciler.reconcile(host, factory, desired, last);
+    last = desired;
     List<ApplyFailure> failures = new ArrayList<>();
     report.plan().conflicts().forEach(c -> failures.add(new ApplyFailure(c.device(), c.text())));
     report
         .failures()
         .forEach(f -> failures.add(new ApplyFailure(f.change().device(), f.toString())));
-    return new ApplyReport(report.found(), failures)
+    return new ApplyReport(report.found(), report.damage(), failures)
         .and(firewall.apply(!desired.networks().isEmpty()));
   }
 
@@ -76,8 +80,21 @@ final class NetworkApplier implements AutoCloseable {
    * block those of another driver. After those devices are gone, or where none are to be protected.
    */
   static void deleteXfrm(DataPlaneConfig config) {
+    cleanXfrm(config, XfrmReconciler::removeAll);
+  }
+
+  /**
+   * Takes away the keys of such a run, before its devices go: what a key opens for a port without a
+   * socket, the kernel sends back in clear, in an ICMP error (INV-SEC-1).
+   */
+  static void deleteKeys(DataPlaneConfig config) {
+    cleanXfrm(config, XfrmReconciler::removeKeys);
+  }
+
+  private static void cleanXfrm(DataPlaneConfig config, Consumer<XfrmReconciler> removal) {
     try (Xfrm xfrm = LinuxXfrm.open()) {
-      new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort()).removeAll();
+      removal.accept(
+          new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort()));
     } catch (KernelException e) {
       // Without XFRM in the kernel there is nothing of it either.
       LOG.debug("No XFRM to clean up: {}", e.getMessage());

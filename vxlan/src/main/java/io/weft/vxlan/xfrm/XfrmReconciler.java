@@ -53,6 +53,7 @@ public final class XfrmReconciler {
   private final int espUdpPort;
   private final Set<Id> added = new HashSet<>();
   private final Set<Id> inherited = new HashSet<>();
+  private Set<Policy> wantedBefore = Set.of();
   private boolean looked;
 
   /**
@@ -94,10 +95,11 @@ public final class XfrmReconciler {
 
   /** Takes all of Weft's associations and policies away; after the last VXLAN device is gone. */
   public void removeAll() {
-    xfrm.policies().forEach(xfrm::remove);
     removeKeys();
+    xfrm.policies().forEach(xfrm::remove);
     added.clear();
     inherited.clear();
+    wantedBefore = Set.of();
     looked = true;
   }
 
@@ -128,6 +130,7 @@ public final class XfrmReconciler {
     xfrm.associations().forEach(sa -> present.put(new Id(sa.destination(), sa.spi()), sa));
     blocks().forEach(block -> run.put(block, presentPolicies));
     for (DesiredTunnel tunnel : tunnels) {
+      int refusalsBefore = run.refusals;
       for (SecurityAssociation inbound : tunnel.inbound()) {
         run.add(inbound(tunnel, inbound), present, wanted);
       }
@@ -143,6 +146,9 @@ public final class XfrmReconciler {
         wantedPolicies.add(send);
         run.put(send, presentPolicies);
       }
+      if (run.refusals > refusalsBefore) {
+        run.refusedPeers.add(tunnel.peer());
+      }
     }
     Set<Id> keep = new HashSet<>(wanted.keySet());
     for (SaState sa : stillInherited(tunnels, settled, present, wanted.keySet())) {
@@ -153,7 +159,8 @@ public final class XfrmReconciler {
     }
     removeStale(run, wantedPolicies, presentPolicies, keep, present);
     added.retainAll(wanted.keySet());
-    return new XfrmReport(run.found, run.failures, run.lost);
+    wantedBefore = wantedPolicies;
+    return new XfrmReport(run.found, run.damage, run.failures, run.lost, run.refusedPeers);
   }
 
   /** What a former run left and is still needed. */
@@ -252,12 +259,18 @@ public final class XfrmReconciler {
   private final class Run {
 
     private final List<String> found = new ArrayList<>();
+    private final List<String> damage = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final Map<InetAddress, Set<Integer>> lost = new HashMap<>();
+    private final Set<InetAddress> refusedPeers = new HashSet<>();
+    private int refusals;
 
     private void put(Policy policy, Set<Policy> present) {
       if (!present.contains(policy)) {
-        attempt(policy.words() + ", was gone or another", () -> xfrm.put(policy));
+        String what = policy.words() + ", was gone or another";
+        if (attempt(what, () -> xfrm.put(policy)) && wantedBefore.contains(policy)) {
+          damage.add(what);
+        }
       }
     }
 
@@ -292,6 +305,7 @@ public final class XfrmReconciler {
         change.run();
         return true;
       } catch (KernelException refused) {
+        refusals++;
         failures.add(String.valueOf(refused.getMessage()));
         return false;
       }
