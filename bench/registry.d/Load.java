@@ -1,12 +1,14 @@
 import java.util.Arrays;
+import java.util.Scanner;
 import java.util.logging.LogManager;
 
 /**
  * Clients for bench/registry, each with one write under way, all over one connection: they write
- * for some seconds unmeasured and then for some that count. Prints "measuring" as those begin, and
+ * for some seconds unmeasured and then for some that count. Each line that is read is one
+ * measurement: clients, seconds before, seconds measured. Prints "measuring" as those begin, and
  * then one line: writes, seconds, microseconds that half and 99 of 100 writes took. Arguments: weft
- * or etcd, the leader's address, clients, seconds before, seconds measured, and the directory of
- * the client's identity (weft) or of its certificates (etcd; "-" for none).
+ * or etcd, the leader's address, and the directory of the client's identity (weft) or of its
+ * certificates (etcd; "-" for none).
  */
 final class Load {
   /** One connection to a system that takes writes. Calls {@link Load#done} on one thread. */
@@ -17,34 +19,38 @@ final class Load {
     default void flush() throws Exception {}
   }
 
-  private final long[] begun;
+  private long[] begun;
   private long measureNanos;
   private long endNanos;
   private int[] micros = new int[1 << 16];
   private int writes;
   private boolean measuring;
-  private boolean ended;
-
-  private Load(int clients) {
-    begun = new long[clients];
-  }
+  private int busy;
 
   public static void main(String[] args) throws Exception {
     LogManager.getLogManager().reset();
-    Load load = new Load(Integer.parseInt(args[2]));
+    Load load = new Load();
     Connection connection =
         args[0].equals("weft")
-            ? new WeftConnection(args[1], args[5], load)
-            : new EtcdConnection(args[1], args[5], load);
-    load.start(connection, Long.parseLong(args[3]), Long.parseLong(args[4]));
-    Thread.currentThread().join();
+            ? new WeftConnection(args[1], args[2], load)
+            : new EtcdConnection(args[1], args[2], load);
+    Scanner asked = new Scanner(System.in);
+    while (asked.hasNext()) {
+      load.start(connection, asked.nextInt(), asked.nextLong(), asked.nextLong());
+    }
+    Runtime.getRuntime().halt(0);
   }
 
-  private void start(Connection connection, long before, long measured) throws Exception {
+  private void start(Connection connection, int clients, long before, long measured)
+      throws Exception {
     synchronized (connection) {
+      begun = new long[clients];
+      busy = clients;
+      writes = 0;
+      measuring = false;
       measureNanos = System.nanoTime() + before * 1_000_000_000;
       endNanos = measureNanos + measured * 1_000_000_000;
-      for (int client = 0; client < begun.length; client++) {
+      for (int client = 0; client < clients; client++) {
         begun[client] = System.nanoTime();
         connection.write(client);
       }
@@ -55,12 +61,10 @@ final class Load {
   /** This client's write is committed: the next one begins. */
   void done(int client, Connection connection) throws Exception {
     long now = System.nanoTime();
-    if (ended) {
-      return;
-    }
     if (now >= endNanos) {
-      ended = true;
-      tell((now - measureNanos) / 1e9);
+      if (--busy == 0) {
+        tell((endNanos - measureNanos) / 1e9);
+      }
       return;
     }
     if (now >= measureNanos) {
@@ -82,12 +86,6 @@ final class Load {
     System.out.printf(
         "%d %.3f %d %d%n", writes, seconds, micros[writes / 2], micros[(int) (writes * 0.99)]);
     System.out.flush();
-    try {
-      System.in.read(); // what this process took is read by then
-    } catch (java.io.IOException e) {
-      // then it is over anyway
-    }
-    Runtime.getRuntime().halt(0);
   }
 
   static void failed(String why) {
