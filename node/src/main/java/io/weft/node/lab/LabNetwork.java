@@ -156,7 +156,7 @@ public final class LabNetwork {
           lossPercent.forEach(
               (host, percent) ->
                   loss.put(device(host), (int) Math.round(percent * WireRules.LOSS_SCALE / 100)));
-          NetfilterBatch.commit(WireRules.replace(deviceCuts, only, loss));
+          WireRules.replace(deviceCuts, only, loss).commit();
         });
   }
 

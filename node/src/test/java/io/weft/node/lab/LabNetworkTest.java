@@ -165,7 +165,7 @@ final class LabNetworkTest {
         cuts.add(new WireRules.Cut(1000 + from, 1000 + to));
       }
     }
-    wire.run(() -> NetfilterBatch.commit(WireRules.replace(cuts, null, loss)));
+    wire.run(() -> WireRules.replace(cuts, null, loss).commit());
     assertThat(reaches(1, 2)).isTrue();
   }
 

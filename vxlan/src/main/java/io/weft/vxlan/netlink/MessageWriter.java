@@ -19,6 +19,7 @@ public final class MessageWriter {
 
   private static final int FIRST_CAPACITY_BYTES = 512;
   private static final int ATTRIBUTE_HEADER_BYTES = 4;
+  private static final int FLAGS_OFFSET = 6;
 
   private ByteBuffer buffer =
       ByteBuffer.allocate(FIRST_CAPACITY_BYTES).order(ByteOrder.nativeOrder());
@@ -32,6 +33,12 @@ public final class MessageWriter {
   public MessageWriter(int type, int flags) {
     buffer.putInt(0).putShort((short) type).putShort((short) (flags | Netlink.REQUEST));
     buffer.putInt(0).putInt(0);
+  }
+
+  /** Asks for an acknowledgement, whatever flags it was begun with. */
+  public MessageWriter acknowledged() {
+    buffer.putShort(FLAGS_OFFSET, (short) (buffer.getShort(FLAGS_OFFSET) | Netlink.ACK));
+    return this;
   }
 
   /** Adds one octet. */
@@ -122,6 +129,13 @@ public final class MessageWriter {
   public MessageWriter attributeU32(int type, int value) {
     int mark = begin(type);
     u32(value);
+    return end(mark);
+  }
+
+  /** Adds an attribute of 32 bits in network order. */
+  public MessageWriter attributeBe32(int type, int value) {
+    int mark = begin(type);
+    be32(value);
     return end(mark);
   }
 

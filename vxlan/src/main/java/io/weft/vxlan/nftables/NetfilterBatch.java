@@ -1,4 +1,4 @@
-package io.weft.node.lab;
+package io.weft.vxlan.nftables;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -10,6 +10,7 @@ import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -20,10 +21,11 @@ import java.util.List;
  * and not by the general netlink socket.
  */
 final class NetfilterBatch {
-  private static final int PROTOCOL_NETFILTER = 12;
+
   private static final int SOCKADDR_NL_BYTES = 12;
   private static final int SOL_SOCKET = 1;
   private static final int SO_SNDBUF = 7;
+  private static final int SO_SNDBUFFORCE = 32;
   private static final int SO_RCVTIMEO = 20;
   private static final int TIMEOUT_SECONDS = 10;
   private static final int TYPE_ERROR = 2;
@@ -41,13 +43,15 @@ final class NetfilterBatch {
     try (Arena arena = Arena.ofConfined()) {
       int fd =
           Sockets.socket(
-              Sockets.AF_NETLINK, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, PROTOCOL_NETFILTER);
+              Sockets.AF_NETLINK,
+              Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC,
+              Netlink.PROTOCOL_NETFILTER);
       try {
         MemorySegment datagram = join(arena, messages);
         MemorySegment timeout = arena.allocate(16, 8);
         timeout.set(JAVA_LONG, 0, TIMEOUT_SECONDS);
         Sockets.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, timeout);
-        Sockets.setsockopt(fd, SOL_SOCKET, SO_SNDBUF, (int) (2 * datagram.byteSize()));
+        makeRoom(fd, (int) (2 * datagram.byteSize()));
         MemorySegment kernel = arena.allocate(SOCKADDR_NL_BYTES, 8);
         kernel.set(JAVA_SHORT, 0, (short) Sockets.AF_NETLINK);
         Sockets.bind(fd, kernel);
@@ -55,11 +59,20 @@ final class NetfilterBatch {
         if (sent < 0) {
           throw new LibcException("send to nf_tables", (int) -sent);
         }
-        // Every message but the first and the last asked for an acknowledgement.
+        // The last but one asked for an acknowledgement; any refusal comes before that.
         await(arena, fd, messages.size() - 1);
       } finally {
         Descriptors.close(fd);
       }
+    }
+  }
+
+  private static void makeRoom(int fd, int bytes) {
+    try {
+      Sockets.setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, bytes);
+    } catch (LibcException e) {
+      // In a user namespace nobody gets more than net.core.wmem_max.
+      Sockets.setsockopt(fd, SOL_SOCKET, SO_SNDBUF, bytes);
     }
   }
 

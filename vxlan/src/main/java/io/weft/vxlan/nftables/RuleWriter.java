@@ -1,0 +1,233 @@
+package io.weft.vxlan.nftables;
+
+import static io.weft.vxlan.nftables.TableChange.NESTED;
+
+import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.netlink.MessageWriter;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** One rule of a {@link TableChange}: conditions that must all hold, and then one verdict. */
+public final class RuleWriter {
+  /** NFTA_RULE_USERDATA. */
+  static final int USERDATA = 7;
+
+  private static final int REG_VERDICT = 0;
+  private static final int REG = 8;
+  private static final int META_IIF = 4;
+  private static final int META_OIF = 5;
+  private static final int META_NFPROTO = 15;
+  private static final int META_L4PROTO = 16;
+  private static final int CT_STATE = 0;
+  private static final int CT_DIRECTION = 1;
+  private static final int CT_RELATED = 4;
+  private static final int CT_REPLY = 1;
+  private static final int NETWORK_HEADER = 1;
+  private static final int TRANSPORT_HEADER = 2;
+  private static final int NFPROTO_IPV4 = 2;
+  private static final int NFPROTO_IPV6 = 10;
+  private static final int TYPE_IPV4 = 7;
+  private static final int TYPE_IPV6 = 8;
+  private static final int CMP_EQ = 0;
+  private static final int CMP_NEQ = 1;
+  private static final int CMP_LT = 2;
+  private static final int CMP_LTE = 3;
+  private static final int CMP_GTE = 5;
+  private static final int NG_RANDOM = 1;
+  private static final int BYTEORDER_HTON = 1;
+  private static final int DROP = 0;
+  private static final int ACCEPT = 1;
+  private static final int JUMP = -3;
+
+  private final TableChange change;
+  private final MessageWriter rule;
+  private final int expressions;
+
+  RuleWriter(TableChange change, MessageWriter rule) {
+    this.change = change;
+    this.rule = rule;
+    this.expressions = rule.begin(4 | NESTED);
+  }
+
+  /** The packet came in by the device of this index. */
+  public RuleWriter inBy(int device) {
+    return numbers("meta", REG, META_IIF).compare(CMP_EQ, hostOrder(device));
+  }
+
+  /** It came in by any other device. */
+  public RuleWriter notInBy(int device) {
+    return numbers("meta", REG, META_IIF).compare(CMP_NEQ, hostOrder(device));
+  }
+
+  /** It would go out by the device of this index. */
+  public RuleWriter outBy(int device) {
+    return numbers("meta", REG, META_OIF).compare(CMP_EQ, hostOrder(device));
+  }
+
+  /** It goes one of these ways, at least one: each the index of a device in and of a device out. */
+  public RuleWriter through(List<int[]> ways) {
+    return numbers("meta", REG, META_IIF)
+        .numbers("meta", REG + 1, META_OIF)
+        .among(0, ways.stream().map(RuleWriter::hostOrder).toList());
+  }
+
+  /** It is of IPv6, or else of IPv4. */
+  public RuleWriter family(boolean ipv6) {
+    return numbers("meta", REG, META_NFPROTO)
+        .compare(CMP_EQ, octet(ipv6 ? NFPROTO_IPV6 : NFPROTO_IPV4));
+  }
+
+  /** It is of this IP protocol, behind whatever extension headers. */
+  public RuleWriter protocol(int number) {
+    return numbers("meta", REG, META_L4PROTO).compare(CMP_EQ, octet(number));
+  }
+
+  /** Its TCP or UDP destination port is in this range, both ends included. */
+  public RuleWriter toPorts(int first, int last) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 2, 2)
+        .compare(CMP_GTE, port(first))
+        .compare(CMP_LTE, port(last));
+  }
+
+  /** Its ICMP type is this. */
+  public RuleWriter icmpType(int type) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 0, 1).compare(CMP_EQ, octet(type));
+  }
+
+  /** Its source lies in this prefix. */
+  public RuleWriter from(IpPrefix prefix) {
+    byte[] first = prefix.address().getAddress();
+    byte[] last = first.clone();
+    for (int bit = prefix.length(); bit < first.length * 8; bit++) {
+      first[bit / 8] &= (byte) ~(0x80 >> (bit % 8));
+      last[bit / 8] |= (byte) (0x80 >> (bit % 8));
+    }
+    return source(prefix.isIpv6()).compare(CMP_GTE, first).compare(CMP_LTE, last);
+  }
+
+  /** Its source is one of these addresses: at least one, and all of one family. */
+  public RuleWriter from(List<InetAddress> addresses) {
+    boolean ipv6 = addresses.getFirst() instanceof Inet6Address;
+    return source(ipv6)
+        .among(
+            ipv6 ? TYPE_IPV6 : TYPE_IPV4, addresses.stream().map(InetAddress::getAddress).toList());
+  }
+
+  /** It goes to whoever began its connection. */
+  public RuleWriter reply() {
+    return numbers("ct", REG, CT_DIRECTION).compare(CMP_EQ, octet(CT_REPLY));
+  }
+
+  /** It is about a connection that is known, as an ICMP error is. */
+  public RuleWriter related() {
+    return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_RELATED));
+  }
+
+  /** Holds by chance, for {@code share} of {@code scale} packets. */
+  public RuleWriter byChance(int share, int scale) {
+    // "Less than" compares octet by octet, which is right for the network's order only.
+    return numbers("numgen", REG, scale, NG_RANDOM, 0)
+        .numbers("byteorder", REG, REG, BYTEORDER_HTON, Integer.BYTES, Integer.BYTES)
+        .compare(CMP_LT, ByteBuffer.allocate(Integer.BYTES).putInt(share).array());
+  }
+
+  /** Lets it pass this table. */
+  public void accept() {
+    verdict(() -> rule.attributeBe32(1, ACCEPT));
+  }
+
+  /** Asks another chain, and goes on here if that has no verdict. */
+  public void jump(String chain) {
+    verdict(() -> rule.attributeBe32(1, JUMP).attributeString(2, chain));
+  }
+
+  /** Throws it away. */
+  public void drop() {
+    verdict(() -> rule.attributeBe32(1, DROP));
+  }
+
+  /** The same, with a comment of under 128 ASCII characters in the form that nft(8) shows. */
+  public void drop(String comment) {
+    drop();
+    byte[] text = comment.getBytes(StandardCharsets.US_ASCII);
+    int mark = rule.begin(USERDATA);
+    rule.u8(0).u8(text.length + 1).bytes(text).u8(0).end(mark);
+  }
+
+  private RuleWriter source(boolean ipv6) {
+    return family(ipv6).numbers("payload", REG, NETWORK_HEADER, ipv6 ? 8 : 12, ipv6 ? 16 : 4);
+  }
+
+  private RuleWriter among(int keyType, List<byte[]> keys) {
+    int set = change.set(keyType, keys);
+    return expression(
+        "lookup",
+        () ->
+            rule.attributeString(1, TableChange.SET_NAME)
+                .attributeBe32(2, REG)
+                .attributeBe32(4, set));
+  }
+
+  private RuleWriter compare(int operation, byte[] value) {
+    return expression(
+        "cmp",
+        () -> {
+          rule.attributeBe32(1, REG).attributeBe32(2, operation);
+          nested(3, () -> rule.attribute(1, value));
+        });
+  }
+
+  private void verdict(Runnable code) {
+    expression(
+        "immediate",
+        () -> {
+          rule.attributeBe32(1, REG_VERDICT);
+          nested(2, () -> nested(2, code));
+        });
+    change.append(rule.end(expressions));
+  }
+
+  /** An expression whose attributes 1, 2, ... are these numbers. */
+  private RuleWriter numbers(String name, int... values) {
+    return expression(
+        name,
+        () -> {
+          for (int i = 0; i < values.length; i++) {
+            rule.attributeBe32(i + 1, values[i]);
+          }
+        });
+  }
+
+  private RuleWriter expression(String name, Runnable data) {
+    int element = rule.begin(1 | NESTED);
+    rule.attributeString(1, name);
+    nested(2, data);
+    rule.end(element);
+    return this;
+  }
+
+  private void nested(int type, Runnable content) {
+    int mark = rule.begin(type | NESTED);
+    content.run();
+    rule.end(mark);
+  }
+
+  private static byte[] octet(int value) {
+    return new byte[] {(byte) value};
+  }
+
+  private static byte[] port(int value) {
+    return ByteBuffer.allocate(Short.BYTES).putShort((short) value).array();
+  }
+
+  private static byte[] hostOrder(int... values) {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(values.length * Integer.BYTES).order(ByteOrder.nativeOrder());
+    bytes.asIntBuffer().put(values);
+    return bytes.array();
+  }
+}

@@ -1,0 +1,148 @@
+package io.weft.vxlan.nftables;
+
+import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Changes to one table of the family inet, of which all come about at once or none. Messages and
+ * the numbers of their attributes are those of {@code linux/netfilter/nf_tables.h}.
+ */
+public final class TableChange {
+  /** The hook that sees all that comes in (NF_INET_PRE_ROUTING). */
+  public static final int PREROUTING = 0;
+
+  /** The hook that sees what is routed on (NF_INET_FORWARD). */
+  public static final int FORWARD = 2;
+
+  static final int NESTED = 0x8000;
+
+  /** The kernel puts a number of its own into it. */
+  static final String SET_NAME = "__set%d";
+
+  private static final int MAX_ELEMENTS_A_MESSAGE = 400;
+  private static final int NFPROTO_UNSPEC = 0;
+  private static final int NFPROTO_INET = 1;
+  private static final int SUBSYS_NFTABLES = 10;
+  private static final int BATCH_BEGIN = 16;
+  private static final int BATCH_END = 17;
+  private static final int NEWTABLE = 0;
+  private static final int DELTABLE = 2;
+  private static final int NEWCHAIN = 3;
+  private static final int NEWRULE = 6;
+  private static final int DELRULE = 8;
+  private static final int NEWSET = 9;
+  private static final int NEWSETELEM = 12;
+  private static final int SET_ANONYMOUS_CONSTANT = 3;
+
+  private final String table;
+  private final List<MessageWriter> messages = new ArrayList<>();
+  private int sets;
+
+  /** Begins with making the table if there is none, so that nothing fails for want of it. */
+  public TableChange(String table) {
+    this.table = table;
+    create();
+  }
+
+  /** Makes the table, or wakes one that is dormant. */
+  public TableChange create() {
+    add(NEWTABLE, Netlink.CREATE).attributeBe32(2, 0);
+    return this;
+  }
+
+  /** Removes the table with all that is in it. */
+  public TableChange delete() {
+    add(DELTABLE, 0);
+    return this;
+  }
+
+  /** Removes the rules of all chains. */
+  public TableChange flush() {
+    add(DELRULE, 0);
+    return this;
+  }
+
+  /** Removes the rules of one chain. */
+  public void flush(String chain) {
+    add(DELRULE, 0).attributeString(2, chain);
+  }
+
+  /** Makes a chain to jump to, if there is none. */
+  public void chain(String name) {
+    add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
+  }
+
+  /** Makes a chain that a hook calls, if there is none; lower priorities are called first. */
+  public void chain(String name, int hook, int priority) {
+    MessageWriter chain = add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
+    int mark = chain.begin(4 | NESTED);
+    chain.attributeBe32(1, hook).attributeBe32(2, priority).end(mark).attributeString(7, "filter");
+  }
+
+  /** Begins a rule, which its verdict appends to the chain. */
+  public RuleWriter rule(String chain) {
+    return new RuleWriter(
+        this, message(NEWRULE, Netlink.CREATE | Netlink.APPEND, table).attributeString(2, chain));
+  }
+
+  /**
+   * Commits in the network namespace of the calling thread.
+   *
+   * @throws io.weft.vxlan.ffi.LibcException why the kernel refused
+   */
+  public void commit() {
+    // Only the last: an answer to each would overrun the socket of a large change.
+    messages.getLast().acknowledged();
+    List<MessageWriter> batch = new ArrayList<>(messages);
+    batch.addFirst(control(BATCH_BEGIN));
+    batch.addLast(control(BATCH_END));
+    NetfilterBatch.commit(batch);
+  }
+
+  /** Makes a set that nobody can change and that goes with its rule, and says its id. */
+  int set(int keyType, List<byte[]> keys) {
+    int id = ++sets;
+    add(NEWSET, Netlink.CREATE)
+        .attributeString(2, SET_NAME)
+        .attributeBe32(3, SET_ANONYMOUS_CONSTANT)
+        .attributeBe32(4, keyType)
+        .attributeBe32(5, keys.getFirst().length)
+        .attributeBe32(10, id);
+    for (int from = 0; from < keys.size(); from += MAX_ELEMENTS_A_MESSAGE) {
+      MessageWriter message =
+          add(NEWSETELEM, Netlink.CREATE).attributeString(2, SET_NAME).attributeBe32(4, id);
+      int list = message.begin(3 | NESTED);
+      for (byte[] octets :
+          keys.subList(from, Math.min(keys.size(), from + MAX_ELEMENTS_A_MESSAGE))) {
+        int element = message.begin(1 | NESTED);
+        int key = message.begin(1 | NESTED);
+        message.attribute(1, octets).end(key).end(element);
+      }
+      message.end(list);
+    }
+    return id;
+  }
+
+  void append(MessageWriter rule) {
+    messages.add(rule);
+  }
+
+  private MessageWriter add(int type, int flags) {
+    messages.add(message(type, flags, table));
+    return messages.getLast();
+  }
+
+  static MessageWriter message(int type, int flags, String table) {
+    return new MessageWriter(SUBSYS_NFTABLES << 8 | type, flags)
+        .u8(NFPROTO_INET)
+        .u8(0)
+        .be16(0)
+        .attributeString(1, table);
+  }
+
+  private static MessageWriter control(int type) {
+    return new MessageWriter(type, 0).u8(NFPROTO_UNSPEC).u8(0).be16(SUBSYS_NFTABLES);
+  }
+}
