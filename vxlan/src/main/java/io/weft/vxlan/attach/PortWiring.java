@@ -58,6 +58,23 @@ public final class PortWiring {
       List<IpPrefix> prefixes,
       int mtu,
       int vni) {
+    attach(netns, ifName, endpointId, mac, prefixes, mtu, vni, () -> {});
+  }
+
+  /**
+   * The same, with something to do while the interface is there and cannot receive yet.
+   *
+   * @param beforeUp what it throws is passed on, and nothing is attached then
+   */
+  public void attach(
+      Path netns,
+      String ifName,
+      String endpointId,
+      MacAddress mac,
+      List<IpPrefix> prefixes,
+      int mtu,
+      int vni,
+      Runnable beforeUp) {
     checkName(ifName);
     String port = DeviceNames.port(endpointId);
     if (host.link(port).isPresent()) {
@@ -74,9 +91,10 @@ public final class PortWiring {
           new KernelChange.CreateVeth(
               new VethSpec(port, ALIAS + endpointId, mtu, ifName, mac, target.fd())));
       try {
+        beforeUp.run();
         setUpInside(inside, ifName, prefixes);
         setUpHostSide(port, vni);
-      } catch (KernelException e) {
+      } catch (RuntimeException e) {
         host.apply(List.of(new KernelChange.DeleteLink(port)));
         throw e;
       }

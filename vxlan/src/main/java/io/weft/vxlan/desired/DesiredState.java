@@ -14,12 +14,22 @@ import java.util.Optional;
  * @param tunnels one for each peer host with which frames may be exchanged
  * @param settled the hosts whose endpoints are all in here, while that is not so of every host;
  *     entries that lead to any other host stay, as a former run has left them (INV-NET-4)
+ * @param filters what endpoints take; one that is not named keeps the filter that it has, if any
  */
 public record DesiredState(
     InetAddress localVtep,
     List<DesiredNetwork> networks,
     List<DesiredTunnel> tunnels,
-    Optional<List<InetAddress>> settled) {
+    Optional<List<InetAddress>> settled,
+    List<PortFilter> filters) {
+  /** One that says nothing of filters. */
+  public DesiredState(
+      InetAddress localVtep,
+      List<DesiredNetwork> networks,
+      List<DesiredTunnel> tunnels,
+      Optional<List<InetAddress>> settled) {
+    this(localVtep, networks, tunnels, settled, List.of());
+  }
 
   /** One that is complete. */
   public DesiredState(
@@ -32,6 +42,7 @@ public record DesiredState(
     Objects.requireNonNull(localVtep);
     networks = List.copyOf(networks);
     tunnels = List.copyOf(tunnels);
+    filters = List.copyOf(filters);
     settled = settled.map(List::copyOf);
     long distinct = networks.stream().mapToInt(DesiredNetwork::vni).distinct().count();
     if (distinct != networks.size()) {
@@ -41,7 +52,14 @@ public record DesiredState(
 
   /** The same, complete about these hosts only; empty: about all. */
   public DesiredState settled(Optional<List<InetAddress>> hosts) {
-    return hosts.equals(settled) ? this : new DesiredState(localVtep, networks, tunnels, hosts);
+    return hosts.equals(settled)
+        ? this
+        : new DesiredState(localVtep, networks, tunnels, hosts, filters);
+  }
+
+  /** The same with these filters. */
+  public DesiredState filtered(List<PortFilter> by) {
+    return by.equals(filters) ? this : new DesiredState(localVtep, networks, tunnels, settled, by);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */

@@ -30,7 +30,7 @@ public record ApplyReport(
   }
 
   /** The same with more failures. */
-  ApplyReport and(List<ApplyFailure> more) {
+  public ApplyReport and(List<ApplyFailure> more) {
     if (more.isEmpty()) {
       return this;
     }

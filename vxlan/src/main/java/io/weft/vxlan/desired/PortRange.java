@@ -1,0 +1,65 @@
+package io.weft.vxlan.desired;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Destination ports of one protocol.
+ *
+ * @param first 1 to 65535; 0 for ICMP, which has none
+ * @param last included
+ */
+public record PortRange(Protocol protocol, int first, int last) {
+  private static final int MAX_PORT = 65_535;
+  private static final Pattern TEXT = Pattern.compile("(tcp|udp)/([0-9]{1,9})(?:-([0-9]{1,9}))?");
+
+  /** What a filter can tell apart; ICMP is that of both IPv4 and IPv6. */
+  public enum Protocol {
+    TCP,
+    UDP,
+    ICMP
+  }
+
+  /** Checks the range. */
+  public PortRange {
+    if (protocol != Protocol.ICMP && (first < 1 || last < first || last > MAX_PORT)) {
+      throw new IllegalArgumentException(
+          "'" + text(protocol, first, last) + "': ports are from 1 to 65535, the lower one first");
+    }
+  }
+
+  /**
+   * Reads {@code tcp/5432}, {@code udp/8000-8100} or {@code icmp}.
+   *
+   * @throws IllegalArgumentException one line that says what is wrong
+   */
+  public static PortRange parse(String text) {
+    if (text.equals("icmp")) {
+      return new PortRange(Protocol.ICMP, 0, 0);
+    }
+    Matcher parts = TEXT.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is no port: write it like tcp/5432, udp/53, tcp/8000-8100 or icmp");
+    }
+    int first = Integer.parseInt(parts.group(2));
+    String last = parts.group(3);
+    return new PortRange(
+        text.startsWith("tcp") ? Protocol.TCP : Protocol.UDP,
+        first,
+        last == null ? first : Integer.parseInt(last));
+  }
+
+  private static String text(Protocol protocol, int first, int last) {
+    String name = protocol.name().toLowerCase(Locale.ROOT);
+    return protocol == Protocol.ICMP
+        ? name
+        : name + "/" + first + (last == first ? "" : "-" + last);
+  }
+
+  @Override
+  public String toString() {
+    return text(protocol, first, last);
+  }
+}

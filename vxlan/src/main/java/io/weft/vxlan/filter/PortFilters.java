@@ -1,0 +1,143 @@
+package io.weft.vxlan.filter;
+
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortFilter;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.TableState;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the endpoints' filters as desired (decision 0036). They stay when this process ends. No
+ * namespace is held open, which would keep a container's interfaces alive after its end. Not safe
+ * for use by several threads at once.
+ */
+public final class PortFilters {
+  /**
+   * What was last asked for, and what the kernel had then.
+   *
+   * @param inherited whether the table is still the one that a former run wrote
+   */
+  private record Known(PortFilter filter, TableState state, boolean inherited) {}
+
+  private final Kernel host;
+  private final Map<String, Known> byEndpoint = new HashMap<>();
+
+  /** For the endpoints whose ports are in this namespace. */
+  public PortFilters(Kernel host) {
+    this.host = host;
+  }
+
+  /**
+   * Has a new endpoint take nothing but replies, until {@link #apply} names it.
+   *
+   * @throws IllegalStateException with one line that says why it cannot be done
+   */
+  public void shut(LocalPort port, String netns) {
+    PortFilter filter = PortFilter.closed(port, netns);
+    try {
+      inside(filter, () -> reconcile(filter, true, new ArrayList<>()));
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(failure(filter, e), e);
+    }
+  }
+
+  /**
+   * Brings each of these filters about, in one transaction each; what is so already is not touched.
+   *
+   * @param settled whether the endpoints of all other hosts are known, and so all sources
+   * @return which filters somebody else had changed, and which could not be set
+   */
+  public ApplyReport apply(List<PortFilter> filters, boolean settled) {
+    List<String> found = new ArrayList<>();
+    List<ApplyFailure> failures = new ArrayList<>();
+    for (PortFilter filter : filters) {
+      String device = filter.port().deviceName();
+      Known known = byEndpoint.get(filter.port().endpointId());
+      boolean staysOpen =
+          filter.allowed().isEmpty() && (known == null || known.state().equals(TableState.NONE));
+      // An open one is looked at once, for what a former run may have left.
+      if ((staysOpen && known != null) || host.link(device).isEmpty()) {
+        continue;
+      }
+      try {
+        inside(filter, () -> reconcile(filter, settled, found));
+      } catch (RuntimeException e) {
+        if (!staysOpen) {
+          failures.add(new ApplyFailure(device, failure(filter, e)));
+        }
+      }
+    }
+    return new ApplyReport(found, failures);
+  }
+
+  /** Takes away the filter of an endpoint whose interface is gone, if it had one. */
+  public void forget(String endpointId) {
+    Known known = byEndpoint.remove(endpointId);
+    if (known != null && !known.state().equals(TableState.NONE)) {
+      try {
+        inside(known.filter(), new FilterTable(known.filter().port())::remove);
+      } catch (LibcException _) {
+        // The namespace is gone, and the table with it.
+      }
+    }
+  }
+
+  private void reconcile(PortFilter filter, boolean settled, List<String> found) {
+    FilterTable table = new FilterTable(filter.port());
+    TableState state = table.read();
+    Known known = byEndpoint.get(filter.port().endpointId());
+    boolean damaged = known != null && !known.state().equals(state);
+    boolean inherited = known == null || (known.inherited() && !damaged);
+    long written = FilterTable.revision(state);
+    // The registry's copy on the disk may be older than what the former run had enforced.
+    boolean ahead = inherited && written > filter.revision();
+    // Sources that the former run knew may not have been heard of again yet (INV-NET-4).
+    boolean early = inherited && written == filter.revision() && !settled;
+    if (new Known(filter, state, ahead || early).equals(known)) {
+      return;
+    }
+    if (!ahead) {
+      change(table, state, filter, early);
+    }
+    TableState now = table.read();
+    if (filter.allowed().isPresent() && FilterTable.revision(now) < 0) {
+      throw new IllegalStateException("its rules were removed as soon as they were set");
+    }
+    byEndpoint.put(filter.port().endpointId(), new Known(filter, now, ahead || early));
+    if (damaged) {
+      found.add("the filter of " + filter.port().deviceName() + " was changed or gone");
+    }
+  }
+
+  private static void change(
+      FilterTable table, TableState state, PortFilter filter, boolean onlyAdd) {
+    if (filter.allowed().isEmpty()) {
+      if (!state.equals(TableState.NONE)) {
+        table.remove();
+      }
+    } else if (onlyAdd) {
+      table.admit(filter.allowed().get());
+    } else {
+      table.write(filter.revision(), filter.allowed().get());
+    }
+  }
+
+  private static void inside(PortFilter filter, Runnable work) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(filter.netns()))) {
+      namespace.run(work);
+    }
+  }
+
+  private static String failure(PortFilter filter, RuntimeException cause) {
+    return "policy cannot be enforced on endpoint %s in %s: %s; it needs a kernel with nf_tables (inet, ct), and that path to lead to its namespace"
+        .formatted(filter.port().endpointId(), filter.netns(), cause.getMessage());
+  }
+}
