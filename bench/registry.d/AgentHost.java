@@ -174,6 +174,11 @@ final class AgentHost {
 
   private static final class NoPorts implements PortWirer {
     @Override
+    public ApplyReport filter(DesiredState desired) {
+      return new ApplyReport(List.of(), List.of());
+    }
+
+    @Override
     public void attach(WireOrder order) {}
 
     @Override

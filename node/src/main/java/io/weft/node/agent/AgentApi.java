@@ -23,10 +23,12 @@ import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.PeerView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.QueryView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryCopyView;
+import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
@@ -48,6 +50,7 @@ import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
@@ -265,6 +268,26 @@ final class AgentApi implements AgentService {
               .formatted(name, used.size()));
     }
     return calls.submit(new RegistryCommand.RemoveNetwork(name)).thenApply(this::networkOf);
+  }
+
+  @Override
+  public List<PolicyView> policies() {
+    return calls.look(core -> core.registry().policies()).stream().map(PolicyViews::view).toList();
+  }
+
+  @Override
+  public CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
+    Policy policy = PolicyViews.policy(request);
+    return calls
+        .submit(new RegistryCommand.ApplyPolicy(policy))
+        .thenApply(done -> PolicyViews.view(policy));
+  }
+
+  @Override
+  public CompletableFuture<RemovedPolicyView> removePolicy(String name) {
+    return calls
+        .submit(new RegistryCommand.RemovePolicy(name))
+        .thenApply(done -> new RemovedPolicyView(name));
   }
 
   @Override

@@ -27,6 +27,8 @@ import io.weft.vxlan.driver.DriverChoice;
 import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.driver.PortTakenException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.filter.PortFilters;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import java.io.IOException;
@@ -150,7 +152,8 @@ final class AgentProcess implements AutoCloseable {
 
     AgentStart start = new AgentStart(settings, files, identity);
     EraEngine engine = opened(start.engine(inbox));
-    PortWiring wiring = new PortWiring(opened(LinuxKernel.open()));
+    Kernel kernel = opened(LinuxKernel.open());
+    PortWiring wiring = new PortWiring(kernel);
     HostOptions options =
         start.options(address, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));
     HostCore core = AgentStart.core(options);
@@ -162,10 +165,11 @@ final class AgentProcess implements AutoCloseable {
     TunnelMetrics tunnels = new TunnelMetrics(metrics, plane, events);
     PathWatch paths =
         new PathWatch(plane.probeLink(), new PathText(local, settings.vxlan().port()), tunnels);
+    PortWirer ports = new VethWirer(wiring, new PortFilters(kernel), inbox::put);
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,
-            new VethWirer(wiring),
+            ports,
             input -> {
               inbox.put(input);
               paths.heed(input);
@@ -190,7 +194,7 @@ final class AgentProcess implements AutoCloseable {
             inbox::put,
             () -> finish(End.LEFT),
             peer -> shutOut(peer, identity.id()));
-    kernelCleaner = () -> clear(worker, wiring, plane, local, files);
+    kernelCleaner = () -> clear(worker, wiring, ports, plane, local, files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
     AgentApi api =
         new AgentApi(
@@ -228,12 +232,13 @@ final class AgentProcess implements AutoCloseable {
   private static void clear(
       DataPlaneWorker worker,
       PortWiring wiring,
+      PortWirer ports,
       DataPlane plane,
       InetAddress local,
       HostFiles files) {
     worker.close();
     try {
-      wiring.attached().forEach(wiring::detach);
+      wiring.attached().forEach(ports::detach);
       plane.apply(DesiredState.empty(local));
       files.saveLocal(LocalState.NONE);
     } catch (IOException | RuntimeException e) {

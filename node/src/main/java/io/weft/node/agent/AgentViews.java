@@ -316,6 +316,9 @@ final class AgentViews {
       case RegistryChange.LeaseIs c ->
           new RegistryChangeView("lease", id, null, view(c.lease()), null);
       case RegistryChange.LeaseGone c -> new RegistryChangeView("lease", id, null, null, null);
+      case RegistryChange.PolicyIs c ->
+          new RegistryChangeView("policy", id, null, null, null, PolicyViews.view(c.policy()));
+      case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
       case RegistryChange.HostIs c ->
           new RegistryChangeView(
               "host",

@@ -32,6 +32,8 @@ final class AuditTrail implements AutoCloseable {
           "cluster-created",
           "network-created",
           "network-removed",
+          "policy-applied",
+          "policy-removed",
           "token-created",
           "token-used",
           "token-revoked",

@@ -155,7 +155,12 @@ final class DataPlaneWorker implements AutoCloseable {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     try {
-      ApplyReport report = plane.apply(plan.desired());
+      // Filters first: an address that has changed hands loses its rights before a way leads to it.
+      ApplyReport filtered = ports.filter(plan.desired());
+      if (!filtered.found().isEmpty()) {
+        tellMended(filtered.found());
+      }
+      ApplyReport report = plane.apply(plan.desired()).and(filtered.failures());
       for (ApplyFailure failure : report.failures()) {
         lines.add(failure.text());
         String device = failure.device();

@@ -1,6 +1,8 @@
 package io.weft.node.agent;
 
 import io.weft.overlay.agent.WireOrder;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.ApplyReport;
 
 /** Makes and removes the interfaces of endpoints in the kernel. */
 interface PortWirer {
@@ -9,4 +11,7 @@ interface PortWirer {
 
   /** Removes an endpoint's interfaces, if they are there. */
   void detach(String endpointId);
+
+  /** Has the endpoints' interfaces take what this state allows them. */
+  ApplyReport filter(DesiredState desired);
 }

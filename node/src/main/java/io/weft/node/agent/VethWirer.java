@@ -1,15 +1,28 @@
 package io.weft.node.agent;
 
+import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.WireOrder;
 import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.filter.PortFilters;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
 
-/** Makes endpoints' interfaces as veth pairs in this host's kernel. */
+/** Makes endpoints' interfaces as veth pairs in this host's kernel, and keeps their filters. */
 final class VethWirer implements PortWirer {
   private final PortWiring wiring;
+  private final PortFilters filters;
+  private final Consumer<HostInput> inputs;
+  private List<ApplyFailure> told = List.of();
 
-  VethWirer(PortWiring wiring) {
+  VethWirer(PortWiring wiring, PortFilters filters, Consumer<HostInput> inputs) {
     this.wiring = wiring;
+    this.filters = filters;
+    this.inputs = inputs;
   }
 
   @Override
@@ -21,11 +34,34 @@ final class VethWirer implements PortWirer {
         order.mac(),
         order.addresses(),
         order.mtu(),
-        order.vni());
+        order.vni(),
+        order.shut() ? () -> shut(order) : () -> {});
+  }
+
+  private void shut(WireOrder order) {
+    try {
+      filters.shut(new LocalPort(order.endpointId(), order.mac()), order.netns());
+    } catch (IllegalStateException e) {
+      inputs.accept(new HostInput.Unenforced(String.valueOf(e.getMessage())));
+      throw e;
+    }
   }
 
   @Override
   public void detach(String endpointId) {
     wiring.detach(endpointId);
+    filters.forget(endpointId);
+  }
+
+  @Override
+  public ApplyReport filter(DesiredState desired) {
+    ApplyReport report = filters.apply(desired.filters(), desired.settled().isEmpty());
+    for (ApplyFailure failure : report.failures()) {
+      if (!told.contains(failure)) {
+        inputs.accept(new HostInput.Unenforced(failure.text()));
+      }
+    }
+    told = report.failures();
+    return report;
   }
 }

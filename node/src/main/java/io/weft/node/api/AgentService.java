@@ -16,10 +16,12 @@ import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.PeerView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.QueryView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryCopyView;
+import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
@@ -96,6 +98,15 @@ public interface AgentService {
 
   /** Removes a network by name or identity and answers what it was. */
   CompletableFuture<NetworkView> removeNetwork(String network);
+
+  /** All network policies, by name. */
+  List<PolicyView> policies();
+
+  /** Makes a policy, or puts it in the place of the one of its name. */
+  CompletableFuture<PolicyView> applyPolicy(PolicyView request);
+
+  /** Removes a policy. */
+  CompletableFuture<RemovedPolicyView> removePolicy(String name);
 
   /** Makes an endpoint in a network namespace of this host. */
   CompletableFuture<EndpointView> attach(AttachRequest request);

@@ -20,10 +20,13 @@ import io.weft.node.api.view.MembersView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.NetworksView;
 import io.weft.node.api.view.PeersView;
+import io.weft.node.api.view.PoliciesView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.QueryView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryCopyView;
+import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
@@ -153,6 +156,21 @@ public final class ApiClient {
   /** Removes a network by name or identity. */
   public NetworkView removeNetwork(String network) {
     return call("DELETE", "/v1/networks/" + encoded(network), null, NetworkView.class);
+  }
+
+  /** All network policies. */
+  public PoliciesView policies() {
+    return call("GET", "/v1/policies", null, PoliciesView.class);
+  }
+
+  /** Makes a policy, or puts it in the place of the one of its name. */
+  public PolicyView applyPolicy(PolicyView policy) {
+    return call("POST", "/v1/policies", policy, PolicyView.class);
+  }
+
+  /** Removes a policy. */
+  public RemovedPolicyView removePolicy(String name) {
+    return call("DELETE", "/v1/policies/" + encoded(name), null, RemovedPolicyView.class);
   }
 
   /** Makes an endpoint. */

@@ -13,6 +13,8 @@ import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.MembersView;
 import io.weft.node.api.view.NetworksView;
 import io.weft.node.api.view.PeersView;
+import io.weft.node.api.view.PoliciesView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.TokenRequest;
@@ -128,6 +130,14 @@ final class ApiRoutes {
         });
     post("/v1/endpoints", body -> service.attach(endpoint(body)));
     add("DELETE", "/v1/endpoints/", "", asked -> service.detach(asked.name()));
+    get(
+        "/v1/policies",
+        () -> {
+          FreshnessView now = service.freshness();
+          return new PoliciesView(service.policies(), now.stale(), now.ageSeconds());
+        });
+    post("/v1/policies", body -> service.applyPolicy(Json.request(body, PolicyView.class)));
+    add("DELETE", "/v1/policies/", "", asked -> service.removePolicy(asked.name()));
     add("POST", "/v1/nodes/", "/remove", asked -> service.removeNode(asked.name()));
     add("POST", "/v1/nodes/", "/revoke", asked -> service.revokeNode(asked.name()));
     post("/v1/tokens", body -> service.createToken(Json.request(body, TokenRequest.class)));

@@ -5,6 +5,7 @@ import io.weft.node.api.Json;
 import io.weft.node.api.view.HostView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-      "Show networks, leases and hosts, and then each change as it comes, once.",
+      "Show networks, leases, policies and hosts, and then each change as it comes, once.",
       "Where changes are not kept any more, all that there is comes anew (reset).",
       "With -o json one entry of the registry's log a line, with -o yaml one document each."
     },
@@ -80,6 +81,10 @@ final class RegistryWatchCommand implements Callable<Integer> {
               lease.state(),
               QueryCommands.shortId(lease.holder()),
               lease.fence());
+    }
+    PolicyView policy = change.policy();
+    if (policy != null) {
+      return "policy %s  %s".formatted(policy.name(), policy.network());
     }
     HostView host = change.host();
     return host != null

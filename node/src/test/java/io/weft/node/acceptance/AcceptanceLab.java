@@ -142,6 +142,11 @@ final class AcceptanceLab implements AutoCloseable {
 
   /** Attaches in a fresh namespace on that host, once the host knows of the network. */
   Attached attach(int host, String network, String endpoint) throws Exception {
+    return attach(host, network, endpoint, Map.of());
+  }
+
+  Attached attach(int host, String network, String endpoint, Map<String, String> labels)
+      throws Exception {
     until(
         "host " + host + " knows " + network,
         () -> client(host).networks().networks().stream().anyMatch(n -> n.name().equals(network)));
@@ -150,7 +155,7 @@ final class AcceptanceLab implements AutoCloseable {
         client(host)
             .attach(
                 new AttachRequest(
-                    network, netns.toString(), null, endpoint, new TreeMap<>(), null));
+                    network, netns.toString(), null, endpoint, new TreeMap<>(labels), null));
     return new Attached(host, view, netns);
   }
 

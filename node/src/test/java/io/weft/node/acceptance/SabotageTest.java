@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
 import io.weft.vxlan.desired.DeviceNames;
@@ -16,13 +17,18 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.TableChange;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -186,5 +192,63 @@ final class SabotageTest {
     AcceptanceLab.until(
         "the rule is back", () -> iptables(1, "-S", "FORWARD").contains("weft-bridged"));
     lab.untilAllPing(List.of(first, second));
+  }
+
+  private static boolean hasEvent(int host, String type, String cause) {
+    return lab.client(host).events(0).events().stream()
+        .anyMatch(event -> event.type().equals(type) && event.cause().contains(cause));
+  }
+
+  @Test
+  void aPolicyHoldsThroughAFlushAndAKilledAgentUntilItIsRemoved() throws Exception {
+    Path file =
+        Files.writeString(
+            lab.folder().resolve("db.yaml"),
+            """
+            name: db
+            network: blue
+            select: {app: db}
+            allow: [{from: {app: web}, ports: [icmp]}]
+            """);
+    assertThat(lab.weft(2, "policy", "apply", file.toString()).out()).contains("app=web", "icmp");
+    Attached db = lab.attach(2, "blue", "db", Map.of("app", "db"));
+    assertThat(lab.pings(second, db)).as("a stranger on its own host").isFalse();
+    Attached web = lab.attach(1, "blue", "web", Map.of("app", "web"));
+    lab.untilAllPing(List.of(web, db));
+    AcceptanceLab.until("it gets replies", () -> lab.pings(db, first));
+    assertThat(lab.pings(first, db)).as("a stranger on another host").isFalse();
+    assertThat(hasEvent(1, "policy-applied", "blue")).isTrue();
+    assertThat(lab.client(1).registryChanges(0, 0).entries().getFirst().changes())
+        .extracting(RegistryChangeView::policy)
+        .contains(lab.client(1).policies().policies().getFirst());
+
+    try (NetworkNamespace inside = NetworkNamespace.open(db.netns())) {
+      inside.run(new TableChange("weft-" + DeviceNames.port(db.view().id())).delete()::commit);
+    }
+    AcceptanceLab.until("it is mended", () -> hasEvent(2, "dataplane-mended", "the filter of"));
+
+    byte[] knock = {1};
+    try (Echo stranger = new Echo(second.netns());
+        Echo inside = new Echo(db.netns())) {
+      lab.lab().kill(2);
+      FutureTask<Boolean> restart =
+          new FutureTask<>(
+              () -> {
+                lab.lab().start(2);
+                lab.untilAllPing(List.of(web, db));
+                return true;
+              });
+      Thread.ofPlatform().start(restart);
+      while (!restart.isDone()) {
+        stranger.send(db.address(), Echo.PORT, knock);
+        Thread.sleep(1);
+      }
+      restart.get();
+      assertThat(inside.receives(knock)).isFalse();
+    }
+
+    lab.client(1).removePolicy("db");
+    Echo.untilEchoed(second, db, knock);
+    lab.untilAllPing(List.of(first, second, db));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.agent.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.ApplyReport;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,11 @@ class DataPlaneWorkerTest {
 
   private static final PortWirer NO_THREAD =
       new PortWirer() {
+        @Override
+        public ApplyReport filter(DesiredState desired) {
+          return new ApplyReport(List.of(), List.of());
+        }
+
         @Override
         public void attach(WireOrder order) {
           throw new OutOfMemoryError("unable to create native thread");

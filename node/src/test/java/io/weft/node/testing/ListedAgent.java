@@ -24,12 +24,14 @@ import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.PeerView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.QueryView;
 import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryCopyView;
 import io.weft.node.api.view.RegistryEntryView;
+import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.RotationView;
@@ -60,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListedAgent implements AgentService {
   public static final String NODE = "ab".repeat(32);
 
+  private final SortedMap<String, PolicyView> policies = new TreeMap<>();
   private final List<NetworkView> networks = new ArrayList<>();
   private final List<EndpointView> endpoints = new ArrayList<>();
   private final List<EventView> events = new ArrayList<>();
@@ -298,6 +301,23 @@ public final class ListedAgent implements AgentService {
             request.reserved());
     networks.add(network);
     return CompletableFuture.completedFuture(network);
+  }
+
+  @Override
+  public synchronized List<PolicyView> policies() {
+    return List.copyOf(policies.values());
+  }
+
+  @Override
+  public synchronized CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
+    policies.put(request.name(), request);
+    return CompletableFuture.completedFuture(request);
+  }
+
+  @Override
+  public synchronized CompletableFuture<RemovedPolicyView> removePolicy(String name) {
+    policies.remove(name);
+    return CompletableFuture.completedFuture(new RemovedPolicyView(name));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.weft.vxlan.desired.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -115,6 +116,10 @@ final class EndpointDesk {
 
   List<EndpointRecord> records() {
     return endpoints.values().stream().map(LocalEndpoint::record).toList();
+  }
+
+  String netnsOf(String id) {
+    return Objects.requireNonNull(endpoints.get(id)).netns();
   }
 
   /** Those whose addresses are in use, or may be. */
@@ -315,7 +320,13 @@ final class EndpointDesk {
                 record.mac(),
                 prefixes,
                 Math.min(network.mtu(), context.options.innerMtu()),
-                network.vni()));
+                network.vni(),
+                isSelected(order, network)));
+  }
+
+  private boolean isSelected(AttachOrder order, Network network) {
+    return mirror.view().policiesOf(network).stream()
+        .anyMatch(policy -> policy.select().matches(order.labels()));
   }
 
   /** Who takes a reserved address over takes its MAC over, so that no neighbour has to ask anew. */

@@ -233,6 +233,8 @@ public final class HostCore {
       }
       case HostInput.Mended m ->
           context.event("dataplane-mended", context.options.identity().name(), m.found());
+      case HostInput.Unenforced u ->
+          context.event("policy-unenforced", context.options.identity().name(), u.why());
       case HostInput.KeysLost k -> tunnels.lost(k.peer(), k.spis());
       case HostInput.Wired w -> endpoints.wired(w.endpointId(), w.error());
       case HostInput.Unwired u -> endpoints.unwired(u.endpointId(), u.error());
@@ -398,7 +400,7 @@ public final class HostCore {
     peerBook.saveIfChanged();
     // An endpoint that is taken back because the plan failed makes it stale once more.
     while (context.takePlanStale()) {
-      long version = plans.replan(endpoints.records());
+      long version = plans.replan(endpoints.records(), endpoints::netnsOf);
       tunnels.planned(version);
       endpoints.planned(version);
     }

@@ -16,6 +16,8 @@ final class OpenOutcome {
           "'weft networks' shows if it is there, and asking again cannot make it twice";
       case RegistryCommand.RemoveNetwork _ ->
           "'weft networks' shows if it is gone, and asking again does no harm";
+      case RegistryCommand.ApplyPolicy _, RegistryCommand.RemovePolicy _ ->
+          "'weft policy ls' shows if it is so, and asking again does no harm";
       case RegistryCommand.LeaseBlock _ ->
           "'weft leases' shows if this host got a block, and asking again does no harm";
       case RegistryCommand.LeaseAddress _ ->

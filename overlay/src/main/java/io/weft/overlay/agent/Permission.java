@@ -37,6 +37,8 @@ final class Permission {
     boolean allowed =
         switch (asked) {
           case RegistryCommand.RegisterHost c -> c.host().equals(from);
+          case RegistryCommand.ApplyPolicy c -> active;
+          case RegistryCommand.RemovePolicy c -> active;
           case RegistryCommand.LeaseBlock c -> active && c.host().equals(from);
           case RegistryCommand.LeaseAddress c -> active && c.host().equals(from);
           case RegistryCommand.ReleaseAddress c -> c.host().equals(from);

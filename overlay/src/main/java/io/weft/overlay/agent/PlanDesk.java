@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the plan anew when something that it depends on has changed, and numbers the plans. */
@@ -42,7 +43,7 @@ final class PlanDesk {
   }
 
   /** Plans, and hands the plan out if it differs from the last one. Says the version in force. */
-  long replan(List<EndpointRecord> localEndpoints) {
+  long replan(List<EndpointRecord> localEndpoints, UnaryOperator<String> namespaces) {
     SortedMap<NodeId, List<EndpointRecord>> endpoints = directory.lastEndpoints();
     List<PlannedPeer> peers = new ArrayList<>();
     for (Member member : directory.others()) {
@@ -66,7 +67,8 @@ final class PlanDesk {
                 options.innerMtu(),
                 mirror.view(),
                 localEndpoints,
-                peers));
+                peers,
+                namespaces));
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
     DesiredState desired = plan.desired().settled(takeover.settled());

@@ -30,6 +30,10 @@ final class RegistryEvents {
           context.event("network-created", c.name(), "by request");
       case RegistryCommand.RemoveNetwork c ->
           context.event("network-removed", c.name(), "by request");
+      case RegistryCommand.ApplyPolicy c ->
+          context.event("policy-applied", c.policy().name(), "to network " + c.policy().network());
+      case RegistryCommand.RemovePolicy c ->
+          context.event("policy-removed", c.name(), "by request");
       case RegistryCommand.LeaseBlock c -> leases(context, c, done);
       case RegistryCommand.LeaseAddress c ->
           context.event(

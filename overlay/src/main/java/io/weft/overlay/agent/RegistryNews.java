@@ -18,7 +18,9 @@ public record RegistryNews(
     changes = List.copyOf(changes);
   }
 
-  /** Whether networks or leases are otherwise than before: the plan rests on these alone. */
+  /**
+   * Whether networks, leases or policies are otherwise than before: the plan rests on these alone.
+   */
   boolean isOfAddresses() {
     return reset || changes.stream().anyMatch(c -> !(c instanceof RegistryChange.HostIs));
   }

@@ -8,6 +8,7 @@ import java.util.List;
  * Make an endpoint's pair of interfaces.
  *
  * @param mtu bytes of the largest IP packet
+ * @param shut whether a policy selects it: then it takes nothing until a plan says what
  */
 public record WireOrder(
     String endpointId,
@@ -16,7 +17,8 @@ public record WireOrder(
     MacAddress mac,
     List<IpPrefix> addresses,
     int mtu,
-    int vni) {
+    int vni,
+    boolean shut) {
   /** Copies the list. */
   public WireOrder {
     addresses = List.copyOf(addresses);

@@ -13,6 +13,7 @@ import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -93,6 +94,25 @@ final class NetworkPlan {
     List<LocalPort> ports =
         network.endpoints().stream().map(e -> new LocalPort(e.id(), e.mac())).distinct().toList();
     return new DesiredNetwork(network.vni(), mtu(innerMtu), ports, remotes, List.copyOf(floodTo));
+  }
+
+  /**
+   * After {@link #plan}. Of a network that the registry does not have nothing is said: its
+   * endpoints keep the filters that they have.
+   */
+  List<PortFilter> filters() {
+    long revision = input.registry().policyRevision();
+    if (revision == 0 || network.known().isEmpty()) {
+      return List.of();
+    }
+    PolicyPlan policies = new PolicyPlan(input.registry().policiesOf(network.known().get()), byIp);
+    List<PortFilter> filters = new ArrayList<>();
+    for (EndpointRecord endpoint : network.endpoints()) {
+      LocalPort port = new LocalPort(endpoint.id(), endpoint.mac());
+      String netns = input.namespaces().apply(endpoint.id());
+      filters.add(new PortFilter(port, netns, revision, policies.allowed(endpoint)));
+    }
+    return filters;
   }
 
   /** What one network's hosts can all carry: the least of its own MTU and of their tunnels'. */

@@ -6,6 +6,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.PortFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,13 +41,16 @@ public final class Planner {
             .toList();
     TunnelPlan tunnels = TunnelPlan.of(input, peers, findings);
     List<DesiredNetwork> networks = new ArrayList<>();
-    localNetworks(input, findings)
-        .forEach(
-            (id, network) ->
-                networks.add(
-                    new NetworkPlan(input, network, tunnels.addresses(), peers, findings).plan()));
+    List<PortFilter> filters = new ArrayList<>();
+    for (LocalNetwork network : localNetworks(input, findings).values()) {
+      NetworkPlan plan = new NetworkPlan(input, network, tunnels.addresses(), peers, findings);
+      networks.add(plan.plan());
+      filters.addAll(plan.filters());
+    }
     networks.sort(Comparator.comparingInt(DesiredNetwork::vni));
-    return new Plan(new DesiredState(input.localVtep(), networks, tunnels.tunnels()), findings);
+    return new Plan(
+        new DesiredState(input.localVtep(), networks, tunnels.tunnels()).filtered(filters),
+        findings);
   }
 
   /** Whether the records of a member in this state count: it is alive, or only suspected. */

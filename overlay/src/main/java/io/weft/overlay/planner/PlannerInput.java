@@ -6,6 +6,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * All that the desired state of one host's data plane depends on.
@@ -18,6 +19,7 @@ import java.util.List;
  * @param registry networks and leases
  * @param localEndpoints those attached here
  * @param peers all other members, in any order
+ * @param namespaces the path of each local endpoint's network namespace, by its id
  */
 public record PlannerInput(
     NodeId self,
@@ -27,7 +29,8 @@ public record PlannerInput(
     int innerMtu,
     RegistryView registry,
     List<EndpointRecord> localEndpoints,
-    List<PlannedPeer> peers) {
+    List<PlannedPeer> peers,
+    UnaryOperator<String> namespaces) {
 
   /** Copies the lists. */
   public PlannerInput {

@@ -183,6 +183,7 @@ final class NetworkRules {
           RefusalCode.UNKNOWN,
           "there is no network '%s'; 'weft network ls' shows those there are".formatted(c.name()));
     }
+    PolicyRules.removeAllOf(data, network);
     data.networks.retire(network, data.timeMillis + data.quarantineMillis);
     for (Lease lease : data.leases.of(network.id(), LeaseState.LEASED)) {
       data.rest(lease, LeaseState.QUARANTINED);

@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * One thing of the registry as it is after an entry of the log. Who applies all changes in order,
- * each to the thing of its {@link #key}, has the same networks, leases and hosts as the registry.
+ * each to the thing of its {@link #key}, has the same networks, leases, policies and hosts as the
+ * registry.
  */
 public sealed interface RegistryChange {
 
@@ -53,12 +54,29 @@ public sealed interface RegistryChange {
     }
   }
 
+  /** A policy is there, or is otherwise than before. */
+  record PolicyIs(Policy policy) implements RegistryChange {
+    @Override
+    public String key() {
+      return policy.name();
+    }
+  }
+
+  /** A policy is gone. */
+  record PolicyGone(String name) implements RegistryChange {
+    @Override
+    public String key() {
+      return name;
+    }
+  }
+
   /** All that there is, as changes to an empty registry. */
   static List<RegistryChange> all(RegistryView view) {
     List<RegistryChange> all = new ArrayList<>();
     view.hosts().forEach(host -> all.add(new HostIs(host)));
     view.networks().forEach(network -> all.add(new NetworkIs(network)));
     view.leases().forEach(lease -> all.add(new LeaseIs(lease)));
+    view.policies().forEach(policy -> all.add(new PolicyIs(policy)));
     return all;
   }
 }

@@ -2,6 +2,7 @@ package io.weft.overlay.registry;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
@@ -15,6 +16,7 @@ import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
 import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
 import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
 import io.weft.overlay.registry.RegistryCommand.RestoreState;
 import io.weft.overlay.registry.RegistryCommand.RevokeHost;
 import io.weft.overlay.registry.RegistryCommand.RevokeToken;
@@ -54,6 +56,8 @@ public final class RegistryCodec {
           envelope.getRegisterHostBuilder().setHost(ProtoValues.node(c.host())).setName(c.name());
       case CreateNetwork c -> envelope.setCreateNetwork(createNetwork(c));
       case RemoveNetwork c -> envelope.getRemoveNetworkBuilder().setName(c.name());
+      case ApplyPolicy c -> envelope.setApplyPolicy(PolicyCodec.encode(c.policy()));
+      case RemovePolicy c -> envelope.getRemovePolicyBuilder().setName(c.name());
       case LeaseBlock c ->
           envelope
               .getLeaseBlockBuilder()
@@ -188,6 +192,8 @@ public final class RegistryCodec {
       }
       case CREATE_NETWORK -> createNetwork(envelope.getCreateNetwork());
       case REMOVE_NETWORK -> new RemoveNetwork(envelope.getRemoveNetwork().getName());
+      case APPLY_POLICY -> new ApplyPolicy(PolicyCodec.decode(envelope.getApplyPolicy()));
+      case REMOVE_POLICY -> new RemovePolicy(envelope.getRemovePolicy().getName());
       case LEASE_BLOCK -> leaseBlock(envelope.getLeaseBlock());
       case LEASE_ADDRESS -> {
         var c = envelope.getLeaseAddress();

@@ -90,6 +90,12 @@ public sealed interface RegistryCommand {
   /** Removes a network; its leases, subnet and VNI go into quarantine. */
   record RemoveNetwork(String name) implements RegistryCommand {}
 
+  /** Makes a policy, or puts it in the place of the one of its name. */
+  record ApplyPolicy(Policy policy) implements RegistryCommand {}
+
+  /** Removes a policy. */
+  record RemovePolicy(String name) implements RegistryCommand {}
+
   /**
    * Leases a block of the network (one of each family that it has) to the host. A host that holds
    * one is answered with those it holds.

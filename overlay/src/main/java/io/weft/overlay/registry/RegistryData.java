@@ -55,6 +55,14 @@ final class RegistryData {
   GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   final LinkedHashMap<Blob, Blob> remembered = new LinkedHashMap<>();
 
+  final TreeMap<String, Policy> policies = new TreeMap<>();
+
+  /** The sequence at which a policy last came, changed or went; 0 if none ever did. */
+  long policyRevision;
+
+  /** What the entry that is applied did to policies. */
+  final List<RegistryChange> changedPolicies = new ArrayList<>();
+
   /** Hosts that came or changed with the entry that is applied. */
   private final TreeSet<NodeId> changedHosts = new TreeSet<>();
 
@@ -72,12 +80,14 @@ final class RegistryData {
     }
     changes.addAll(networks.changes());
     changes.addAll(leases.changes());
+    changes.addAll(changedPolicies);
     return changes;
   }
 
   /** Moves the clock and forgets what has rested long enough. */
   void advance(long entryIndex, long nowMillis) {
     changedHosts.clear();
+    changedPolicies.clear();
     networks.forgetChanges();
     leases.forgetChanges();
     index = entryIndex;

@@ -50,6 +50,18 @@ public final class RegistryLimits {
   /** Networks at once. */
   public static final int MAX_NETWORKS = 16_384;
 
+  /** Policies at once. */
+  public static final int MAX_POLICIES = 1024;
+
+  /** Rules of one policy. */
+  public static final int MAX_POLICY_RULES = 32;
+
+  /** Ports and ranges of ports in one rule. */
+  public static final int MAX_RULE_PORTS = 32;
+
+  /** Bytes of one policy in the log. */
+  public static final int MAX_POLICY_BYTES = 8192;
+
   /** Hosts known at once, departed ones included. */
   public static final int MAX_HOSTS = 16_384;
 

@@ -4,6 +4,7 @@ import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
@@ -17,6 +18,7 @@ import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
 import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
 import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
 import io.weft.overlay.registry.RegistryCommand.RestoreState;
 import io.weft.overlay.registry.RegistryCommand.RevokeHost;
 import io.weft.overlay.registry.RegistryCommand.RevokeToken;
@@ -85,6 +87,8 @@ public final class RegistryState implements RegistryView {
       case RegisterHost c -> HostRules.register(data, c);
       case CreateNetwork c -> NetworkRules.create(data, c);
       case RemoveNetwork c -> NetworkRules.remove(data, c);
+      case ApplyPolicy c -> PolicyRules.apply(data, c.policy());
+      case RemovePolicy c -> PolicyRules.remove(data, c.name());
       case LeaseBlock c -> LeaseRules.lease(data, c);
       case LeaseAddress c -> ReservedRules.lease(data, c);
       case ReleaseAddress c -> ReservedRules.release(data, c);
@@ -199,6 +203,16 @@ public final class RegistryState implements RegistryView {
   @Override
   public Optional<Network> networkByVni(int vni) {
     return Optional.ofNullable(data.networks.withVni(vni));
+  }
+
+  @Override
+  public List<Policy> policies() {
+    return List.copyOf(data.policies.values());
+  }
+
+  @Override
+  public long policyRevision() {
+    return Math.max(data.policyRevision, data.era);
   }
 
   @Override

@@ -39,6 +39,20 @@ public interface RegistryView {
   /** The network of this VNI. */
   Optional<Network> networkByVni(int vni);
 
+  /** All network policies, by name. */
+  List<Policy> policies();
+
+  /** Those of one network, by name. */
+  default List<Policy> policiesOf(Network network) {
+    return policies().stream().filter(policy -> policy.network().equals(network.name())).toList();
+  }
+
+  /**
+   * Rises whenever the policies change, and with each era, which may bring back older ones; 0 where
+   * there cannot ever have been any.
+   */
+  long policyRevision();
+
   /** All leases, by network id and block: those in use and those that rest. */
   List<Lease> leases();
 

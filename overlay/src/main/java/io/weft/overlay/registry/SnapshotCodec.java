@@ -23,7 +23,10 @@ final class SnapshotCodec {
   /** With networks that have reserved addresses. */
   private static final int FORMAT_WITH_RESERVED = 3;
 
-  private static final int LAST_FORMAT = FORMAT_WITH_RESERVED;
+  /** With network policies. */
+  private static final int FORMAT_WITH_POLICIES = 4;
+
+  private static final int LAST_FORMAT = FORMAT_WITH_POLICIES;
 
   private SnapshotCodec() {}
 
@@ -52,6 +55,8 @@ final class SnapshotCodec {
                         .setNetwork(StateCodec.network(r.network()))
                         .setReusableAtMillis(r.reusableAtMillis())));
     data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
+    data.policies.values().forEach(p -> snapshot.addPolicies(PolicyCodec.encode(p)));
+    snapshot.setPolicyRevision(data.policyRevision);
     data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
     data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));
     data.wrappedCaKeys.forEach(
@@ -76,6 +81,9 @@ final class SnapshotCodec {
   }
 
   private static int formatOf(RegistryData data) {
+    if (data.policyRevision != 0) {
+      return FORMAT_WITH_POLICIES;
+    }
     if (data.networks.all().stream().anyMatch(n -> n.reserved() != null)
         || data.networks.retired().stream().anyMatch(r -> r.network().reserved() != null)) {
       return FORMAT_WITH_RESERVED;
@@ -125,6 +133,10 @@ final class SnapshotCodec {
     for (var proto : snapshot.getLeasesList()) {
       data.leases.put(StateCodec.lease(proto));
     }
+    for (var proto : snapshot.getPoliciesList()) {
+      data.policies.put(proto.getName(), PolicyCodec.decode(proto));
+    }
+    data.policyRevision = snapshot.getPolicyRevision();
     for (var proto : snapshot.getTokensList()) {
       Token token = StateCodec.token(proto);
       data.tokens.put(token.id(), token);

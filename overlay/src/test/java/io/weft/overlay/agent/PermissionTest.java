@@ -78,6 +78,7 @@ class PermissionTest {
     assertThat(whoMay(new RegistryCommand.RemoveNetwork("red"))).containsExactly(VOTER, CLIENT);
     assertThat(whoMay(new RegistryCommand.CreateToken("t", BLOB, 5_000, 1)))
         .containsExactly(VOTER, CLIENT);
+    assertThat(whoMay(new RegistryCommand.RemovePolicy("db"))).containsExactly(VOTER, CLIENT);
     assertThat(whoMay(new RegistryCommand.RevokeToken("t"))).containsExactly(VOTER, CLIENT);
     assertThat(whoMay(new RegistryCommand.InstallGossipKey(2, BLOB)))
         .containsExactly(VOTER, CLIENT);

@@ -71,7 +71,8 @@ class PlannerPropertyTest {
             input.innerMtu(),
             input.registry(),
             locals,
-            peers);
+            peers,
+            input.namespaces());
     assertThat(Planner.plan(shuffled)).isEqualTo(Planner.plan(input));
   }
 

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -63,6 +64,7 @@ final class World {
   final RegistryState registry = new RegistryState();
   final SortedMap<Integer, Peer> peers = new TreeMap<>();
   final List<EndpointRecord> locals = new ArrayList<>();
+  final Map<String, Map<String, String>> labelsByIp = new TreeMap<>();
   int innerMtu = 1_500;
   boolean alwaysUdp;
   private long index;
@@ -79,7 +81,7 @@ final class World {
     }
   }
 
-  private void run(RegistryCommand command) {
+  void run(RegistryCommand command) {
     index++;
     byte[] key = ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putLong(index).array();
     registry.apply(index, index, RegistryCodec.encode(key, command));
@@ -112,7 +114,7 @@ final class World {
         vni(network),
         List.of(InetAddress.ofLiteral(ip)),
         EndpointMac.of(id),
-        new TreeMap<>(),
+        new TreeMap<>(labelsByIp.getOrDefault(ip, Map.of())),
         fence);
   }
 
@@ -144,7 +146,8 @@ final class World {
         innerMtu,
         registry,
         locals,
-        peers.values().stream().map(Peer::planned).toList());
+        peers.values().stream().map(Peer::planned).toList(),
+        id -> "/run/netns/" + id);
   }
 
   Plan plan() {

@@ -73,11 +73,11 @@ class FormerFormatTest {
   @Test
   void aLaterFormatIsRefusedAndSaysWhichAreRead() throws Exception {
     byte[] later =
-        Snapshot.parseFrom(formerSnapshot()).toBuilder().setFormatVersion(4).build().toByteArray();
+        Snapshot.parseFrom(formerSnapshot()).toBuilder().setFormatVersion(5).build().toByteArray();
     assertThatThrownBy(() -> RegistryState.restore(later))
         .isInstanceOf(MalformedRegistryException.class)
-        .hasMessageContaining("format 4")
-        .hasMessageContaining("1 to 3");
+        .hasMessageContaining("format 5")
+        .hasMessageContaining("1 to 4");
   }
 
   @Test

@@ -151,6 +151,8 @@ class RegistryPropertyTest {
           assertThat(copy.remove("network " + c.key())).isNotNull();
       case RegistryChange.LeaseIs c -> copy.put("lease " + c.key(), c.lease());
       case RegistryChange.LeaseGone c -> assertThat(copy.remove("lease " + c.key())).isNotNull();
+      case RegistryChange.PolicyIs c -> copy.put("policy " + c.key(), c.policy());
+      case RegistryChange.PolicyGone c -> assertThat(copy.remove("policy " + c.key())).isNotNull();
       case RegistryChange.HostIs c -> copy.put("host " + c.key(), c.host());
     }
   }

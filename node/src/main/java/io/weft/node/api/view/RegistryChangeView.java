@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One thing of the registry as it is after a change. Where there is no key of its kind, it is gone.
  *
- * @param kind "network", "lease" or "host"
+ * @param kind "network", "lease", "policy" or "host"
  * @param id what it is found by among its kind
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -15,4 +15,15 @@ public record RegistryChangeView(
     String id,
     @Nullable NetworkView network,
     @Nullable LeaseView lease,
-    @Nullable HostView host) {}
+    @Nullable HostView host,
+    @Nullable PolicyView policy) {
+  /** Of anything but a policy. */
+  public RegistryChangeView(
+      String kind,
+      String id,
+      @Nullable NetworkView network,
+      @Nullable LeaseView lease,
+      @Nullable HostView host) {
+    this(kind, id, network, lease, host, null);
+  }
+}

@@ -1,0 +1,19 @@
+package io.weft.node.api.view;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that a policy allows; with neither {@code from} nor {@code cidr}, to anybody.
+ *
+ * @param from labels of endpoints in the same network
+ * @param cidr source addresses
+ * @param ports such as tcp/5432, udp/8000-8100 and icmp; all traffic if null
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record PolicyRuleView(
+    @Nullable SortedMap<String, String> from,
+    @Nullable String cidr,
+    @Nullable List<String> ports) {}

@@ -1,0 +1,119 @@
+package io.weft.node.cli;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.PoliciesView;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.RemovedPolicyView;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code weft policy apply|ls|rm}. */
+@Command(
+    name = "policy",
+    description = "Say who may reach which endpoints.",
+    subcommands = {PolicyCommand.Apply.class, PolicyCommand.Ls.class, PolicyCommand.Remove.class},
+    footer = {"", "Example:", "  weft policy apply db.yaml"})
+final class PolicyCommand extends CommandGroup {
+  /** A row for each rule. */
+  private static String table(List<PolicyView> policies) {
+    Table table = new Table("NAME", "NETWORK", "SELECT", "FROM", "PORTS");
+    for (PolicyView policy : policies) {
+      String select = endpoints(policy.select());
+      if (policy.allow().isEmpty()) {
+        table.row(policy.name(), policy.network(), select, "nobody", null);
+      }
+      for (PolicyRuleView rule : policy.allow()) {
+        String from =
+            rule.from() != null
+                ? endpoints(rule.from())
+                : Objects.requireNonNullElse(rule.cidr(), "anybody");
+        String ports = rule.ports() == null ? "all" : String.join(",", rule.ports());
+        table.row(policy.name(), policy.network(), select, from, ports);
+      }
+    }
+    return table.format();
+  }
+
+  private static String endpoints(SortedMap<String, String> labels) {
+    return labels.isEmpty()
+        ? "all endpoints"
+        : labels.entrySet().stream()
+            .map(label -> label.getKey() + "=" + label.getValue())
+            .collect(Collectors.joining(","));
+  }
+
+  @Command(
+      name = "apply",
+      description = {
+        "Make a policy, or replace the one of its name.",
+        "Endpoints that it selects take only what some policy allows, and replies."
+      },
+      footer = {
+        "",
+        "Example:",
+        "  weft policy apply db.yaml",
+        "",
+        "with db.yaml:",
+        "  name: db",
+        "  network: blue",
+        "  select: {app: db}",
+        "  allow:",
+        "    - {from: {app: web}, ports: [tcp/5432, icmp]}",
+        "    - {cidr: 10.32.9.0/24, ports: [tcp/8000-8100]}"
+      })
+  static final class Apply extends AgentCall<PolicyView> {
+    @Parameters(paramLabel = "FILE", description = "The policy, in YAML.")
+    private Path file = Path.of("");
+
+    @Override
+    PolicyView ask(ApiClient client) {
+      return client.applyPolicy(PolicyFile.read(file));
+    }
+
+    @Override
+    String text(PolicyView policy) {
+      return table(List.of(policy));
+    }
+  }
+
+  @Command(
+      name = "ls",
+      description = "List the policies.",
+      footer = {"", "Example:", "  weft policy ls"})
+  static final class Ls extends AgentCall<PoliciesView> {
+    @Override
+    PoliciesView ask(ApiClient client) {
+      return client.policies();
+    }
+
+    @Override
+    String text(PoliciesView answer) {
+      return table(answer.policies());
+    }
+  }
+
+  @Command(
+      name = "rm",
+      description = "Remove a policy; endpoints that no other selects are open again.",
+      footer = {"", "Example:", "  weft policy rm db"})
+  static final class Remove extends AgentCall<RemovedPolicyView> {
+    @Parameters(paramLabel = "NAME", description = "Its name.")
+    private String name = "";
+
+    @Override
+    RemovedPolicyView ask(ApiClient client) {
+      return client.removePolicy(name);
+    }
+
+    @Override
+    String text(RemovedPolicyView policy) {
+      return "policy " + policy.name() + " is removed\n";
+    }
+  }
+}

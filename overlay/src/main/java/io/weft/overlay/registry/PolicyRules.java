@@ -1,0 +1,91 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Nothing;
+import io.weft.overlay.registry.CommandResult.Refused;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for network policies. */
+final class PolicyRules {
+  private PolicyRules() {}
+
+  static CommandResult apply(RegistryData data, Policy policy) {
+    Refused bad = Refusals.label("policy", policy.name());
+    bad = bad != null ? bad : Refusals.label("network", policy.network());
+    bad = bad != null ? bad : checkSize(policy);
+    if (bad != null) {
+      return bad;
+    }
+    if (data.networks.named(policy.network()) == null) {
+      return Refusals.noNetwork(policy.network());
+    }
+    Policy former = data.policies.get(policy.name());
+    if (former != null && !former.network().equals(policy.network())) {
+      // A file that was copied for another network must not open the first one's endpoints.
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "network '%s' has a policy '%s'; choose another name, or remove that one first"
+              .formatted(former.network(), former.name()));
+    }
+    if (former == null && data.policies.size() >= RegistryLimits.MAX_POLICIES) {
+      return new Refused(
+          RefusalCode.LIMIT,
+          "there are " + data.policies.size() + " policies already; remove one first");
+    }
+    if (!policy.equals(former)) {
+      data.policies.put(policy.name(), policy);
+      changed(data, new RegistryChange.PolicyIs(policy));
+    }
+    return new Done(new Nothing());
+  }
+
+  private static @Nullable Refused checkSize(Policy policy) {
+    boolean fits =
+        policy.allow().size() <= RegistryLimits.MAX_POLICY_RULES
+            && policy.allow().stream()
+                .allMatch(r -> r.ports().size() <= RegistryLimits.MAX_RULE_PORTS)
+            && PolicyCodec.encode(policy).getSerializedSize() <= RegistryLimits.MAX_POLICY_BYTES;
+    return fits
+        ? null
+        : Refusals.invalid(
+            "a policy has at most %s rules of %s ports or ranges each, and %s bytes; make it two"
+                .formatted(
+                    RegistryLimits.MAX_POLICY_RULES,
+                    RegistryLimits.MAX_RULE_PORTS,
+                    RegistryLimits.MAX_POLICY_BYTES));
+  }
+
+  static CommandResult remove(RegistryData data, String name) {
+    Refused bad = Refusals.label("policy", name);
+    if (bad != null) {
+      return bad;
+    }
+    if (!data.policies.containsKey(name)) {
+      return new Refused(
+          RefusalCode.UNKNOWN,
+          "there is no policy '%s'; 'weft policy ls' shows those there are".formatted(name));
+    }
+    drop(data, name);
+    return new Done(new Nothing());
+  }
+
+  /** A later network of the same name begins without policies. */
+  static void removeAllOf(RegistryData data, Network network) {
+    for (Policy policy : List.copyOf(data.policies.values())) {
+      if (policy.network().equals(network.name())) {
+        drop(data, policy.name());
+      }
+    }
+  }
+
+  private static void drop(RegistryData data, String name) {
+    data.policies.remove(name);
+    changed(data, new RegistryChange.PolicyGone(name));
+  }
+
+  private static void changed(RegistryData data, RegistryChange change) {
+    data.policyRevision = data.sequence;
+    data.changedPolicies.add(change);
+  }
+}

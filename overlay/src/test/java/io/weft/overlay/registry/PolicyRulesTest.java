@@ -1,0 +1,114 @@
+package io.weft.overlay.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
+import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.proto.NetworkPolicy;
+import io.weft.overlay.registry.proto.Snapshot;
+import io.weft.vxlan.desired.PortRange;
+import java.math.BigInteger;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PolicyRulesTest {
+  private static final LabelSelector ALL = new LabelSelector(new TreeMap<>());
+  private static final Policy.Rule ANY = new Policy.Rule(null, null, List.of());
+  private static final Policy DB =
+      new Policy(
+          "db",
+          "blue",
+          new LabelSelector(new TreeMap<>(Map.of("app", "db"))),
+          List.of(
+              ANY,
+              new Policy.Rule(ALL, null, List.of(PortRange.parse("icmp"))),
+              new Policy.Rule(
+                  null, Commands.block("fd00::/64"), List.of(PortRange.parse("udp/5-9")))));
+
+  private final Commands commands = Commands.cluster(1);
+
+  @BeforeEach
+  void networks() {
+    commands.done(CreateNetwork.named("blue"));
+    commands.done(CreateNetwork.named("red"));
+  }
+
+  private static ApplyPolicy closed(String name, String network) {
+    return new ApplyPolicy(new Policy(name, network, ALL, List.of()));
+  }
+
+  @Test
+  void aPolicyIsReplacedByNameAndTheSameAgainChangesNothing() {
+    commands.done(closed("db", "blue"));
+    commands.done(new ApplyPolicy(DB));
+    assertThat(commands.state.changes()).containsExactly(new RegistryChange.PolicyIs(DB));
+    long revision = commands.state.policyRevision();
+    commands.done(new ApplyPolicy(DB));
+    assertThat(commands.state.changes()).isEmpty();
+    assertThat(commands.state.policyRevision()).isEqualTo(revision);
+    commands.done(new RemovePolicy("db"));
+    assertThat(commands.state.policies()).isEmpty();
+    assertThat(commands.state.policyRevision()).isGreaterThan(revision);
+  }
+
+  @Test
+  void policiesGoWithTheirNetwork() {
+    commands.done(new ApplyPolicy(DB));
+    commands.done(closed("all", "red"));
+    commands.done(new RegistryCommand.RemoveNetwork("red"));
+    assertThat(commands.state.changes()).contains(new RegistryChange.PolicyGone("all"));
+    assertThat(commands.state.policies()).containsExactly(DB);
+  }
+
+  @Test
+  void whatDoesNotFitIsRefused() {
+    commands.done(new ApplyPolicy(DB));
+    assertThat(commands.refused(closed("Db", "blue")).code()).isEqualTo(RefusalCode.INVALID);
+    assertThat(commands.refused(closed("x", "green")).code()).isEqualTo(RefusalCode.UNKNOWN);
+    assertThat(commands.refused(closed("db", "red")).code()).isEqualTo(RefusalCode.CONFLICT);
+    assertThat(commands.refused(new RemovePolicy("x")).code()).isEqualTo(RefusalCode.UNKNOWN);
+    Policy large = new Policy("x", "blue", ALL, Collections.nCopies(33, ANY));
+    assertThat(commands.refused(new ApplyPolicy(large)).message()).contains("at most 32 rules");
+    for (int i = 1; i < RegistryLimits.MAX_POLICIES; i++) {
+      commands.done(closed("p" + i, "blue"));
+    }
+    assertThat(commands.refused(closed("x", "blue")).code()).isEqualTo(RefusalCode.LIMIT);
+    commands.done(closed("db", "blue"));
+  }
+
+  @Test
+  void rulesThatNoPlannerCouldUseAreRefusedWhoeverEncodedThem() {
+    AddressBlock mapped =
+        new AddressBlock(new IpAddress(128, BigInteger.valueOf(0xffffL << 32)), 96);
+    for (var rule :
+        List.of(
+            NetworkPolicy.Rule.newBuilder().addPorts("tcp/0"),
+            NetworkPolicy.Rule.newBuilder().setCidr(ProtoValues.block(mapped)))) {
+      Command command =
+          Command.newBuilder()
+              .setIdempotencyKey(ProtoValues.bytes(Commands.key(-1)))
+              .setApplyPolicy(PolicyCodec.encode(DB).toBuilder().addAllow(rule))
+              .build();
+      assertThat(commands.apply(command.toByteArray())).isInstanceOf(CommandResult.Refused.class);
+    }
+  }
+
+  @Test
+  void aSnapshotHasThemInAFormatThatOlderReadersRefuse() throws Exception {
+    assertThat(Snapshot.parseFrom(commands.state.snapshot()).getFormatVersion()).isEqualTo(1);
+    commands.done(new ApplyPolicy(DB));
+    assertThat(Snapshot.parseFrom(commands.state.snapshot()).getFormatVersion()).isEqualTo(4);
+    RegistryState restored = RegistryState.restore(commands.state.snapshot());
+    assertThat(restored.policies()).containsExactly(DB);
+    assertThat(restored.policyRevision()).isEqualTo(commands.state.policyRevision());
+    assertThat(restored.stateHash()).isEqualTo(commands.state.stateHash());
+  }
+}
