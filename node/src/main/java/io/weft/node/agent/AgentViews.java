@@ -316,6 +316,14 @@ final class AgentViews {
       case RegistryChange.LeaseIs c ->
           new RegistryChangeView("lease", id, null, view(c.lease()), null);
       case RegistryChange.LeaseGone c -> new RegistryChangeView("lease", id, null, null, null);
+      case RegistryChange.PolicyIs c ->
+          new RegistryChangeView(
+              "policy", id, null, null, null, PolicyViews.view(c.policy()), null);
+      case RegistryChange.ServiceIs c ->
+          new RegistryChangeView(
+              "service", id, null, null, null, null, ServiceOrders.view(c.service(), null));
+      case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
+      case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
       case RegistryChange.HostIs c ->
           new RegistryChangeView(
               "host",

@@ -12,6 +12,7 @@ import io.weft.overlay.registry.Service;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What the API's commands about services do. */
 final class ServiceOrders {
@@ -48,10 +49,10 @@ final class ServiceOrders {
   }
 
   private static ServiceView view(RegistryView registry, Service service) {
-    return new ServiceView(
-        service.name(),
-        service.network(),
-        service.address().toString(),
-        registry.holder(service).map(NodeId::hex).orElse(null));
+    return view(service, registry.holder(service).map(NodeId::hex).orElse(null));
+  }
+
+  static ServiceView view(Service service, @Nullable String host) {
+    return new ServiceView(service.name(), service.network(), service.address().toString(), host);
   }
 }

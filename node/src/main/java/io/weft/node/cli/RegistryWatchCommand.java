@@ -5,9 +5,11 @@ import io.weft.node.api.Json;
 import io.weft.node.api.view.HostView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
+import io.weft.node.api.view.ServiceView;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-      "Show networks, leases and hosts, and then each change as it comes, once.",
+      "Show networks, leases, policies and hosts, and then each change as it comes, once.",
       "Where changes are not kept any more, all that there is comes anew (reset).",
       "With -o json one entry of the registry's log a line, with -o yaml one document each."
     },
@@ -80,6 +82,14 @@ final class RegistryWatchCommand implements Callable<Integer> {
               lease.state(),
               QueryCommands.shortId(lease.holder()),
               lease.fence());
+    }
+    PolicyView policy = change.policy();
+    if (policy != null) {
+      return "policy %s  %s".formatted(policy.name(), policy.network());
+    }
+    ServiceView service = change.service();
+    if (service != null) {
+      return "service %s  %s  %s".formatted(service.name(), service.network(), service.ip());
     }
     HostView host = change.host();
     return host != null

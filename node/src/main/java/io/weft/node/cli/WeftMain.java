@@ -90,6 +90,7 @@ public final class WeftMain extends CommandGroup {
         new QueryCommand(),
         new NetworkCommand(),
         new ServiceCommand(),
+        new PolicyCommand(),
         new IpamCommand(),
         new AttachCommand(),
         new DetachCommand(),

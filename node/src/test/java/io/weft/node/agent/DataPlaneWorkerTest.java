@@ -32,6 +32,11 @@ class DataPlaneWorkerTest {
   private static final PortWirer NO_THREAD =
       new PortWirer() {
         @Override
+        public ApplyReport filter(DesiredState desired) {
+          return new ApplyReport(List.of(), List.of());
+        }
+
+        @Override
         public void attach(WireOrder order) {
           throw new OutOfMemoryError("unable to create native thread");
         }

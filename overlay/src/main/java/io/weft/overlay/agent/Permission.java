@@ -38,6 +38,8 @@ final class Permission {
         switch (asked) {
           case RegistryCommand.Barrier c -> active;
           case RegistryCommand.RegisterHost c -> c.host().equals(from);
+          case RegistryCommand.ApplyPolicy c -> active;
+          case RegistryCommand.RemovePolicy c -> active;
           case RegistryCommand.LeaseBlock c -> active && c.host().equals(from);
           case RegistryCommand.LeaseAddress c -> active && c.host().equals(from);
           case RegistryCommand.ReleaseAddress c -> c.host().equals(from);

@@ -183,11 +183,12 @@ final class NetworkRules {
           RefusalCode.UNKNOWN,
           "there is no network '%s'; 'weft network ls' shows those there are".formatted(c.name()));
     }
+    PolicyRules.removeAllOf(data, network);
     data.networks.retire(network, data.timeMillis + data.quarantineMillis);
     for (Lease lease : data.leases.of(network.id(), LeaseState.LEASED)) {
       data.rest(lease, LeaseState.QUARANTINED);
     }
-    data.services.values().removeIf(service -> service.network().equals(network.name()));
+    ServiceRules.removeAll(data, network);
     return new Done(new NetworkAnswer(network));
   }
 }

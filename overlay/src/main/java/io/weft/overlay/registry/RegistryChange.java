@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * One thing of the registry as it is after an entry of the log. Who applies all changes in order,
- * each to the thing of its {@link #key}, has the same networks, leases and hosts as the registry.
+ * each to the thing of its {@link #key}, has the same networks, leases, policies and hosts as the
+ * registry.
  */
 public sealed interface RegistryChange {
 
@@ -45,11 +46,43 @@ public sealed interface RegistryChange {
     }
   }
 
+  /** A service has an address. */
+  record ServiceIs(Service service) implements RegistryChange {
+    @Override
+    public String key() {
+      return service.name();
+    }
+  }
+
+  /** A service is gone. */
+  record ServiceGone(String name) implements RegistryChange {
+    @Override
+    public String key() {
+      return name;
+    }
+  }
+
   /** A host has come, or stands otherwise than before. */
   record HostIs(Host host) implements RegistryChange {
     @Override
     public String key() {
       return host.id().hex();
+    }
+  }
+
+  /** A policy is there, or is otherwise than before. */
+  record PolicyIs(Policy policy) implements RegistryChange {
+    @Override
+    public String key() {
+      return policy.name();
+    }
+  }
+
+  /** A policy is gone. */
+  record PolicyGone(String name) implements RegistryChange {
+    @Override
+    public String key() {
+      return name;
     }
   }
 
@@ -59,6 +92,8 @@ public sealed interface RegistryChange {
     view.hosts().forEach(host -> all.add(new HostIs(host)));
     view.networks().forEach(network -> all.add(new NetworkIs(network)));
     view.leases().forEach(lease -> all.add(new LeaseIs(lease)));
+    view.policies().forEach(policy -> all.add(new PolicyIs(policy)));
+    view.services().forEach(service -> all.add(new ServiceIs(service)));
     return all;
   }
 }

@@ -57,6 +57,14 @@ final class RegistryData {
   GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   final LinkedHashMap<Blob, Blob> remembered = new LinkedHashMap<>();
 
+  final TreeMap<String, Policy> policies = new TreeMap<>();
+
+  /** The sequence at which a policy last came, changed or went; 0 if none ever did. */
+  long policyRevision;
+
+  /** What the entry that is applied did to policies and services. */
+  final List<RegistryChange> changedByName = new ArrayList<>();
+
   /** Hosts that came or changed with the entry that is applied. */
   private final TreeSet<NodeId> changedHosts = new TreeSet<>();
 
@@ -74,12 +82,14 @@ final class RegistryData {
     }
     changes.addAll(networks.changes());
     changes.addAll(leases.changes());
+    changes.addAll(changedByName);
     return changes;
   }
 
   /** Moves the clock and forgets what has rested long enough. */
   void advance(long entryIndex, long nowMillis) {
     changedHosts.clear();
+    changedByName.clear();
     networks.forgetChanges();
     leases.forgetChanges();
     index = entryIndex;

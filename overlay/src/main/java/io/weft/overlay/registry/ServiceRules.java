@@ -59,6 +59,7 @@ final class ServiceRules {
     }
     Service service = new Service(c.name(), network.name(), address);
     data.services.put(service.name(), service);
+    data.changedByName.add(new RegistryChange.ServiceIs(service));
     return new Done(new ServiceAnswer(service));
   }
 
@@ -100,8 +101,21 @@ final class ServiceRules {
           "service '%s' runs on host %s: detach its endpoint first"
               .formatted(c.name(), LeaseRules.nameOf(data, holder.get())));
     }
-    data.services.remove(c.name());
+    drop(data, service);
     return new Done(new ServiceAnswer(service));
+  }
+
+  /** Those of a network that is removed go with it. */
+  static void removeAll(RegistryData data, Network network) {
+    data.services.values().stream()
+        .filter(service -> service.network().equals(network.name()))
+        .toList()
+        .forEach(service -> drop(data, service));
+  }
+
+  private static void drop(RegistryData data, Service service) {
+    data.services.remove(service.name());
+    data.changedByName.add(new RegistryChange.ServiceGone(service.name()));
   }
 
   static Optional<NodeId> holder(RegistryData data, Service service) {

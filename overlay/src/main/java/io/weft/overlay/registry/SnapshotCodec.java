@@ -22,7 +22,7 @@ final class SnapshotCodec {
   /** With networks that have reserved addresses. */
   private static final int FORMAT_WITH_RESERVED = 3;
 
-  /** With services, and a CA that was replaced. */
+  /** With policies, services, and a CA that was replaced. */
   private static final int LAST_FORMAT = 4;
 
   private SnapshotCodec() {}
@@ -52,6 +52,8 @@ final class SnapshotCodec {
                         .setNetwork(StateCodec.network(r.network()))
                         .setReusableAtMillis(r.reusableAtMillis())));
     data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
+    data.policies.values().forEach(p -> snapshot.addPolicies(PolicyCodec.encode(p)));
+    snapshot.setPolicyRevision(data.policyRevision);
     data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
     data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));
     snapshot.addAllWrappedCaKeys(StateCodec.caKeys(data.wrappedCaKeys));
@@ -75,7 +77,7 @@ final class SnapshotCodec {
   }
 
   private static int formatOf(RegistryData data) {
-    if (!data.services.isEmpty() || data.caRotation.number() > 0) {
+    if (data.policyRevision != 0 || !data.services.isEmpty() || data.caRotation.number() > 0) {
       return LAST_FORMAT;
     }
     if (data.networks.all().stream().anyMatch(n -> n.reserved() != null)
@@ -127,6 +129,10 @@ final class SnapshotCodec {
     for (var proto : snapshot.getLeasesList()) {
       data.leases.put(StateCodec.lease(proto));
     }
+    for (var proto : snapshot.getPoliciesList()) {
+      data.policies.put(proto.getName(), PolicyCodec.decode(proto));
+    }
+    data.policyRevision = snapshot.getPolicyRevision();
     for (var proto : snapshot.getTokensList()) {
       Token token = StateCodec.token(proto);
       data.tokens.put(token.id(), token);
