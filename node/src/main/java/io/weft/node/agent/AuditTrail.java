@@ -57,6 +57,9 @@ final class AuditTrail implements AutoCloseable {
   /** Lines of so long are forced together: it is the same disk that the registry waits for. */
   private static final long GATHER_MILLIS = 500;
 
+  /** Lines of so long are written together. */
+  private static final long PAUSE_MILLIS = 20;
+
   /** Whoever has one more to say writes them all. */
   private static final int MOST_WAITING = 4_096;
 
@@ -82,9 +85,7 @@ final class AuditTrail implements AutoCloseable {
     }
     writeWhatWaits();
     write(event);
-    if (own) {
-      forceNow();
-    }
+    forceNow();
   }
 
   private void write(HostEvent event) {
@@ -105,9 +106,14 @@ final class AuditTrail implements AutoCloseable {
     while ((event = waiting.poll()) != null) {
       write(event);
     }
+    try {
+      log.flush();
+    } catch (IOException e) {
+      notWritten("any", e);
+    }
   }
 
-  /** Writes what comes at once, and forces it now and then, and when nothing more comes. */
+  /** Writes what comes, and forces it now and then, and when nothing more comes. */
   private void writeWhatComes() {
     boolean unforced = false;
     long forcedNanos = System.nanoTime();
@@ -127,6 +133,7 @@ final class AuditTrail implements AutoCloseable {
           unforced = false;
           forcedNanos = System.nanoTime();
         }
+        Thread.sleep(PAUSE_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,11 +1,13 @@
 package io.weft.security.audit;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.security.files.SecretFiles;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
@@ -18,7 +20,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -38,13 +39,22 @@ public final class AuditLog implements AutoCloseable {
   /** Longest line that is written or read. */
   public static final int MAX_LINE_BYTES = 16_384;
 
+  private static final int USUAL_LINE_BYTES = 256;
   private static final String FIRST = "0".repeat(64);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final FileChannel channel;
   private final InstantSource clock;
-  private long index;
-  private String previous;
+
+  /** Lines that are not in the file yet. */
+  private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+
+  /** Where the chain goes on after the file's last line, and after the last that waits. */
+  private Link written = new Link(0, FIRST);
+
+  private Link next = written;
+
+  private record Link(long index, String previous) {}
 
   /** What came of checking a log. */
   public sealed interface Verification {
@@ -66,11 +76,9 @@ public final class AuditLog implements AutoCloseable {
     record Broken(long line, String why) implements Verification {}
   }
 
-  private AuditLog(FileChannel channel, InstantSource clock, long index, String previous) {
+  private AuditLog(FileChannel channel, InstantSource clock) {
     this.channel = channel;
     this.clock = clock;
-    this.index = index;
-    this.previous = previous;
   }
 
   /**
@@ -98,7 +106,7 @@ public final class AuditLog implements AutoCloseable {
       if (tail.length - whole > MAX_LINE_BYTES || (end == 0 && length > MAX_LINE_BYTES)) {
         throw new IOException(file + " is no audit log: it ends in a line that is too long");
       }
-      AuditLog log = new AuditLog(channel, clock, 0, FIRST);
+      AuditLog log = new AuditLog(channel, clock);
       log.goOnAfter(file, tail, whole);
       long kept = end - (tail.length - whole);
       channel.truncate(kept);
@@ -138,8 +146,8 @@ public final class AuditLog implements AutoCloseable {
     if (entry == null) {
       throw new IOException("the last line of " + file + " is no line of an audit log");
     }
-    index = entry.path("index").asLong() + 1;
-    previous = entry.path("hash").asText();
+    written = new Link(entry.path("index").asLong() + 1, entry.path("hash").asText());
+    next = written;
   }
 
   /**
@@ -155,45 +163,64 @@ public final class AuditLog implements AutoCloseable {
 
   /** Brings all lines to the disk that were added before. Lines can be added meanwhile. */
   public void force() throws IOException {
+    flush();
     channel.force(false);
   }
 
   /**
-   * Adds a line. A crash of the machine takes it away unless {@link #force} came after it; one of
-   * this process does not.
+   * Adds a line. A crash of this process takes it away unless {@link #flush} came after it, one of
+   * the machine unless {@link #force} did.
    *
    * @param event what happened, a word as {@code join-refused}
    * @param details who, whom, why; never a secret
-   * @throws IOException when it cannot be written; nothing of it is in the log then
+   * @throws IOException when it is too long; nothing of it is in the log then
    */
   public synchronized void append(String event, Map<String, String> details) throws IOException {
-    ObjectNode entry = JSON.createObjectNode();
-    entry.put("index", index);
-    entry.put("time", clock.instant().toString());
-    entry.put("event", event);
-    ObjectNode shown = entry.putObject("details");
-    new TreeMap<>(details).forEach(shown::put);
-    entry.put("previous", previous);
-    byte[] content = JSON.writeValueAsBytes(entry);
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL_LINE_BYTES);
+    try (JsonGenerator entry = JSON.getFactory().createGenerator(bytes)) {
+      entry.writeStartObject();
+      entry.writeNumberField("index", next.index());
+      entry.writeStringField("time", clock.instant().toString());
+      entry.writeStringField("event", event);
+      entry.writeObjectFieldStart("details");
+      for (var detail : new TreeMap<>(details).entrySet()) {
+        entry.writeStringField(detail.getKey(), detail.getValue());
+      }
+      entry.writeEndObject();
+      entry.writeStringField("previous", next.previous());
+      entry.writeEndObject();
+    }
+    byte[] content = bytes.toByteArray();
     String hash = hash(content);
     byte[] end = (",\"hash\":\"" + hash + "\"}\n").getBytes(StandardCharsets.UTF_8);
-    byte[] line = Arrays.copyOf(content, content.length - 1 + end.length); // without its brace
-    System.arraycopy(end, 0, line, content.length - 1, end.length);
-    if (line.length > MAX_LINE_BYTES) {
-      throw new IOException("an audit entry of " + line.length + " bytes is too long");
+    int length = content.length - 1 + end.length;
+    if (length > MAX_LINE_BYTES) {
+      throw new IOException("an audit entry of " + length + " bytes is too long");
     }
-    long before = channel.position();
+    waiting.write(content, 0, content.length - 1); // without its brace
+    waiting.writeBytes(end);
+    next = new Link(next.index() + 1, hash);
+  }
+
+  /**
+   * Writes the lines that were added into the file.
+   *
+   * @throws IOException when they cannot be written; none of them is in the log then
+   */
+  public synchronized void flush() throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(waiting.toByteArray());
+    waiting.reset();
     try {
-      ByteBuffer bytes = ByteBuffer.wrap(line);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
+      written = next;
     } catch (IOException e) {
-      channel.truncate(before); // a full disk must not leave half a line in the middle
+      next = written;
+      // A full disk must not leave half a line in the middle.
+      channel.truncate(channel.position() - bytes.position());
       throw e;
     }
-    index++;
-    previous = hash;
   }
 
   /**
@@ -241,7 +268,9 @@ public final class AuditLog implements AutoCloseable {
 
   @Override
   public synchronized void close() throws IOException {
-    channel.close();
+    try (channel) {
+      flush();
+    }
   }
 
   private static @Nullable JsonNode parse(String line) {

@@ -12,6 +12,8 @@ import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.weft.overlay.registry.atomix.proto.SubmitReply;
+import io.weft.raft.RaftRuntime;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,12 @@ final class Proposer {
   /** More commands than may wait for a session or a commit. */
   static final int MAX_WAITING = 4096;
 
+  /**
+   * Commands that come while others are being committed wait for that, at most so long, and go
+   * together: a message and a sync cost far more than a command in them.
+   */
+  private static final Duration GATHERING = Duration.ofMillis(5);
+
   private record Waiting(ByteString command, CompletableFuture<SubmitReply> answer) {}
 
   private final RaftContext raft;
@@ -44,6 +52,7 @@ final class Proposer {
   private long completed;
   private boolean opening;
   private int inFlight;
+  private RaftRuntime.@Nullable Cancellable gathering;
 
   Proposer(
       RaftContext raft,
@@ -70,7 +79,7 @@ final class Proposer {
     Waiting proposal = new Waiting(ByteString.copyFrom(command), new CompletableFuture<>());
     waiting.add(proposal);
     if (session != 0) {
-      drain();
+      gather();
     } else if (!opening) {
       open();
     }
@@ -127,7 +136,19 @@ final class Proposer {
     drain();
   }
 
+  private void gather() {
+    if (inFlight == 0 && waiting.size() == 1) {
+      runtime.execute(this::drain); // after those that have come with it
+    } else if (gathering == null) {
+      gathering = runtime.schedule(GATHERING, this::drain);
+    }
+  }
+
   private void drain() {
+    if (gathering != null) {
+      gathering.cancel();
+      gathering = null;
+    }
     var handler = server.onCommand;
     Waiting proposal;
     while (session != 0 && (proposal = waiting.poll()) != null) {
@@ -158,7 +179,9 @@ final class Proposer {
       CompletableFuture<SubmitReply> answer,
       @Nullable CommandResponse response,
       @Nullable Throwable error) {
-    inFlight--;
+    if (--inFlight == 0 && !waiting.isEmpty()) {
+      runtime.execute(this::drain);
+    }
     runtime.check(error);
     if (error != null || response == null || response.status() != RaftResponse.Status.OK) {
       // Unknown session and the like: a new session is cheap, and the asker asks again.
