@@ -25,6 +25,7 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.ProbeLink;
 import io.weft.vxlan.driver.TunnelStats;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -107,7 +108,7 @@ final class AgentHost {
     if (args.length > 3) {
       fill(loop, Integer.parseInt(args[3]), Integer.parseInt(args[4]));
     }
-    tell(loop, identity);
+    tell(loop, identity, files.directory().getParent());
   }
 
   private static void fill(ControlLoop loop, int networks, int leases) {
@@ -124,7 +125,7 @@ final class AgentHost {
             });
   }
 
-  private static void tell(ControlLoop loop, NodeIdentity identity) throws Exception {
+  private static void tell(ControlLoop loop, NodeIdentity identity, Path all) throws Exception {
     String told = "";
     boolean asked = false;
     while (true) {
@@ -144,12 +145,18 @@ final class AgentHost {
       if (!asked && now.startsWith("true")) {
         asked = true;
         register(loop, identity.id(), identity.name());
+        if (now.equals("true leader 1")) {
+          for (int n = 2; Files.exists(all.resolve("host" + n)); n++) {
+            NodeIdentity other = new HostFiles(all.resolve("host" + n)).loadIdentity();
+            register(loop, other.id(), other.name());
+          }
+        }
       }
       Thread.sleep(LOOK_MILLIS);
     }
   }
 
-  /** A host that joins by token is registered with it; here each does it itself. */
+  /** A host that joins by token is registered with it; here the founder does it for all. */
   private static void register(ControlLoop loop, NodeId self, String name) {
     loop.put(
         new HostInput.Submit(

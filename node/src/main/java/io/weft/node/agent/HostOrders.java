@@ -19,6 +19,7 @@ import io.weft.overlay.agent.Reply;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.ClusterCa;
@@ -79,7 +80,15 @@ final class HostOrders {
     ClusterCa next = ClusterCa.create(options.identity().cluster(), Instant.now());
     return calls
         .<CommandResult.Answer>ask(answer -> new HostInput.RotateCa(next, answer))
-        .thenApply(answer -> new CaRotationView(next.fingerprint()));
+        .thenApply(answer -> calls.look(core -> core.registry().hosts()))
+        .thenApply(
+            hosts ->
+                hosts.stream()
+                    .filter(host -> host.state() == HostState.ACTIVE)
+                    .map(Host::name)
+                    .sorted()
+                    .toList())
+        .thenApply(names -> new CaRotationView(next.fingerprint(), names));
   }
 
   /** Gives back what a host holds that has failed for good. */

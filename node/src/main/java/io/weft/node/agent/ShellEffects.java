@@ -195,6 +195,9 @@ final class ShellEffects implements HostEffects {
   @Override
   public boolean saveIdentity(NodeIdentity identity) {
     registry.await();
+    if (identity.otherCa() == null) {
+      transport.use(identity); // to believe less need not wait for the disk
+    }
     try {
       identity.save(files.identity());
       transport.use(identity);

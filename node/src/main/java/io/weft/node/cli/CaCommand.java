@@ -18,7 +18,7 @@ final class CaCommand extends CommandGroup {
       name = "rotate",
       description = {
         "Make a new CA and give every host a certificate of it; asked of a voter.",
-        "Links and tunnels stay up. All hosts must be there, and none can join meanwhile. Join tokens",
+        "Links and tunnels stay up. All hosts must be there, and none can join or leave. Join tokens",
         "and backups from before are void. Do it after a voter was revoked: it knew the CA's key."
       },
       footer = {"", "Example:", "  weft ca rotate"})
@@ -43,7 +43,13 @@ final class CaCommand extends CommandGroup {
               ? "is being installed; 'weft keys' shows how it goes"
               : "is the only one; make a new backup with 'weft registry backup'";
       output.print(
-          begun, () -> "CA %s %s%n".formatted(QueryCommands.shortId(begun.fingerprint()), how));
+          begun,
+          () ->
+              "CA %s %s%nits hosts: %s%n"
+                  .formatted(
+                      QueryCommands.shortId(begun.fingerprint()),
+                      how,
+                      String.join(", ", begun.hosts())));
       return ExitCodes.DONE;
     }
   }

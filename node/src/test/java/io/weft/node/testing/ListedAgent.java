@@ -374,7 +374,7 @@ public final class ListedAgent implements AgentService {
 
   @Override
   public CompletableFuture<CaRotationView> rotateCa() {
-    return CompletableFuture.completedFuture(new CaRotationView("ef".repeat(32)));
+    return CompletableFuture.completedFuture(new CaRotationView("ef".repeat(32), List.of("n1")));
   }
 
   @Override

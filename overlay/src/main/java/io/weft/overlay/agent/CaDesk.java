@@ -45,6 +45,7 @@ final class CaDesk {
   private long againNanos = Long.MAX_VALUE;
   private long renewNanos = Long.MIN_VALUE;
   private boolean telling;
+  private boolean retiring;
   private int turns;
 
   CaDesk(
@@ -193,11 +194,19 @@ final class CaDesk {
   /** INV-SEC-3: the former CA opens no door any more, and who came in by it alone is put out. */
   private void retire(CaRotation rotation) {
     NodeIdentity own = context.identity;
-    if (!is(own.otherCa(), rotation.former()) || !take(own.believing(null))) {
-      return;
+    boolean believed = is(own.otherCa(), rotation.former());
+    if (believed && take(own.believing(null))) {
+      context.event(
+          "ca-retired", "rotation " + rotation.number(), "all hosts have a new certificate");
+      againNanos = context.inMillis(AGAIN_MILLIS); // for links that this host has not heard of yet
     }
-    context.event(
-        "ca-retired", "rotation " + rotation.number(), "all hosts have a new certificate");
+    if (believed || retiring) {
+      cutStrangers();
+    }
+    retiring = believed;
+  }
+
+  private void cutStrangers() {
     for (NodeId peer : links.up()) {
       if (mirror.view().host(peer).filter(host -> host.state() == HostState.ACTIVE).isEmpty()) {
         links.cut(peer);

@@ -103,6 +103,11 @@ final class Departure {
     if (phase != Phase.PROBING) {
       return;
     }
+    if (mirror.view().caRotation().isUnderWay()) {
+      stay(
+          Refusal.Kind.REFUSED, "the CA is being replaced; leave when 'weft keys' shows that done");
+      return;
+    }
     phase = Phase.EMPTYING;
     emptyDeadlineNanos = context.inMillis(EMPTY_MILLIS);
     endpoints.close();

@@ -86,6 +86,13 @@ final class EngineKeeper {
     } else {
       logLost = mirror.view().wantedVoters().contains(context.self);
     }
+    if (logLost) {
+      context.event(
+          "registry-engine",
+          "Restart",
+          "this host is to vote and has no log: it joins anew through a majority of the others; if"
+              + " there is none, see 'weft registry recover --help'");
+    }
   }
 
   private void run(EngineTask task) {

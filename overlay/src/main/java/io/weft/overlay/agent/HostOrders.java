@@ -14,6 +14,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.identity.Pem;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +80,11 @@ final class HostOrders {
    * must be a majority by themselves to take it out of the voters.
    */
   private @Nullable String needed(NodeId host) {
+    if (!voters.engineServes()) {
+      return "this host is only about to become a voter; ask another";
+    }
     List<NodeId> all = voters.status().voterIds();
-    List<NodeId> left = all.stream().filter(id -> !id.equals(host) && isHere(id)).toList();
+    List<NodeId> left = all.stream().filter(id -> !id.equals(host) && votes(id)).toList();
     return !all.contains(host) || left.size() * 2 > all.size()
         ? null
         : ("without %s the registry would have no majority, as only %s of %d voters would be alive;"
@@ -93,6 +97,10 @@ final class HostOrders {
     ClusterCa present = authority.ca();
     String wrong = noVoter("replaces the CA");
     wrong = wrong != null ? wrong : notAllHere();
+    if (wrong == null
+        && !new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(view.wantedVoters()))) {
+      wrong = "the voters are just being changed; ask again in a moment";
+    }
     if (wrong != null || present == null) {
       reply.refused(
           new Refusal(
@@ -120,7 +128,7 @@ final class HostOrders {
             .toList();
     return away.isEmpty()
         ? null
-        : "every host needs a new certificate, and %s cannot be reached: start them, or 'weft node remove' them"
+        : "every host needs a new certificate, and %s cannot be reached: start them, or 'weft node remove' them (they must join anew then)"
             .formatted(names(away));
   }
 
@@ -164,6 +172,10 @@ final class HostOrders {
         ? null
         : "the registry would have no majority, as %s cannot be reached; name hosts that are alive"
             .formatted(names(away));
+  }
+
+  private boolean votes(NodeId id) {
+    return id.equals(context.self) || (isHere(id) && voters.voterHosts().containsKey(id));
   }
 
   private boolean isHere(NodeId id) {

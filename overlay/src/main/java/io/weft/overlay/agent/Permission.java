@@ -37,7 +37,10 @@ final class Permission {
     boolean allowed =
         switch (asked) {
           case RegistryCommand.Barrier c -> active;
-          case RegistryCommand.RegisterHost c -> c.host().equals(from);
+          // Hosts come in by token, not by a certificate alone, which a former voter can make. Only
+          // a registry that was recovered may have forgotten one.
+          case RegistryCommand.RegisterHost c ->
+              c.host().equals(from) && (view.host(from).isPresent() || view.era() > 0);
           case RegistryCommand.ApplyPolicy c -> active;
           case RegistryCommand.RemovePolicy c -> active;
           case RegistryCommand.LeaseBlock c -> active && c.host().equals(from);

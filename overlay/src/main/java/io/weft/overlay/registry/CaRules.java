@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for replacing the CA: one rotation at a time, and nobody comes in meanwhile. */
+/**
+ * The rules for replacing the CA: one rotation at a time, and nobody comes in or leaves meanwhile.
+ */
 final class CaRules {
   private CaRules() {}
 
@@ -28,16 +30,17 @@ final class CaRules {
       return Refusals.young(
           data, "hosts that it does not know yet would be shut out: ask again in %d s");
     }
-    if (c.number() != data.caRotation.number() + 1
-        || !c.keys().keySet().equals(data.wantedVoters)) {
-      return new Refused(
-          RefusalCode.CONFLICT, "the CA or the voters have changed meanwhile; ask again");
-    }
     List<NodeId> hosts =
         data.hosts.values().stream()
             .filter(h -> h.state() == HostState.ACTIVE)
             .map(Host::id)
             .toList();
+    if (!hosts.containsAll(data.wantedVoters)
+        || c.number() != data.caRotation.number() + 1
+        || !c.keys().keySet().equals(data.wantedVoters)) {
+      return new Refused(
+          RefusalCode.CONFLICT, "the CA or the voters have changed meanwhile; ask again");
+    }
     data.caRotation =
         new CaRotation(
             c.number(), Objects.requireNonNull(data.caCertificate), c.endorsement(), hosts, hosts);

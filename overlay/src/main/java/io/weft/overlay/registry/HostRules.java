@@ -80,6 +80,8 @@ final class HostRules {
 
   static CommandResult release(RegistryData data, ReleaseHost c) {
     Refused bad = Refusals.knownHost(data, c.host());
+    // Without a new certificate it could not hand its vote over.
+    bad = bad != null ? bad : CaRules.underWay(data);
     return bad != null ? bad : retire(data, c.host(), HostState.LEFT, LeaseState.QUARANTINED);
   }
 

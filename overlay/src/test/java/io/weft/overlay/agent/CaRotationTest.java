@@ -100,6 +100,8 @@ class CaRotationTest {
     assertThat(world.await(world.begin(1, stranger)).refusal().message())
         .contains("is being replaced");
 
+    assertThat(world.await(world.leaving(2)).refusal().message()).contains("is being replaced");
+
     behind.crash();
     world.submit(1, new FenceHost(behind.id));
     untilAllBelieveOnly(next);
@@ -122,5 +124,21 @@ class CaRotationTest {
     world.submit(1, new RotateCa(1, Blob.of(Pem.der(forged.certificate())), signature, keys));
     world.run(5_000);
     assertThat(world.live()).allMatch(h -> h.identity.otherCa() == null && h.saw("ca-refused"));
+  }
+
+  @Test
+  void whoMadeItselfACertificateWithTheFormerKeyIsOutAfterwards_INV_SEC_3() {
+    SimHost stranger = world.add(9, HostWorld.identity(9));
+    stranger.peers.add(new KnownPeer(world.get(1).address, world.get(1).id));
+    stranger.start();
+    world.until("it is in", () -> stranger.registry().created());
+    assertThat(world.await(world.begin(9, new RegisterHost(stranger.id, "x"))).refusal().message())
+        .contains("may not ask");
+    assertThat(stranger.core().links()).anyMatch(link -> link.up());
+
+    rotate(1, fresh()).granted();
+    world.run(30_000);
+    assertThat(stranger.identity.caCertificate()).isEqualTo(Keys.CA.certificate());
+    assertThat(stranger.core().links()).noneMatch(link -> link.up());
   }
 }

@@ -56,7 +56,7 @@ final class HostWorld {
     return host;
   }
 
-  private SimHost add(int number, NodeIdentity identity) {
+  SimHost add(int number, NodeIdentity identity) {
     SimHost host =
         new SimHost(this, number, identity, directory.resolve("seed-" + seed + "-host-" + number));
     hosts.put(number, host);

@@ -66,7 +66,9 @@ class PermissionTest {
   @Test
   void aHostsOwnAffairsAreForItselfAlone() {
     assertThat(whoMay(new RegistryCommand.RegisterHost(CLIENT, "x"))).containsExactly(CLIENT);
-    assertThat(whoMay(new RegistryCommand.RegisterHost(STRANGER, "x"))).containsExactly(STRANGER);
+    assertThat(whoMay(new RegistryCommand.RegisterHost(STRANGER, "x")))
+        .as("only by a token")
+        .isEmpty();
     assertThat(whoMay(new RegistryCommand.ReleaseHost(CLIENT))).containsExactly(CLIENT);
     assertThat(whoMay(new RegistryCommand.FollowCa(1, CLIENT, true))).containsExactly(CLIENT);
     assertThat(whoMay(lease(CLIENT))).containsExactly(CLIENT);

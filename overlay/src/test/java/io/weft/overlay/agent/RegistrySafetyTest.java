@@ -77,13 +77,15 @@ class RegistrySafetyTest {
   }
 
   @Test
-  void aConfirmedCopyHoldsWhatWasAcknowledgedAndALeaderThatIsCutOffConfirmsNone() {
+  void aLeaderThatIsCutOffConfirmsNoCopyUntilItHoldsWhatOthersAcknowledged() {
     world.network.cut(1);
     Answer<Long> alone = confirm(1);
     world.submit(2, CreateNetwork.named("blue"));
-    assertThat(world.await(alone).refusal().kind()).isEqualTo(Refusal.Kind.NO_QUORUM);
-    world.await(confirm(3)).granted();
-    assertThat(world.get(3).registry().network("blue")).isPresent();
+    assertThat(alone.isThere()).isFalse();
+    assertThat(world.get(1).registry().network("blue")).isEmpty();
+    world.network.heal();
+    world.await(alone).granted();
+    assertThat(world.get(1).registry().network("blue")).isPresent();
   }
 
   @Test

@@ -81,6 +81,7 @@ public final class NettyTransport implements Transport {
   private static final int MAX_WRITES_A_FLUSH = 256;
   private static final int EVENT_LOOP_THREADS = 2;
   private static final int BIND_TRIES = 16;
+  private static final String OUTDATED = "this node's certificates have just changed";
 
   private final PeerCheck peerCheck;
   private volatile SslContext serverTls;
@@ -111,7 +112,10 @@ public final class NettyTransport implements Transport {
     this.local = PeerAddress.of((InetSocketAddress) server.localAddress());
   }
 
-  /** New links show this certificate of the same node, and believe these CAs; open ones stay. */
+  /**
+   * New links show this certificate of the same node, and believe these CAs; open ones stay,
+   * handshakes under way fail.
+   */
   public final void use(NodeIdentity identity) {
     serverTls = TlsContexts.server(identity, peerCheck);
     clientTls = TlsContexts.client(identity, peerCheck);
@@ -313,6 +317,7 @@ public final class NettyTransport implements Transport {
   /** What our own dials become. */
   private final class Dialled implements LinkHandler.Owner {
     private final long id;
+    private final SslContext tls = clientTls;
 
     Dialled(long id) {
       this.id = id;
@@ -323,6 +328,10 @@ public final class NettyTransport implements Transport {
       TransportListener to = listener;
       if (to == null || peer == null) {
         link.end("the transport is closed");
+        return;
+      }
+      if (tls != clientTls) {
+        link.end(OUTDATED);
         return;
       }
       links.put(id, link);
@@ -336,9 +345,9 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void ended(LinkHandler link, boolean wasReady, String cause) {
-      links.remove(id);
+      boolean told = links.remove(id) != null;
       TransportListener to = listener;
-      if (to != null && wasReady) {
+      if (to != null && told) {
         to.closed(id, cause);
       } else if (to != null) {
         to.dialFailed(id, cause);
@@ -350,6 +359,7 @@ public final class NettyTransport implements Transport {
   private final class Accepted implements LinkHandler.Owner {
     private final long id;
     private final PeerAddress from;
+    private final SslContext tls = serverTls;
     private @Nullable LinkQuota counted = handshakes;
 
     Accepted(long id, PeerAddress from) {
@@ -363,6 +373,10 @@ public final class NettyTransport implements Transport {
       ChannelHandlerContext ctx = link.context();
       if (to == null || ctx == null) {
         link.end("the transport is closed");
+        return;
+      }
+      if (tls != serverTls) {
+        link.end(OUTDATED);
         return;
       }
       handshakes.giveBack(from.ip());

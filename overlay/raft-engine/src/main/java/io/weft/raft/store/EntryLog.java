@@ -47,6 +47,7 @@ public final class EntryLog implements AutoCloseable {
       }
       log.checkEnd();
       log.last().sync(); // whoever wrote it may have been killed before that
+      log.mark.raise(log.lastIndex());
     } catch (IOException e) {
       log.close();
       throw e;
