@@ -65,7 +65,8 @@ public final class RegistryCodec {
             .setIdempotencyKey(ProtoValues.bytes(idempotencyKey))
             .setSentAfter(sentAfter);
     switch (command) {
-      case Barrier c -> envelope.setBarrier(envelope.getBarrier());
+      case Barrier c ->
+          envelope.setBarrier(io.weft.overlay.registry.proto.Barrier.getDefaultInstance());
       case CreateGenesis c -> envelope.setCreateGenesis(genesis(c));
       case RegisterHost c ->
           envelope.getRegisterHostBuilder().setHost(ProtoValues.node(c.host())).setName(c.name());
