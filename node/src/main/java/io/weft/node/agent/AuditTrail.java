@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 final class AuditTrail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  private static final Set<String> OWN_DECISIONS = Set.of("join-granted", "join-refused");
+  private static final Set<String> OWN_DECISIONS =
+      Set.of("join-granted", "join-refused", "certificate-renewed", "ca-retired");
 
   private static final Set<String> OF_THE_REGISTRY =
       Set.of(
@@ -41,8 +42,6 @@ final class AuditTrail implements AutoCloseable {
           "voters-chosen",
           "ca-key-shared",
           "ca-replaced",
-          "certificate-renewed",
-          "ca-retired",
           "service-created",
           "service-removed",
           "gossip-key-installed",

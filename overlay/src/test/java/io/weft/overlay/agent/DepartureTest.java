@@ -268,7 +268,7 @@ class DepartureTest {
     world.network.filter =
         (from, to, channel, bytes) -> {
           RegistryCommand asked = from == 2 ? submitted(channel, bytes) : null;
-          boolean question = asked instanceof RegistryCommand.LeaseBlock;
+          boolean question = asked instanceof RegistryCommand.Barrier;
           lose[1] |= question && lose[0];
           return !(asked instanceof RegistryCommand.ReleaseHost || (question && lose[0]));
         };

@@ -62,6 +62,13 @@ class RegistryMutantsTest {
             20),
         Arguments.of(
             Mutant.of(
+                "a host that was removed does not look at its blocks' fences",
+                new DoesNothing("io.weft.overlay.agent.Comeback", "heedLeases")),
+            "removed-host-returns",
+            "INV-IPAM",
+            20),
+        Arguments.of(
+            Mutant.of(
                 "one voter is a majority",
                 new Answers(raft + "cluster.impl.RaftClusterContext", "getQuorum", 1)),
             CONTENDED,
