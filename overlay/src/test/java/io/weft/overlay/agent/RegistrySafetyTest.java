@@ -89,6 +89,15 @@ class RegistrySafetyTest {
   }
 
   @Test
+  void aFollowersAnswerWaitsForNoHeartbeat() {
+    for (int i = 0; i < 5; i++) {
+      Answer<Long> read = confirm(2);
+      world.run(50); // virtual; heartbeats are 250 ms apart
+      read.granted();
+    }
+  }
+
+  @Test
   void aReadMakesNobodyWriteItsCopy() {
     world.get(3).trail.clear();
     world.await(confirm(2)).granted();

@@ -11,6 +11,7 @@ import io.atomix.protocols.raft.protocol.KeepAliveRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
+import io.atomix.protocols.raft.roles.WeftHooks;
 import io.weft.overlay.registry.atomix.proto.SubmitReply;
 import io.weft.raft.RaftRuntime;
 import java.time.Duration;
@@ -52,6 +53,7 @@ final class Proposer {
   private long completed;
   private boolean opening;
   private int inFlight;
+  private RaftRuntime.Cancellable telling = () -> {};
   private RaftRuntime.@Nullable Cancellable gathering;
 
   Proposer(
@@ -144,6 +146,19 @@ final class Proposer {
     }
   }
 
+  /**
+   * Followers learn of a commit with the next lot. Where none comes they are told: their hosts
+   * answer only then, and would wait for the next heartbeat.
+   */
+  private void lotEnded() {
+    if (waiting.isEmpty()) {
+      telling.cancel();
+      telling = runtime.schedule(GATHERING, () -> WeftHooks.heartbeat(raft));
+    } else {
+      drain();
+    }
+  }
+
   private void drain() {
     if (gathering != null) {
       gathering.cancel();
@@ -157,6 +172,7 @@ final class Proposer {
         continue;
       }
       long number = ++sequence;
+      telling.cancel();
       inFlight++;
       CompletableFuture<SubmitReply> answer = proposal.answer();
       var _ =
@@ -179,8 +195,8 @@ final class Proposer {
       CompletableFuture<SubmitReply> answer,
       @Nullable CommandResponse response,
       @Nullable Throwable error) {
-    if (--inFlight == 0 && !waiting.isEmpty()) {
-      runtime.execute(this::drain);
+    if (--inFlight == 0) {
+      runtime.execute(this::lotEnded);
     }
     runtime.check(error);
     if (error != null || response == null || response.status() != RaftResponse.Status.OK) {
