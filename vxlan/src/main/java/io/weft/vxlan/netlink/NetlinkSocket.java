@@ -187,8 +187,18 @@ public final class NetlinkSocket implements AutoCloseable {
    * @throws NetlinkException when it is refused, or interrupted {@link #MAX_DUMP_ATTEMPTS} times
    */
   public List<NetlinkMessage> dump(MessageWriter request) {
+    return dump(request, Long.MAX_VALUE);
+  }
+
+  /**
+   * As {@link #dump(MessageWriter)}, for objects of which a stranger can make any number.
+   *
+   * @throws NetlinkException EMSGSIZE when they are more than {@code maxBytes}; the rest is left
+   *     unread, so close the socket then
+   */
+  public List<NetlinkMessage> dump(MessageWriter request, long maxBytes) {
     for (int attempt = 1; attempt <= MAX_DUMP_ATTEMPTS; attempt++) {
-      Optional<List<NetlinkMessage>> whole = dumpOnce(request);
+      Optional<List<NetlinkMessage>> whole = dumpOnce(request, maxBytes);
       if (whole.isPresent()) {
         return whole.get();
       }
@@ -197,15 +207,20 @@ public final class NetlinkSocket implements AutoCloseable {
         Errno.EAGAIN, "the dump was interrupted " + MAX_DUMP_ATTEMPTS + " times");
   }
 
-  private Optional<List<NetlinkMessage>> dumpOnce(MessageWriter request) {
+  private Optional<List<NetlinkMessage>> dumpOnce(MessageWriter request, long maxBytes) {
     sequence++;
     sendOne(request);
     List<NetlinkMessage> found = new ArrayList<>();
     boolean interrupted = false;
+    long bytes = 0;
     while (true) {
       for (NetlinkMessage message : receive()) {
         if (message.sequence() != sequence) {
           continue;
+        }
+        bytes += MessageWriter.HEADER_BYTES + message.payload().limit();
+        if (bytes > maxBytes) {
+          throw new NetlinkException(Errno.EMSGSIZE, "a dump of over " + maxBytes + " octets");
         }
         interrupted |= (message.flags() & Netlink.DUMP_INTERRUPTED) != 0;
         switch (message.type()) {

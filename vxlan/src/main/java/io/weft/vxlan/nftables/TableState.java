@@ -5,20 +5,31 @@ import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
  * A table of the family inet as the kernel has it: two are equal while nobody has changed a rule.
  *
- * @param rules each in the kernel's own words; none where the table is missing or dormant
- * @param comments of the rules that have one
+ * @param digest of the rules in the kernel's own words, which are too many to keep for each
+ *     endpoint
+ * @param comments of the first few rules that have one
  */
-public record TableState(List<ByteBuffer> rules, List<String> comments) {
-  /** Of a table that does nothing. */
-  public static final TableState NONE = new TableState(List.of(), List.of());
+public record TableState(String digest, List<String> comments) {
+  /** Of a table that is missing, dormant or without rules. */
+  public static final TableState NONE = new TableState("none", List.of());
+
+  /** Of a table that is too large to be read, and so is not as Weft wrote it. */
+  public static final TableState OVERSIZED = new TableState("oversized", List.of());
+
+  /** An endpoint may add rules without end. The most that a network's policies make is less. */
+  private static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
+
+  private static final int MAX_COMMENTS = 8;
 
   private static final int GETTABLE = 1;
   private static final int GETRULE = 7;
@@ -29,9 +40,8 @@ public record TableState(List<ByteBuffer> rules, List<String> comments) {
    */
   private static final int FIXED_BYTES = 4;
 
-  /** Copies the lists. */
+  /** Copies the list. */
   public TableState {
-    rules = List.copyOf(rules);
     comments = List.copyOf(comments);
   }
 
@@ -45,25 +55,39 @@ public record TableState(List<ByteBuffer> rules, List<String> comments) {
       NetlinkMessage head = socket.get(TableChange.message(GETTABLE, Netlink.ACK, table));
       return head.attributes(FIXED_BYTES).u32(TABLE_FLAGS, 0) != 0
           ? NONE
-          : of(socket.dump(TableChange.message(GETRULE, Netlink.DUMP, table)));
+          : of(socket.dump(TableChange.message(GETRULE, Netlink.DUMP, table), MAX_DUMP_BYTES));
     } catch (NetlinkException e) {
       if (e.errno() == Errno.ENOENT) {
         return NONE;
+      }
+      if (e.errno() == Errno.EMSGSIZE) {
+        return OVERSIZED;
       }
       throw e;
     }
   }
 
   private static TableState of(List<NetlinkMessage> dump) {
-    List<ByteBuffer> rules = new ArrayList<>();
+    MessageDigest digest = sha256();
     List<String> comments = new ArrayList<>();
     for (NetlinkMessage rule : dump) {
-      rules.add(rule.payload().duplicate().position(FIXED_BYTES));
+      digest.update(rule.payload().duplicate().position(FIXED_BYTES));
       byte[] data = rule.attributes(FIXED_BYTES).octets(RuleWriter.USERDATA);
-      if (data != null && data.length > 3) { // type, length, text, zero
+      if (data != null && data.length > 3 && comments.size() < MAX_COMMENTS) {
+        // type, length, text, zero
         comments.add(new String(data, 2, data.length - 3, StandardCharsets.US_ASCII));
       }
     }
-    return new TableState(rules, comments);
+    return dump.isEmpty()
+        ? NONE
+        : new TableState(HexFormat.of().formatHex(digest.digest()), comments);
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
   }
 }
