@@ -89,7 +89,7 @@ final class FilterTable {
   }
 
   /** By its MAC, as the path of a process's namespace may lead to a stranger's by now. */
-  private int device() {
+  int device() {
     try (Kernel inside = LinuxKernel.open()) {
       return inside.links().stream()
           .filter(link -> link.kind().equals(LinkState.VETH) && port.mac().equals(link.mac()))

@@ -11,8 +11,10 @@ import io.weft.vxlan.nftables.TableState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Keeps the endpoints' filters as desired (decision 0036). They stay when this process ends. No
@@ -29,6 +31,9 @@ public final class PortFilters {
 
   private final Kernel host;
   private final Map<String, Known> byEndpoint = new HashMap<>();
+
+  /** Open endpoints that could not be looked at. Told once only: most never had a filter. */
+  private final Set<String> unseen = new HashSet<>();
 
   /** For the endpoints whose ports are in this namespace. */
   public PortFilters(Kernel host) {
@@ -72,6 +77,9 @@ public final class PortFilters {
       } catch (RuntimeException e) {
         if (!staysOpen) {
           failures.add(new ApplyFailure(device, failure(filter, e)));
+        } else if (unseen.add(filter.port().endpointId()) && !isReachable(filter)) {
+          // One that is reachable has a kernel without nf_tables, where no filter can be left.
+          failures.add(new ApplyFailure(device, mayStayShut(filter)));
         }
       }
     }
@@ -80,6 +88,7 @@ public final class PortFilters {
 
   /** Takes away the filter of an endpoint whose interface is gone, if it had one. */
   public void forget(String endpointId) {
+    unseen.remove(endpointId);
     Known known = byEndpoint.remove(endpointId);
     if (known != null && !known.state().equals(TableState.NONE)) {
       try {
@@ -93,8 +102,12 @@ public final class PortFilters {
   private void reconcile(PortFilter filter, boolean settled, List<String> found) {
     FilterTable table = new FilterTable(filter.port());
     TableState state = table.read();
+    if (state.equals(TableState.NONE)) {
+      table.device(); // throws in a stranger's namespace, which has no such table either
+    }
     Known known = byEndpoint.get(filter.port().endpointId());
-    boolean damaged = known != null && !known.state().equals(state);
+    boolean damaged =
+        state.equals(TableState.OVERSIZED) || (known != null && !known.state().equals(state));
     boolean inherited = known == null || (known.inherited() && !damaged);
     long written = FilterTable.revision(state);
     // The registry's copy on the disk may be older than what the former run had enforced.
@@ -139,5 +152,19 @@ public final class PortFilters {
   private static String failure(PortFilter filter, RuntimeException cause) {
     return "policy cannot be enforced on endpoint %s in %s: %s; it needs a kernel with nf_tables (inet, ct), and that path to lead to its namespace"
         .formatted(filter.port().endpointId(), filter.netns(), cause.getMessage());
+  }
+
+  private static boolean isReachable(PortFilter filter) {
+    try {
+      inside(filter, new FilterTable(filter.port())::device);
+      return true;
+    } catch (RuntimeException _) {
+      return false;
+    }
+  }
+
+  private static String mayStayShut(PortFilter filter) {
+    return "endpoint %s is not found in %s, so a filter that it may have had stays; attach it anew if it is shut"
+        .formatted(filter.port().endpointId(), filter.netns());
   }
 }

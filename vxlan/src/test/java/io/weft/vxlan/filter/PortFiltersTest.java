@@ -28,6 +28,7 @@ import java.net.PortUnreachableException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -296,5 +297,45 @@ class PortFiltersTest {
     assertThatThrownBy(() -> attach(server, SERVER, 2, () -> filters.shut(SERVER, strangers)))
         .hasMessageContaining("policy cannot be enforced");
     assertThat(wiring.attached()).containsExactly(CLIENT.endpointId());
+  }
+
+  @Test
+  void aTableThatIsTooLargeToReadIsMadeAnewAtAStart() throws IOException {
+    TableChange flood = new TableChange(TABLE);
+    for (int i = 0; i < 15_000; i++) {
+      flood.rule("newcomers").protocol(17).toPorts(1, 99).accept();
+    }
+    server.run(flood::commit);
+    assertThat(table()).isEqualTo(TableState.OVERSIZED);
+    filters = new PortFilters(host);
+    assertThat(filters.apply(only(0), false).found()).hasSize(1);
+    assertDropped(V4, 54);
+    apply(only(0), false);
+  }
+
+  @Test
+  void theMostRulesThatANetworkMayHaveAreNotTooLargeToRead() {
+    Allowance[] most =
+        Collections.nCopies(1024, allow("icmp", "10.1.0.0/31", "fd01::/127"))
+            .toArray(Allowance[]::new);
+    apply(only(1, most), true);
+    filters = new PortFilters(host);
+    apply(only(1, most), false); // all sources once more, as newcomers
+  }
+
+  @Test
+  void aFilterThatCannotBeReachedIsNotTakenForRemoved() throws IOException {
+    for (String path : List.of(Namespaces.path(client).toString(), "/proc/0/ns/net")) {
+      apply(only(1), true);
+      List<PortFilter> astray = List.of(new PortFilter(SERVER, path, 2, Optional.empty()));
+      ApplyReport report = filters.apply(astray, true);
+      assertThat(report.found()).isEmpty();
+      assertThat(report.failures()).hasSize(1);
+      filters = new PortFilters(host);
+      assertThat(filters.apply(astray, true).failures()).hasSize(1);
+      apply(astray, true);
+      apply(open(2), true);
+      assertPasses(V4, 54);
+    }
   }
 }
