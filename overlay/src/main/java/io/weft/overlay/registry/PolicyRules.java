@@ -33,11 +33,29 @@ final class PolicyRules {
           RefusalCode.LIMIT,
           "there are " + data.policies.size() + " policies already; remove one first");
     }
+    int ports =
+        ports(policy)
+            + data.policies.values().stream()
+                .filter(
+                    p -> p.network().equals(policy.network()) && !p.name().equals(policy.name()))
+                .mapToInt(PolicyRules::ports)
+                .sum();
+    if (ports > RegistryLimits.MAX_NETWORK_PORTS) {
+      return new Refused(
+          RefusalCode.LIMIT,
+          "the policies of network '%s' would have %s ports or ranges, and may have %s; join ports into ranges, or remove rules"
+              .formatted(policy.network(), ports, RegistryLimits.MAX_NETWORK_PORTS));
+    }
     if (!policy.equals(former)) {
       data.policies.put(policy.name(), policy);
       changed(data, new RegistryChange.PolicyIs(policy));
     }
     return new Done(new Nothing());
+  }
+
+  /** A rule for all ports costs the kernel as much as a rule for one. */
+  private static int ports(Policy policy) {
+    return policy.allow().stream().mapToInt(rule -> Math.max(1, rule.ports().size())).sum();
   }
 
   private static @Nullable Refused checkSize(Policy policy) {

@@ -62,6 +62,12 @@ public final class RegistryLimits {
   /** Ports and ranges of ports in one rule. */
   public static final int MAX_RULE_PORTS = 32;
 
+  /**
+   * Ports and ranges in all policies of a network. One endpoint may get them all as rules of the
+   * kernel, which are read each second and must fit the bound on that dump.
+   */
+  public static final int MAX_NETWORK_PORTS = 1024;
+
   /** Bytes of one policy in the log. */
   public static final int MAX_POLICY_BYTES = 8192;
 

@@ -111,4 +111,19 @@ class PolicyRulesTest {
     assertThat(restored.policyRevision()).isEqualTo(commands.state.policyRevision());
     assertThat(restored.stateHash()).isEqualTo(commands.state.stateHash());
   }
+
+  @Test
+  void thePortsOfOneNetworkAreBounded() {
+    List<Policy.Rule> rules =
+        Collections.nCopies(
+            16,
+            new Policy.Rule(
+                null, null, List.of(PortRange.parse("tcp/1"), PortRange.parse("udp/1-9"))));
+    for (int i = 0; i < RegistryLimits.MAX_NETWORK_PORTS / 32; i++) {
+      commands.done(new ApplyPolicy(new Policy("p" + i, "blue", ALL, rules)));
+    }
+    assertThat(commands.refused(new ApplyPolicy(DB)).message()).contains("1027 ports or ranges");
+    commands.done(new ApplyPolicy(new Policy("p0", "blue", DB.select(), rules)));
+    commands.done(new ApplyPolicy(new Policy("other", "red", ALL, rules)));
+  }
 }
