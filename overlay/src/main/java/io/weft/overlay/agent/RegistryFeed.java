@@ -75,6 +75,7 @@ final class RegistryFeed {
   private @Nullable NodeId source;
   private long saveNanos = Long.MAX_VALUE;
   private int savedBytes;
+  private long policyRevision;
   private long renewNanos;
   private long askAgainNanos;
   private int turns;
@@ -101,6 +102,7 @@ final class RegistryFeed {
   }
 
   void start() {
+    policyRevision = mirror.view().policyRevision();
     renewNanos = context.now();
     askAgainNanos = context.now();
     mirror.isCurrent(context.now());
@@ -161,6 +163,11 @@ final class RegistryFeed {
 
   private void changed(RegistryNews news) {
     saveNanos = Math.min(saveNanos, context.inMillis(saveAfterMillis(savedBytes)));
+    if (policyRevision != mirror.view().policyRevision()) {
+      policyRevision = mirror.view().policyRevision();
+      // In this step, or a start after a crash would attach open what a policy closes.
+      saveNanos = context.now();
+    }
     listener.registryChanged(news);
     tellWatchers();
   }

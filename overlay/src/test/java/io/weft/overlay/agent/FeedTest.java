@@ -10,15 +10,21 @@ import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.VoterPolicy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -306,5 +312,19 @@ class FeedTest {
                     .equals(world.live().getFirst().registry().stateHash())
                 && !world.get(away).registry().wantedVoters().contains(world.get(away).id));
     world.submit(away, CreateNetwork.named("a"));
+  }
+
+  @Test
+  void aChangeOfPoliciesIsSavedAtOnce() {
+    world.founded().joined(2, 1);
+    world.submit(1, CreateNetwork.named("a"));
+    Policy policy = new Policy("db", "a", new LabelSelector(new TreeMap<>()), List.of());
+    for (RegistryCommand change : List.of(new ApplyPolicy(policy), new RemovePolicy("db"))) {
+      world.run(2 * RegistryFeed.SAVE_AFTER_MILLIS);
+      world.get(2).trail.clear();
+      world.submit(1, change);
+      same();
+      assertThat(world.get(2).trail).anyMatch(line -> line.startsWith("save registry"));
+    }
   }
 }
