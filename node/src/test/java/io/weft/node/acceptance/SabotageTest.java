@@ -217,7 +217,7 @@ final class SabotageTest {
     lab.untilAllPing(List.of(web, db));
     AcceptanceLab.until("it gets replies", () -> lab.pings(db, first));
     assertThat(lab.pings(first, db)).as("a stranger on another host").isFalse();
-    assertThat(hasEvent(1, "policy-applied", "blue")).isTrue();
+    AcceptanceLab.until("host 1 tells of it", () -> hasEvent(1, "policy-applied", "blue"));
     assertThat(lab.client(1).registryChanges(0, 0).entries().getFirst().changes())
         .extracting(RegistryChangeView::policy)
         .contains(lab.client(1).policies().policies().getFirst());
