@@ -132,7 +132,7 @@ final class ApiRoutes {
         "/v1/policies",
         service,
         now -> new PoliciesView(service.policies(), now.stale(), now.ageSeconds()));
-    post("/v1/policies", body -> service.applyPolicy(Json.request(body, PolicyView.class)));
+    post("/v1/policies", body -> service.applyPolicy(Json.exactRequest(body, PolicyView.class)));
     add("DELETE", "/v1/policies/", "", asked -> service.removePolicy(asked.name()));
     add("POST", "/v1/nodes/", "/remove", asked -> service.removeNode(asked.name()));
     add("POST", "/v1/nodes/", "/revoke", asked -> service.revokeNode(asked.name()));

@@ -1,7 +1,9 @@
 package io.weft.node.api;
 
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -79,6 +81,29 @@ public final class Json {
     } catch (IOException e) {
       throw new ApiException(ErrorKind.USAGE, "the request body cannot be read", e);
     }
+  }
+
+  /**
+   * As {@link #request}, where a key that is left out allows more: a null, or a key that is said
+   * twice, must not pass for that.
+   */
+  static <T> T exactRequest(byte[] json, Class<T> type) {
+    T read = request(json, type);
+    try (JsonParser parser = STRICT.createParser(json)) {
+      parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+      while (parser.nextToken() != null) {
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+          throw new ApiException(
+              ErrorKind.USAGE,
+              "the request body has null at %s; give a value, or leave it out"
+                  .formatted(parser.getParsingContext().pathAsPointer()));
+        }
+      }
+    } catch (IOException e) {
+      // All other faults were found by the first reading.
+      throw new ApiException(ErrorKind.USAGE, "the request body has a key twice; say it once", e);
+    }
+    return read;
   }
 
   /** Reads an answer of an agent, which may know more keys than we do. */

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.TokenRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,5 +70,22 @@ class JsonTest {
     assertThat(Json.line(Map.of("name", "\u009b2J\u007f\u202e")))
         .doesNotContain("\u009b", "\u202e")
         .containsIgnoringCase("\\u009b2J");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"'from':null", "'cidr':null", "'ports':null", "'from':{'a':'b'},'from':{}"})
+  void aPolicyAllowsNothingByANullOrARepeatedKey(String rule) {
+    byte[] body = bytes(("{'allow':[{" + rule + "}]}").replace('\'', '"'));
+    assertThatThrownBy(() -> Json.exactRequest(body, PolicyView.class))
+        .hasMessageMatching(".*(null at /allow/0/|a key twice).*");
+  }
+
+  @Test
+  void aPolicyIsReadAsTheClientWritesIt() {
+    PolicyView policy =
+        new PolicyView(
+            "db", "blue", new TreeMap<>(), List.of(new PolicyRuleView(null, null, null)));
+    assertThat(Json.exactRequest(Json.bytes(policy), PolicyView.class)).isEqualTo(policy);
   }
 }
