@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * @param localHealthMax how far this node's own bad health may stretch its probes: times (1 + this)
  *     at most
  * @param gossipIntervalMillis news are sent out each interval while there are any
- * @param gossipNodes to how many members each time
+ * @param gossipNodes to how many members each time; twice as many while records queue up
  * @param retransmitMultiplier each piece of news is sent this times log10(members + 1) times,
  *     rounded up
  * @param syncIntervalMillis a digest goes to one random member each interval

@@ -424,13 +424,22 @@ public final class GossipCore {
   }
 
   private void gossip(Turn turn) {
+    tellSome(turn);
+    // A datagram holds some four signed records. Under churn they would be overtaken before they
+    // were told often enough, and whom they missed would wait for their owner's next change.
+    if (news.recordsQueueUp()) {
+      tellSome(turn);
+    }
+    if (!leaving) {
+      pulls.send(turn);
+    }
+  }
+
+  private void tellSome(Turn turn) {
     for (MemberEntry peer : members.roster().sample(config.gossipNodes(), random, e -> true)) {
       if (agenda.tidings()) {
         outbox.datagram(turn, peer, new Body.News(), null);
       }
-    }
-    if (!leaving) {
-      pulls.send(turn);
     }
   }
 }

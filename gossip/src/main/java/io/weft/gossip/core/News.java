@@ -35,6 +35,9 @@ final class News {
   /** The same of this node. */
   private final NewsQueue<Long> own = new NewsQueue<>();
 
+  /** Whether the last message had no room for some owner's records. */
+  private boolean recordsLeft;
+
   News(GossipConfig config, NodeId self, RecordStore store, Broadcasts broadcasts, Agenda agenda) {
     this.config = config;
     this.self = self;
@@ -83,6 +86,11 @@ final class News {
     note();
   }
 
+  /** Whether records alone are more than a message holds. */
+  boolean recordsQueueUp() {
+    return recordsLeft && agenda.news && members.isEmpty();
+  }
+
   /** Adds what fits to a message for this receiver (null: unknown). */
   void fill(Draft draft, @Nullable NodeId receiver, int clusterSize) {
     if (!agenda.tidings()) {
@@ -91,6 +99,7 @@ final class News {
     if (receiver != null && clusterSize <= 2) {
       forget(receiver); // nobody is left to be told of the receiver
     }
+    recordsLeft = false;
     int limit = transmissions(clusterSize);
     if (broadcasts.overdue()) {
       broadcasts.fill(draft, receiver, clusterSize, limit, 1);
@@ -128,7 +137,9 @@ final class News {
       // A record that needs more than half has the whole of every second message instead.
       delta = records.delta(base, Long.MAX_VALUE, 0, draft.leftBytes());
     }
-    return delta != null && draft.add(delta) ? NewsQueue.Answer.TOLD : NewsQueue.Answer.NO_ROOM;
+    boolean told = delta != null && draft.add(delta);
+    recordsLeft |= !told;
+    return told ? NewsQueue.Answer.TOLD : NewsQueue.Answer.NO_ROOM;
   }
 
   private int transmissions(int clusterSize) {

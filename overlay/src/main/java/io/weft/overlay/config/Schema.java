@@ -128,7 +128,12 @@ final class Schema {
               10,
               MINUTE,
               "News go out in each interval while there are any."),
-          number("gossip.gossipNodes", "3", 1, 16, "To how many members each time."),
+          number(
+              "gossip.gossipNodes",
+              "3",
+              1,
+              16,
+              "To how many members each time; twice as many while records queue up."),
           number(
               "gossip.retransmitMultiplier",
               "4",

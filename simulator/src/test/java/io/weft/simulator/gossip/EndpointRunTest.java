@@ -25,7 +25,7 @@ class EndpointRunTest {
     EndpointResult result = EndpointRun.of(plan);
     assertThat(result.missing()).isZero();
     assertThat(result.allNanos()).hasSizeGreaterThan(1_000);
-    assertThat(result.allNanos().get(result.allNanos().size() * 98 / 100)).isLessThan(2 * SECOND);
+    assertThat(result.allNanos().get(result.allNanos().size() * 99 / 100)).isLessThan(2 * SECOND);
     assertThat(EndpointRun.of(plan)).isEqualTo(result);
   }
 }
