@@ -2,6 +2,8 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunPlan;
 import io.weft.node.cli.WeftMain;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -105,5 +107,20 @@ class ChaosCommandTest {
         .contains("part 1  linearizable   VALID")
         .contains("part 2  linearizable   INVALID")
         .contains("INV-RAFT-1: key \"n\"");
+  }
+
+  @Test
+  void aRunThatWasStuckDoesNotHoldWhenItIsJudgedAgain() throws IOException {
+    RunFolder run =
+        RunFolder.create(dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7));
+    Files.writeString(
+        dir.resolve("stuck/rounds.jsonl"),
+        """
+        {"round":1,"part":1,"faults":"kill-one","struck":"","calls":0,"answered":0,"unknown":0,"seconds":60,"gaps":[],\
+        "violations":[{"invariant":"liveness","timeNanos":1,"detail":"no write"}]}
+        """);
+    assertThat(run.summary().ok()).isFalse();
+    assertThat(weft("chaos", "report", dir.resolve("stuck").toString(), "--check")).isEqualTo(1);
+    assertThat(out.toString()).contains("liveness: no write");
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunSummary;
 import io.weft.chaos.workload.Workloads;
@@ -67,6 +68,16 @@ final class ChaosReportCommand implements Callable<Integer> {
       for (Checker checker : Workloads.named(run.plan().workload()).checkers()) {
         Verdict verdict = checker.check(history);
         all.add(new Judged(part, checker.name(), verdict.outcome(), verdict.judged(), verdict));
+      }
+    }
+    for (RoundResult round : run.rounds()) {
+      List<Verdict.Violation> stuck =
+          round.violations().stream()
+              .filter(v -> v.invariant().equals(RoundResult.LIVENESS))
+              .toList();
+      if (!stuck.isEmpty()) {
+        Verdict verdict = Verdict.of(RoundResult.LIVENESS, stuck, List.of(), 0);
+        all.add(new Judged(round.part(), verdict.checker(), verdict.outcome(), 0, verdict));
       }
     }
     output.print(all, () -> text(all));

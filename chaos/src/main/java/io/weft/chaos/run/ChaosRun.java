@@ -102,7 +102,9 @@ public final class ChaosRun {
         } catch (StuckException e) {
           judged.violations.add(
               new Verdict.Violation(
-                  "liveness", System.nanoTime() - beganNanos, String.valueOf(e.getMessage())));
+                  RoundResult.LIVENESS,
+                  System.nanoTime() - beganNanos,
+                  String.valueOf(e.getMessage())));
         }
         if (abandoned) {
           return;

@@ -37,6 +37,9 @@ public record RoundResult(
     List<Verdict.Violation> violations,
     List<String> gaps,
     @Nullable SortedMap<String, Footprint> footprints) {
+  /** What is violated when the cluster does not come to a state in time. No history shows that. */
+  public static final String LIVENESS = "liveness";
+
   /** Copies the lists. */
   public RoundResult {
     violations = List.copyOf(violations);

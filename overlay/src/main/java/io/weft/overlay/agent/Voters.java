@@ -165,12 +165,16 @@ final class Voters {
     return directory.others().stream().anyMatch(Member::present);
   }
 
-  /** The names of the voters that this host has no link to, for people. */
+  /** The names of the voters that this host has no link to or does not hear, for people. */
   String unreachableVoters() {
     List<NodeId> ids = engineServes() ? status.voterIds() : mirror.view().wantedVoters();
     List<String> names = new ArrayList<>();
     for (NodeId id : ids) {
-      if (!id.equals(self) && !links.isUp(id)) {
+      // A link over a cut seems to be up for longer than its peer seems alive.
+      boolean silent =
+          directory.others().stream()
+              .anyMatch(m -> m.id().equals(id) && m.state() != MemberState.ALIVE);
+      if (!id.equals(self) && (silent || !links.isUp(id))) {
         names.add(directory.nameOf(id));
       }
     }
