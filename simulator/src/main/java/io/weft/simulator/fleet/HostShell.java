@@ -101,7 +101,7 @@ final class HostShell implements HostEffects {
       case REGISTRY -> {
         try {
           yield switch (RegistryMessage.parseFrom(bytes).getBodyCase()) {
-            case FORWARDED_JOIN, FORWARDED_JOIN_REPLY -> JOIN_WEIGHT;
+            case FORWARDED_JOIN, FORWARDED_JOIN_REPLY, RENEWAL_REQUEST, RENEWAL -> JOIN_WEIGHT;
             case SUBMIT, SUBMIT_REPLY, WATCH, ENTRIES, SNAPSHOT -> bytes.length;
             case KEYRING_ASK, KEYRING, BODY_NOT_SET -> bytes.length;
           };
