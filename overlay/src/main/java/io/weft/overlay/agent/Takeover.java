@@ -30,6 +30,7 @@ final class Takeover {
   private final TunnelDesk tunnels;
 
   private final TreeMap<NodeId, Long> openSince = new TreeMap<>();
+  private final TreeSet<NodeId> removedBefore = new TreeSet<>();
   private Optional<List<InetAddress>> settled = Optional.of(List.of());
   private long giveUpNanos = Long.MAX_VALUE;
   private long lookNanos = Long.MAX_VALUE;
@@ -42,6 +43,9 @@ final class Takeover {
   }
 
   void start() {
+    mirror.view().hosts().stream()
+        .filter(host -> host.state() == HostState.FENCED)
+        .forEach(host -> removedBefore.add(host.id()));
     giveUpNanos = context.inMillis(PATIENCE_MILLIS);
     lookNanos = context.inMillis(LOOK_MILLIS);
   }
@@ -71,6 +75,7 @@ final class Takeover {
   }
 
   private Optional<List<InetAddress>> look() {
+    removedBefore.removeIf(id -> !isGone(id) || mirror.view().revoked(id));
     TreeSet<InetAddress> addresses = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<NodeId> heard = new TreeSet<>();
@@ -91,7 +96,10 @@ final class Takeover {
     for (KnownPeer peer : context.options.former()) {
       NodeId id = peer.id();
       if (id != null && isGone(id)) {
-        addresses.add(peer.address().ip());
+        // A removed host may have come back just before the end, unknown to the copy on the disk.
+        if (!removedBefore.contains(id)) {
+          addresses.add(peer.address().ip());
+        }
       } else if (id != null && !heard.contains(id)) {
         awaited.add(peer.address().ip());
       }

@@ -150,6 +150,8 @@ class RegressionsTest {
    *       its new record came (INV-NET-4).
    *   <li>seed-210007362: the simulator's fault: a join that was skipped made the judge wait for a
    *       host that then crashed for good (INV-MEM-5).
+   *   <li>seed-270002246: an agent started from a copy of the registry in which a host was still
+   *       removed that had just come back, and took the ways to it away (INV-NET-4).
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
    *       (INV-MEM-5).
@@ -186,6 +188,7 @@ class RegressionsTest {
         "seed-92000871",
         "seed-93001667",
         "seed-394",
+        "seed-270002246",
         "seed-210007362",
         "seed-210002227",
         "seed-210000357",

@@ -204,6 +204,7 @@ final class VirtualCluster {
                 30_000))
         .as("all nodes have the same commands, but there are %s", states())
         .isTrue();
+    world.runUntil(() -> false, 250); // an engine looks at who votes once a heartbeat
     nodes.values().forEach(node -> assertThat(node.broken).isEmpty());
   }
 
