@@ -20,8 +20,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.system.Configuration;
 import io.atomix.storage.journal.Indexed;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,23 +31,22 @@ import org.jspecify.annotations.Nullable;
  * appender is visible only here. Which mend calls what is said in io.weft.raft.mend.
  */
 public final class WeftHooks {
-  private static final VarHandle APPENDER = appender();
-
   private WeftHooks() {}
-
-  private static VarHandle appender() {
-    try {
-      return MethodHandles.privateLookupIn(LeaderRole.class, MethodHandles.lookup())
-          .findVarHandle(LeaderRole.class, "appender", LeaderAppender.class);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this is not the Atomix that Weft is built for", e);
-    }
-  }
 
   /** A leader sends a heartbeat now, which tells its followers what is committed. */
   public static void heartbeat(RaftContext raft) {
     if (raft.getRaftRole() instanceof LeaderRole leader) {
-      var _ = ((LeaderAppender) APPENDER.get(leader)).appendEntries();
+      var _ = appenderOf(leader).appendEntries();
+    }
+  }
+
+  private static LeaderAppender appenderOf(LeaderRole leader) {
+    try {
+      Field appender = LeaderRole.class.getDeclaredField("appender");
+      appender.setAccessible(true);
+      return (LeaderAppender) appender.get(leader);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this is not the Atomix that Weft is built for", e);
     }
   }
 
