@@ -73,6 +73,7 @@ final class AgentHost {
             INNER_MTU,
             caKey == null ? null : new HostOptions.Founding(caKey, QUARANTINE_MILLIS),
             engine.hasState(),
+            false,
             List.of(PeerAddress.parse(args[2])),
             List.of(),
             files.loadRegistry(),

@@ -167,6 +167,12 @@ final class AgentApi implements AgentService {
   }
 
   @Override
+  public CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
+    TunnelRotationView before = calls.look(core -> KeyViews.rotation(core, core.tunnelKeys()));
+    return calls.submit(new RegistryCommand.BeginTunnelEpoch()).thenApply(done -> before);
+  }
+
+  @Override
   public List<NetworkView> networks() {
     return calls.look(views::networks);
   }

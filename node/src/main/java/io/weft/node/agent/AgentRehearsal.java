@@ -119,7 +119,7 @@ final class AgentRehearsal {
             1,
             INNER_MTU,
             null,
-            engine.hasState(),
+            engine.hasState(), false,
             List.of(),
             List.of(),
             null,

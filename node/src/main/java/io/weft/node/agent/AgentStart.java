@@ -104,6 +104,7 @@ final class AgentStart {
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
     }
+    boolean ranBefore = files.ranBefore();
     return new HostOptions(
         identity,
         address,
@@ -118,7 +119,7 @@ final class AgentStart {
         wrappedCaKey == null
             ? null
             : new Founding(wrappedCaKey, settings.registry().quarantineMillis()),
-        engine.hasState(),
+        engine.hasState(), ranBefore,
         seeds.configured(),
         seeds.former(),
         copy == null ? null : copy.saved(),

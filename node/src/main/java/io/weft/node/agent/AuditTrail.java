@@ -26,7 +26,7 @@ final class AuditTrail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
   private static final Set<String> OWN_DECISIONS =
-      Set.of("join-granted", "join-refused", "certificate-renewed", "ca-retired");
+      Set.of("join-granted", "join-refused", "certificate-renewed", "ca-retired", "gossip-keyring-refused");
 
   private static final Set<String> OF_THE_REGISTRY =
       Set.of(
@@ -47,6 +47,7 @@ final class AuditTrail implements AutoCloseable {
           "gossip-key-installed",
           "gossip-key-used",
           "gossip-key-removed",
+          "tunnel-epoch-begun",
           "lease-granted",
           "lease-released",
           "host-removed",

@@ -278,6 +278,11 @@ public final class HostFiles {
     return new SavedRegistry(index, Blob.of(state));
   }
 
+  /** Whether a start was counted here. */
+  boolean ranBefore() {
+    return Files.exists(generation());
+  }
+
   /** When it was last kept; it is kept soon after each change. */
   Instant registryTime() throws IOException {
     return Files.getLastModifiedTime(registry()).toInstant().truncatedTo(ChronoUnit.SECONDS);

@@ -1,5 +1,10 @@
 package io.weft.node.agent;
 
+import io.weft.overlay.registry.RegistryMachine;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.RecoveryView;
@@ -45,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * one that the CA cannot vouch for.
  */
 public final class HostRescue implements Rescue {
+  private static final Logger LOG = LoggerFactory.getLogger("weft");
   private static final long WRITE_SECONDS = 60;
 
   private final SecureRandom random = new SecureRandom();
@@ -84,7 +90,8 @@ public final class HostRescue implements Rescue {
     }
     NodeIdentity identity = files.loadIdentity();
     try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
-      Backup own = own(files, identity, given != null);
+      EraLogs logs = new EraLogs(new AgentStart(settings, files, identity).engineConfig());
+      Backup own = own(files, logs, identity, given != null);
       Backup from = given != null ? given : own;
       if (from == null) {
         throw new ApiException(
@@ -107,7 +114,6 @@ public final class HostRescue implements Rescue {
       if (caKey.isEmpty() && own != null) {
         caKey = own.state().wrappedCaKey(identity.id());
       }
-      EraLogs logs = new EraLogs(new AgentStart(settings, files, identity).engineConfig());
       long last = Math.max(logs.era(), own == null ? 0 : own.head().index());
       long era = Math.max(logs.era(), own == null ? 0 : own.state().era());
       if (follows && from.state().era() <= era) {
@@ -145,13 +151,14 @@ public final class HostRescue implements Rescue {
    *
    * @param optional whether a damaged one is as good as none
    */
-  private static @Nullable Backup own(HostFiles files, NodeIdentity identity, boolean optional)
+  private static @Nullable Backup own(HostFiles files, EraLogs logs, NodeIdentity identity, boolean optional)
       throws IOException {
     try {
       SavedRegistry saved = files.loadRegistry();
       if (saved == null) {
         return null;
       }
+      saved = withLog(saved, logs);
       Backup copy =
           Backup.of(
               new RegistryCopyView(
@@ -167,6 +174,19 @@ public final class HostRescue implements Rescue {
         return null;
       }
       throw e;
+    }
+  }
+
+  /** The copy lags behind a voter's log, which has all that this voter acknowledged. */
+  private static SavedRegistry withLog(SavedRegistry copy, EraLogs logs) {
+    try {
+      RegistryMachine machine = new RegistryMachine();
+      machine.restore(copy.state().toByteArray());
+      long index = logs.replay(machine, copy.index());
+      return new SavedRegistry(index, Blob.of(machine.snapshot()));
+    } catch (IOException | IllegalStateException e) {
+      LOG.warn("event=log-not-read cause=\"{}\"", e.getMessage());
+      return copy; // a damaged log is a reason to recover
     }
   }
 

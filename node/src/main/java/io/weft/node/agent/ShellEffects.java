@@ -1,5 +1,7 @@
 package io.weft.node.agent;
 
+import java.util.Optional;
+
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
@@ -41,6 +43,9 @@ final class ShellEffects implements HostEffects {
   private final Consumer<HostInput> inputs;
   private final Runnable left;
   private final Consumer<NodeId> shutOut;
+
+  /** The certificates that the transport was last given. */
+  private List<Object> inUse = List.of();
 
   ShellEffects(
       NettyTransport transport,
@@ -196,15 +201,24 @@ final class ShellEffects implements HostEffects {
   public boolean saveIdentity(NodeIdentity identity) {
     registry.await();
     if (identity.otherCa() == null) {
-      transport.use(identity); // to believe less need not wait for the disk
+      use(identity); // to believe less need not wait for the disk
     }
     try {
       identity.save(files.identity());
-      transport.use(identity);
+      use(identity);
       return true;
     } catch (IOException e) {
       LOG.warn("event=identity-not-saved cause=\"{}\"", e.getMessage());
       return false;
+    }
+  }
+
+  /** Once, however often the disk refuses it: each time the handshakes under way fail. */
+  private void use(NodeIdentity identity) {
+    List<Object> shown = List.of(identity.certificate(), Optional.ofNullable(identity.otherCa()));
+    if (!shown.equals(inUse)) {
+      inUse = shown;
+      transport.use(identity);
     }
   }
 

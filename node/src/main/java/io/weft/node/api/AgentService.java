@@ -161,6 +161,9 @@ public interface AgentService {
   /** Begins to agree on fresh keys with every peer; the rest goes by itself, see {@link #keys}. */
   CompletableFuture<TunnelRotationView> rotateTunnelKeys();
 
+  /** Has all hosts do that, through the registry; the answer is of this host's tunnels. */
+  CompletableFuture<TunnelRotationView> beginTunnelEpoch();
+
   /** Leaves the cluster; completes when that is done, after which the agent ends by itself. */
   CompletableFuture<LeftView> leave(LeaveRequest request);
 

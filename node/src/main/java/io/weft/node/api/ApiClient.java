@@ -122,6 +122,11 @@ public final class ApiClient {
     return call("POST", "/v1/keys/gossip/rotate", null, RotationView.class);
   }
 
+  /** Has all hosts agree on fresh tunnel keys. */
+  public TunnelRotationView beginTunnelEpoch() {
+    return call("POST", "/v1/keys/tunnels/epoch", null, TunnelRotationView.class);
+  }
+
   /** Begins to agree on fresh tunnel keys with every peer. */
   public TunnelRotationView rotateTunnelKeys() {
     return call("POST", "/v1/keys/tunnels/rotate", null, TunnelRotationView.class);

@@ -96,6 +96,7 @@ final class ApiRoutes {
     get("/v1/keys", service::keys);
     post("/v1/keys/gossip/rotate", body -> service.rotateGossipKey());
     post("/v1/keys/tunnels/rotate", body -> service.rotateTunnelKeys());
+    post("/v1/keys/tunnels/epoch", body -> service.beginTunnelEpoch());
     read(
         "/v1/leases",
         service,

@@ -31,7 +31,7 @@ final class KeysCommand extends AgentCall<KeysView> {
     table.row("gossip", gossip.epoch(), numbers(gossip.accepted()), null, null, state(gossip));
     for (TunnelKeyView t : keys.tunnels()) {
       String peer = "tunnel " + host(t.peer());
-      table.row(peer, null, null, t.ageSeconds() + " s", t.packets(), null);
+      table.row(peer, keys.tunnelEpoch(), null, t.ageSeconds() + " s", t.packets(), null);
     }
     return table.format()
         + "CA "

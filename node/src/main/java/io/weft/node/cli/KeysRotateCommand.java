@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
       "The gossip key is given to all hosts, then used, then the former one is removed. Who is away",
       "meanwhile gets it when it comes back. Rotate it after a host was revoked: it knew the key.",
       "Tunnel keys are agreed on anew between this host and each of its peers, as they are every",
-      "hour in any case; other hosts keep those they have with one another."
+      "hour in any case; with --all-hosts between every two hosts, as each hears of it."
     },
     footer = {"", "Examples:", "  weft keys rotate --gossip", "  weft keys rotate --tunnels"})
 final class KeysRotateCommand implements Callable<Integer> {
@@ -39,11 +39,17 @@ final class KeysRotateCommand implements Callable<Integer> {
   @Option(names = "--tunnels", description = "The keys of this host's tunnels.")
   private boolean tunnels;
 
+  @Option(names = "--all-hosts", description = "With --tunnels: those of all hosts; needs a majority of the voters.")
+  private boolean allHosts;
+
   @Override
   public Integer call() throws InterruptedException {
     if (!gossip && !tunnels) {
       throw new ApiException(
           ErrorKind.USAGE, "say which keys are to be rotated: --gossip, --tunnels, or both");
+    }
+    if (allHosts && !tunnels) {
+      throw new ApiException(ErrorKind.USAGE, "--all-hosts goes with --tunnels; the gossip key is all hosts' in any case");
     }
     ApiClient client = socket.client();
     List<String> done = new ArrayList<>();
@@ -97,7 +103,7 @@ final class KeysRotateCommand implements Callable<Integer> {
   }
 
   private String rotateTunnels(ApiClient client) throws InterruptedException {
-    TunnelRotationView begun = client.rotateTunnelKeys();
+    TunnelRotationView begun = allHosts ? client.beginTunnelEpoch() : client.rotateTunnelKeys();
     if (!wait.isOff()) {
       List<TunnelKeyView> old = stillUsed(begun.replaced(), client.keys().tunnels());
       while (!old.isEmpty()) {

@@ -22,7 +22,7 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
           "-XX:+UseSerialGC",
           "-Xms40m",
           "-Xmn24m",
-          "-Xmx256m",
+          "-Xmx1g",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-Xshare:auto",

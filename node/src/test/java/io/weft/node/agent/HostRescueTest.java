@@ -1,5 +1,7 @@
 package io.weft.node.agent;
 
+import java.util.Arrays;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +40,7 @@ class HostRescueTest {
 
   private static byte[] secret(int fill) {
     byte[] secret = new byte[GossipKeys.SECRET_BYTES];
-    java.util.Arrays.fill(secret, (byte) fill);
+    Arrays.fill(secret, (byte) fill);
     return secret;
   }
 
@@ -152,6 +154,22 @@ class HostRescueTest {
     assertThatThrownBy(() -> rescue.follow(null, host("other"), file, true))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("this host's is of era " + era + " already");
+  }
+
+  @Test
+  void recoveryKeepsWhatTheLogHasAndTheCopyHasNot() throws Exception {
+    founded("one", 1);
+    new HostRescue().recover(null, host("one"), true);
+    HostFiles files = files("one");
+    AgentStart start = new AgentStart(Settings.load(null, host("one")), files, files.loadIdentity());
+    try (EraEngine engine = start.engine(new Unheard())) {
+      engine.restart().get();
+      byte[] key = Arrays.copyOf(secret(1), RegistryLimits.IDEMPOTENCY_KEY_BYTES);
+      engine.submit(RegistryCodec.encode(key, new RegistryCommand.BeginTunnelEpoch())).get();
+    }
+
+    new HostRescue().recover(null, host("one"), true);
+    assertThat(RegistryState.restore(registry("one").state().toByteArray()).tunnelEpoch()).isEqualTo(1);
   }
 
   private static void copy(Path from, Path to) throws IOException {

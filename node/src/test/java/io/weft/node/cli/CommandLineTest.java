@@ -101,7 +101,7 @@ final class CommandLineTest {
         .contains("id", "name", "network", "ip", "mac", "host", "labels");
     assertThat(keys(json("leases").at("/leases/0")))
         .contains("network", "block", "holder", "fence", "state");
-    assertThat(keys(json("keys"))).containsExactly("gossip", "tunnels", "ca");
+    assertThat(keys(json("keys"))).containsExactly("gossip", "tunnels", "tunnelEpoch", "ca");
     assertThat(keys(json("keys").at("/gossip"))).contains("epoch", "accepted");
     assertThat(keys(json("keys").at("/tunnels/0"))).contains("peer", "ageSeconds", "packets");
     assertThat(keys(json("keys").at("/ca"))).contains("fingerprint", "expires");
@@ -211,6 +211,8 @@ final class CommandLineTest {
         .isEqualTo(
             "tunnel keys that are new: 1\nno link to n3: new keys follow as soon as there is one\n");
     assertThat(json("keys").at("/tunnels/0/spi").asLong()).isEqualTo(before + 2);
+    assertThat(json("keys", "rotate", "--tunnels", "--all-hosts").path("tunnelEpoch").asInt()).isEqualTo(1);
+    assertThat(weft("keys", "rotate", "--gossip", "--all-hosts")).isEqualTo(2);
     assertThat(weft("keys", "rotate", "--tunnels", "--timeout", "1ms")).isEqualTo(5);
     assertThat(err).startsWith("weft: no new keys yet with cdcdcdcdcdcd after 0 s;");
   }

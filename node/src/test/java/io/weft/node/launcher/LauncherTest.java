@@ -85,7 +85,7 @@ final class LauncherTest {
     assertThat(weft(jdk, "members").lines()).contains("-XX:TieredStopAtLevel=1");
     assertThat(weft(jdk, "agent").lines())
         .doesNotContain("-XX:TieredStopAtLevel=1")
-        .contains("-Xmx256m", "--enable-native-access=ALL-UNNAMED");
+        .contains("-Xmx1g", "--enable-native-access=ALL-UNNAMED");
   }
 
   @Test

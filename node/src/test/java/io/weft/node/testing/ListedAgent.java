@@ -73,6 +73,7 @@ public final class ListedAgent implements AgentService {
   private final List<String> rotation = new ArrayList<>();
   private int gossipEpoch = 1;
   private long tunnelSpi = 0x5678;
+  private long tunnelEpoch;
   private int looksUntilAgreed;
   private boolean left;
 
@@ -194,6 +195,7 @@ public final class ListedAgent implements AgentService {
           default -> new GossipKeysView(gossipEpoch, List.of(gossipEpoch), phase, List.of());
         },
         List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7)),
+tunnelEpoch,
         new CaView("ef".repeat(32), "2036-01-01T00:00:00Z", List.of()));
   }
 
@@ -214,6 +216,12 @@ public final class ListedAgent implements AgentService {
     return CompletableFuture.completedFuture(
         new TunnelRotationView(
             List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7)), List.of("n3")));
+  }
+
+  @Override
+  public synchronized CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
+    tunnelEpoch++;
+    return rotateTunnelKeys();
   }
 
   /** Old once there is a network that is called "old". */

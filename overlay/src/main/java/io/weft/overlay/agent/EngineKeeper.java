@@ -48,6 +48,9 @@ final class EngineKeeper {
    */
   private boolean logLost;
 
+  /** It has run before, and has neither a log nor a copy that says whether it had one. */
+  private boolean mayHaveVoted;
+
   /** The era that the engine was last told of. */
   private long era;
 
@@ -85,6 +88,7 @@ final class EngineKeeper {
       run(new EngineTask.Bootstrap());
     } else {
       logLost = mirror.view().wantedVoters().contains(context.self);
+      mayHaveVoted = context.options.ranBefore() && !mirror.view().created();
     }
     if (logLost) {
       context.event(
@@ -119,6 +123,7 @@ final class EngineKeeper {
     }
     if (ok) {
       logLost = false; // it has left, or the era is over
+      mayHaveVoted = false;
       ledNanos = context.now(); // it has had no time to hear of a leader yet
     }
     failedLeaves = !ok && task instanceof EngineTask.LeaveVoters ? failedLeaves + 1 : 0;
@@ -179,7 +184,7 @@ final class EngineKeeper {
 
   /** Every host's part: be what the registry says. */
   private void followRegistry() {
-    if (logLost) {
+    if (logLost || (mayHaveVoted && mirror.view().wantedVoters().contains(context.self))) {
       List<NodeId> others = List.copyOf(voters.voterHosts().keySet());
       if (!others.isEmpty()) {
         run(new EngineTask.LeaveVoters(others));

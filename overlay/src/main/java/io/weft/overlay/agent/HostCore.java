@@ -385,6 +385,7 @@ public final class HostCore {
       outcasts.registryChanged();
       takeover.registryChanged();
       keyringDesk.follow();
+      tunnels.follow(mirror.view().tunnelEpoch());
     }
     keyringDesk.runDue();
     rotation.runDue();

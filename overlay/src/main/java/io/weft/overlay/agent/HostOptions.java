@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
  * @param founding how to found the cluster, for its first host; null for all others
  * @param engineHasState whether the consensus engine can go on from disk
+ * @param ranBefore whether an agent was started on this disk before
  * @param seeds where the configuration says to look for other members
  * @param former what {@link HostEffects#savePeers} was given last, or the command that joined
  * @param registry the registry as it was last kept here, or null
@@ -47,6 +48,7 @@ public record HostOptions(
     int innerMtu,
     @Nullable Founding founding,
     boolean engineHasState,
+    boolean ranBefore,
     List<PeerAddress> seeds,
     List<KnownPeer> former,
     @Nullable SavedRegistry registry,

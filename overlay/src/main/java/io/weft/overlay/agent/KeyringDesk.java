@@ -30,11 +30,15 @@ import java.util.TreeSet;
  * has.
  *
  * <p>A host whose copy of the registry is older than a peer's keyring takes the keyring as it is
- * told, whole: without it the host might hear of nobody, and so not of the registry either.
+ * told, whole: without it the host might hear of nobody, and so not of the registry either. If
+ * the registry, asked later, has not come so far, the keyring was made up, and is given up.
  */
 final class KeyringDesk {
   /** A key that is missing is asked for so often, each time of another peer. */
   static final long ASK_MILLIS = 500;
+
+  /** A keyring that is ahead of the registry here for so long is held against a majority's. */
+  static final long DOUBT_MILLIS = 30_000;
 
   /** A longer text is no keyring. */
   static final int MAX_KEYRING_BYTES = 1_024;
@@ -53,6 +57,15 @@ final class KeyringDesk {
   private long notBeforeNanos = Long.MIN_VALUE;
 
   private boolean unsaved;
+
+  /** When to ask whether the registry has come as far as the keyring says. */
+  private long doubtNanos = Long.MAX_VALUE;
+
+  /** It has not: the keyring is in use only until there is another. */
+  private boolean disproved;
+
+  /** The keys that were held before a keyring was taken on a peer's word. */
+  private SortedMap<Integer, byte[]> former = Collections.emptySortedMap();
 
   /** How many datagrams under unknown keys there were when last looked. */
   private long unknownSeen;
@@ -78,7 +91,11 @@ final class KeyringDesk {
 
   /** Whether the registry here is as new as the keyring, so that it has the say. */
   private boolean registryKnows() {
-    return mirror.view().created() && mirror.index() >= keyring.keys().revision();
+    return mirror.view().created() && mirror.index() >= revision();
+  }
+
+  private long revision() {
+    return disproved ? -1 : keyring.keys().revision();
   }
 
   /** What this host tells all others that it holds: not what it only proposes. */
@@ -105,11 +122,12 @@ final class KeyringDesk {
   private void settle(SortedMap<Integer, byte[]> told) {
     if (!registryKnows()) {
       againNanos = Long.MAX_VALUE;
+      doubtNanos = Math.min(doubtNanos, context.inMillis(DOUBT_MILLIS));
       return;
     }
+    doubtNanos = Long.MAX_VALUE;
     GossipEpochs epochs = epochs();
-    GossipKeys own = keyring.keys();
-    TreeMap<Integer, byte[]> secrets = new TreeMap<>(own.secrets());
+    TreeMap<Integer, byte[]> secrets = new TreeMap<>(disproved ? former : keyring.keys().secrets());
     secrets.entrySet().removeIf(e -> e.getKey() <= epochs.newest() && !accepted(epochs, e));
     for (var key : told.entrySet()) {
       if (accepted(epochs, key)) {
@@ -118,8 +136,9 @@ final class KeyringDesk {
     }
     boolean whole = secrets.keySet().containsAll(epochs.accepted().keySet());
     againNanos = whole ? Long.MAX_VALUE : Math.max(context.now(), notBeforeNanos);
-    if (secrets.containsKey(epochs.used())) {
-      take(new GossipKeys(secrets, epochs.used(), whole ? epochs.revision() : own.revision()));
+    long revision = whole ? epochs.revision() : Math.max(0, revision());
+    if (secrets.containsKey(epochs.used()) && take(new GossipKeys(secrets, epochs.used(), revision))) {
+      former = Collections.emptySortedMap();
     }
   }
 
@@ -135,6 +154,7 @@ final class KeyringDesk {
     boolean saved = context.out().saveGossipKeys(keys);
     if (saved) {
       keyring.use(keys);
+      disproved = false;
     } else {
       againNanos = context.inMillis(ASK_MILLIS);
       if (!unsaved) {
@@ -160,7 +180,7 @@ final class KeyringDesk {
         peer,
         Channel.REGISTRY,
         RegistryMessage.newBuilder()
-            .setKeyringAsk(KeyringAsk.newBuilder().setRevision(keyring.keys().revision()))
+            .setKeyringAsk(KeyringAsk.newBuilder().setRevision(revision()))
             .build()
             .toByteArray());
   }
@@ -198,13 +218,37 @@ final class KeyringDesk {
     }
     if (mirror.view().created() && mirror.index() >= told.revision()) {
       settle(told.secrets());
-    } else if (told.revision() > keyring.keys().revision()) {
+    } else if (told.revision() > revision()) {
+      if (former.isEmpty() && !disproved && registryKnows()) {
+        former = keyring.keys().secrets();
+      }
       take(told);
+      doubtNanos = Math.min(doubtNanos, context.inMillis(DOUBT_MILLIS));
     }
     return true;
   }
 
+  private void doubt() {
+    doubtNanos = context.inMillis(DOUBT_MILLIS);
+    long claimed = revision();
+    registrar.probe(
+        () -> {
+          if (claimed > mirror.index() && revision() >= claimed) {
+            disproved = true;
+            againNanos = context.now();
+            context.event(
+                "gossip-keyring-refused",
+                "revision " + claimed,
+                "a peer gave it, and the registry has only come to " + mirror.index());
+          }
+        },
+        unanswered -> {});
+  }
+
   void runDue() {
+    if (doubtNanos <= context.now()) {
+      doubt();
+    }
     if (keyring.unknownKeys() != unknownSeen) {
       // A datagram came under a key that is not held here: perhaps this host was away.
       unknownSeen = keyring.unknownKeys();
@@ -237,7 +281,7 @@ final class KeyringDesk {
   }
 
   long nextDeadlineNanos() {
-    return againNanos;
+    return Math.min(againNanos, doubtNanos);
   }
 
   // --- the operator ---

@@ -44,6 +44,7 @@ final class OpenOutcome {
           RegistryCommand.StoreWrappedCaKey _,
           RegistryCommand.UseGossipKey _,
           RegistryCommand.RemoveGossipKey _,
+          RegistryCommand.BeginTunnelEpoch _,
           RegistryCommand.ReclaimBlocks _,
           RegistryCommand.ReleaseAddress _,
           RegistryCommand.RestoreState _ ->

@@ -61,6 +61,7 @@ final class Permission {
           case RegistryCommand.FenceHost c -> active && voter;
           case RegistryCommand.RevokeHost c -> active && voter;
           case RegistryCommand.InstallGossipKey c -> active;
+          case RegistryCommand.BeginTunnelEpoch c -> active;
           case RegistryCommand.UseGossipKey c -> active && voter;
           case RegistryCommand.RemoveGossipKey c -> active && voter;
           case RegistryCommand.ReclaimBlocks c -> active && c.host().equals(from);

@@ -78,6 +78,7 @@ final class TunnelDesk implements TunnelKeyEffects {
   private boolean installed;
   private long appliedVersion;
   private long plannedVersion;
+  private long epoch;
 
   TunnelDesk(HostContext context, Directory directory, Links links, KeyExchange exchange) {
     this.context = context;
@@ -209,6 +210,14 @@ final class TunnelDesk implements TunnelKeyEffects {
     List<TunnelKeyStatus> before = core.statuses();
     step(new TunnelKeyInput.Rekey(null));
     reply.done(before);
+  }
+
+  /** No key outlives the epoch of the registry in which it was agreed on. */
+  void follow(long tunnelEpoch) {
+    if (tunnelEpoch != epoch) {
+      epoch = tunnelEpoch;
+      step(new TunnelKeyInput.Rekey(null));
+    }
   }
 
   void timer() {

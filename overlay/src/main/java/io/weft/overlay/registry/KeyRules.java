@@ -9,7 +9,7 @@ import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
 import java.util.Objects;
 
 /**
- * The rules for the gossip keys: one rotation at a time; epochs only rise; the key that seals is
+ * The rules for key epochs. Of gossip keys: one rotation at a time; epochs only rise; the key that seals is
  * always accepted. When a step is due is not decided here: whoever asks has looked at the hosts. A
  * step that was taken already is no fault.
  */
@@ -66,6 +66,11 @@ final class KeyRules {
     if (epochs.accepted().containsKey(c.epoch())) {
       data.gossipEpochs = epochs.without(data.index, c.epoch());
     }
+    return new Done(new Nothing());
+  }
+
+  static CommandResult beginTunnelEpoch(RegistryData data) {
+    data.tunnelEpoch++;
     return new Done(new Nothing());
   }
 }

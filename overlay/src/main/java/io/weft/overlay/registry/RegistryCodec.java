@@ -1,5 +1,7 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.ipam.AddressBlock;
@@ -150,6 +152,7 @@ public final class RegistryCodec {
               .setFingerprint(ProtoValues.bytes(c.fingerprint()));
       case UseGossipKey c -> envelope.getUseGossipKeyBuilder().setEpoch(c.epoch());
       case RemoveGossipKey c -> envelope.getRemoveGossipKeyBuilder().setEpoch(c.epoch());
+      case BeginTunnelEpoch _ -> envelope.getBeginTunnelEpochBuilder();
       case RestoreState c ->
           envelope
               .getRestoreStateBuilder()
@@ -296,6 +299,7 @@ public final class RegistryCodec {
       }
       case USE_GOSSIP_KEY -> new UseGossipKey(envelope.getUseGossipKey().getEpoch());
       case REMOVE_GOSSIP_KEY -> new RemoveGossipKey(envelope.getRemoveGossipKey().getEpoch());
+      case BEGIN_TUNNEL_EPOCH -> new BeginTunnelEpoch();
       case RESTORE_STATE -> {
         var c = envelope.getRestoreState();
         yield new RestoreState(c.getOffset(), c.getTotalBytes(), ProtoValues.blob(c.getPart()));

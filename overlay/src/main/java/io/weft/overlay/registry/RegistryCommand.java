@@ -220,6 +220,9 @@ public sealed interface RegistryCommand {
   /** A key is accepted no more: all seal with its successor, or nobody has it any more. */
   record RemoveGossipKey(int epoch) implements RegistryCommand {}
 
+  /** Every host that hears of this agrees on new tunnel keys with each of its peers. */
+  record BeginTunnelEpoch() implements RegistryCommand {}
+
   /**
    * A part of the state with which a new era begins; the last part puts the state in the place of
    * whatever there is. Never asked for by a member: it is written into a log before that log's

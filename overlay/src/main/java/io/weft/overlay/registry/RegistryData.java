@@ -55,6 +55,7 @@ final class RegistryData {
   CaRotation caRotation = CaRotation.NONE;
   final TreeMap<String, Service> services = new TreeMap<>();
   GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
+  long tunnelEpoch;
   final LinkedHashMap<Blob, Blob> remembered = new LinkedHashMap<>();
 
   final TreeMap<String, Policy> policies = new TreeMap<>();

@@ -1,5 +1,7 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
+
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
@@ -124,6 +126,7 @@ public final class RegistryState implements RegistryView {
       case InstallGossipKey c -> KeyRules.install(data, c);
       case UseGossipKey c -> KeyRules.use(data, c);
       case RemoveGossipKey c -> KeyRules.remove(data, c);
+      case BeginTunnelEpoch _ -> KeyRules.beginTunnelEpoch(data);
       case ReclaimBlocks c -> LeaseRules.reclaim(data, c);
       case RestoreState c -> restore(c);
     };
@@ -283,6 +286,11 @@ public final class RegistryState implements RegistryView {
   @Override
   public Optional<Blob> caCertificate() {
     return Optional.ofNullable(data.caCertificate);
+  }
+
+  @Override
+  public long tunnelEpoch() {
+    return data.tunnelEpoch;
   }
 
   @Override

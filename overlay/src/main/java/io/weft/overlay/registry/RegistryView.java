@@ -98,6 +98,9 @@ public interface RegistryView {
   /** Which gossip keys are accepted, and which one seals. */
   GossipEpochs gossipEpochs();
 
+  /** How often all hosts were told to replace their tunnels' keys; the keys are theirs alone. */
+  long tunnelEpoch();
+
   /** Whether the host is shut out. */
   boolean revoked(NodeId id);
 }

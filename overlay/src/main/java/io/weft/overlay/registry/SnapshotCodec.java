@@ -23,7 +23,10 @@ final class SnapshotCodec {
   private static final int FORMAT_WITH_RESERVED = 3;
 
   /** With policies, services, and a CA that was replaced. */
-  private static final int LAST_FORMAT = 4;
+  private static final int FORMAT_WITH_POLICIES = 4;
+
+  /** With the epoch of the tunnel keys. */
+  private static final int LAST_FORMAT = 5;
 
   private SnapshotCodec() {}
 
@@ -31,7 +34,7 @@ final class SnapshotCodec {
     Snapshot.Builder snapshot =
         Snapshot.newBuilder()
             .setFormatVersion(formatOf(data))
-            .setEra(data.era)
+            .setEra(data.era).setTunnelEpoch(data.tunnelEpoch)
             .setRestUntilMillis(data.restUntilMillis)
             .setRestoring(ByteString.copyFrom(data.restoring.toByteArray()))
             .setSequence(data.sequence)
@@ -77,8 +80,11 @@ final class SnapshotCodec {
   }
 
   private static int formatOf(RegistryData data) {
+    if (data.tunnelEpoch != 0) {
+ return LAST_FORMAT;
+}
     if (data.policyRevision != 0 || !data.services.isEmpty() || data.caRotation.number() > 0) {
-      return LAST_FORMAT;
+      return FORMAT_WITH_POLICIES;
     }
     if (data.networks.all().stream().anyMatch(n -> n.reserved() != null)
         || data.networks.retired().stream().anyMatch(r -> r.network().reserved() != null)) {
@@ -108,6 +114,7 @@ final class SnapshotCodec {
     data.sequence = snapshot.getSequence();
     data.timeMillis = snapshot.getTimeMillis();
     data.era = snapshot.getEra();
+    data.tunnelEpoch = snapshot.getTunnelEpoch();
     data.restUntilMillis = snapshot.getRestUntilMillis();
     data.restoring.writeBytes(snapshot.getRestoring().toByteArray());
     data.cluster = snapshot.getCluster();

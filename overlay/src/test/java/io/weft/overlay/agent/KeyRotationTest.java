@@ -1,5 +1,10 @@
 package io.weft.overlay.agent;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.weft.security.keyring.KeyringFile;
+
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -279,5 +284,49 @@ class KeyRotationTest {
     world.run(1_000);
     assertThat(one.core().rejected().get("MALFORMED_KEYRING")).isEqualTo(3L);
     assertThat(one.core().gossipKeys()).isEqualTo(only(1));
+  }
+
+  /** A keyring that claims to come from far ahead of the registry. */
+  private void plant(int from, int to) {
+    GossipKeys planted = new GossipKeys(new TreeMap<>(Map.of(1, secret(66))), 1, 1L << 60);
+    world.network.sendBetween(
+        world.get(from),
+        world.get(to),
+        Channel.REGISTRY,
+        RegistryMessage.newBuilder()
+            .setKeyring(ByteString.copyFrom(KeyringFile.encode(planted)))
+            .build()
+            .toByteArray());
+    world.until("it is taken", () -> world.get(to).savedKeys.sameAs(planted));
+  }
+
+  private void untilThePlantedKeyringIsGone() {
+    world.until(
+        "all hold the true key",
+        () -> world.live().stream().allMatch(h -> h.savedKeys.sameAs(Keys.gossip())));
+    world.until("all are alive to all", this::allAliveToAll);
+    rotated(4, 2);
+    untilAllHoldOnly(2);
+  }
+
+  @Test
+  void aKeyringThatWasPlantedOnAllHostsIsGivenUp() {
+    world.grown(4).run(5_000);
+    for (int host = 1; host <= 4; host++) {
+      plant(host % 4 + 1, host);
+    }
+    untilThePlantedKeyringIsGone();
+    assertThat(world.get(1).saw("gossip-keyring-refused")).isTrue();
+  }
+
+  @Test
+  void aPlantedKeyringDoesNotStayByARestart() {
+    world.grown(4).run(5_000);
+    for (int host : List.of(2, 4)) {
+      plant(1, host);
+      world.get(host).crash();
+      world.get(host).restart();
+    }
+    untilThePlantedKeyringIsGone();
   }
 }

@@ -1,5 +1,8 @@
 package io.weft.overlay.agent;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.ipam.AddressBlock;
@@ -31,14 +34,18 @@ class RegistrySafetyTest {
     world.close();
   }
 
-  @Test
-  void aVoterWhoseDirectoryIsGoneElectsNobodyWhoLacksWhatItHad_INV_RAFT_1() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVoterWhoseDirectoryIsGoneElectsNobodyWhoLacksWhatItHad_INV_RAFT_1(boolean copyToo) throws IOException {
     world.network.cut(3);
     world.submit(1, CreateNetwork.named("blue"));
     world.run(5_000);
     world.get(1).crash();
     world.get(2).crash();
     Files.move(world.get(2).engineDirectory, directory.resolve("lost"));
+    if (copyToo) {
+ world.get(2).savedRegistry = null;
+}
     world.network.heal();
     world.get(2).restart();
     world.run(60_000);

@@ -79,6 +79,7 @@ final class SimHost {
   private long timerNanos = Long.MAX_VALUE;
   private long lastStepNanos;
   private int stepsAtOneTime;
+  private int starts;
 
   SimHost(HostWorld world, int number, NodeIdentity identity, Path engineDirectory) {
     this.world = world;
@@ -111,6 +112,7 @@ final class SimHost {
 
   void start() {
     generation++;
+    starts++;
     events.clear();
     trail.clear();
     Listener listener = new Listener();
@@ -166,7 +168,7 @@ final class SimHost {
                 Blob.of(CaCustody.wrap(Keys.CA, identity.certificate().getPublicKey())),
                 HostWorld.QUARANTINE_MILLIS)
             : null,
-        made.hasState(),
+        made.hasState(), starts > 1,
         List.of(),
         peers,
         savedRegistry,

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
@@ -262,5 +264,27 @@ class TunnelTest {
         .extracting(TunnelKeyStatus::peer)
         .containsExactly(world.get(4).id);
     assertThat(tunnels(world.get(1))).hasSize(1);
+  }
+
+  private List<Integer> allSpis() {
+    return world.live().stream()
+        .flatMap(host -> host.core().tunnelKeys().stream())
+        .map(TunnelKeyStatus::spiOut)
+        .toList();
+  }
+
+  @Test
+  void anEpochReplacesEveryKeyAlsoAmongHostsThatHearOfItLate() {
+    world.grown(5).run(10_000);
+    List<Integer> before = allSpis();
+    world.network.cut(4, 5);
+    world.submit(1, new BeginTunnelEpoch());
+    world.run(30_000);
+    assertThat(allSpis()).filteredOn(spi -> !before.contains(spi)).hasSize(6);
+
+    world.network.heal();
+    world.run(60_000);
+    assertThat(allSpis()).hasSize(20).doesNotContain(0).doesNotContainAnyElementsOf(before);
+    assertThat(world.get(5).registry().tunnelEpoch()).isEqualTo(1);
   }
 }

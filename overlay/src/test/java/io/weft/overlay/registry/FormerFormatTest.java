@@ -73,11 +73,11 @@ class FormerFormatTest {
   @Test
   void aLaterFormatIsRefusedAndSaysWhichAreRead() throws Exception {
     byte[] later =
-        Snapshot.parseFrom(formerSnapshot()).toBuilder().setFormatVersion(5).build().toByteArray();
+        Snapshot.parseFrom(formerSnapshot()).toBuilder().setFormatVersion(6).build().toByteArray();
     assertThatThrownBy(() -> RegistryState.restore(later))
         .isInstanceOf(MalformedRegistryException.class)
-        .hasMessageContaining("format 5")
-        .hasMessageContaining("1 to 4");
+        .hasMessageContaining("format 6")
+        .hasMessageContaining("1 to 5");
   }
 
   @Test

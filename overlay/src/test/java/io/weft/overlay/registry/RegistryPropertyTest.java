@@ -1,5 +1,7 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.ipam.IpAddress;
@@ -109,7 +111,7 @@ class RegistryPropertyTest {
         Combinators.combine(epochs, prints)
             .as((e, p) -> new InstallGossipKey(e, Commands.fingerprint(p))),
         epochs.map(UseGossipKey::new),
-        epochs.map(RemoveGossipKey::new));
+        epochs.map(RemoveGossipKey::new), Arbitraries.just(new BeginTunnelEpoch()));
   }
 
   @Provide

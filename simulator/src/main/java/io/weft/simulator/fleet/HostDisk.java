@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class HostDisk {
   Identities.@Nullable Made identity;
   long generation;
+  boolean ranBefore;
   LocalState local = LocalState.NONE;
   HostOptions.@Nullable SavedRegistry registry;
 

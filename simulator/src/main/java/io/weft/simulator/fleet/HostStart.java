@@ -61,6 +61,7 @@ final class HostStart {
 
   /** A start is a new generation; a host that has seen its cluster never founds another. */
   void countGeneration() {
+    disk.ranBefore = disk.generation != 0;
     disk.generation = HostOptions.nextGeneration(disk.generation, host.wallMillis());
     if (disk.registry != null || disk.peers != null) {
       disk.wrappedCaKey = null;
@@ -157,7 +158,7 @@ final class HostStart {
         wrapped == null
             ? null
             : new HostOptions.Founding(wrapped, host.config().registry().quarantineMillis()),
-        madeEngine.hasState(),
+        madeEngine.hasState(), disk.ranBefore,
         List.of(),
         disk.peers == null ? List.of() : disk.peers,
         disk.registry,

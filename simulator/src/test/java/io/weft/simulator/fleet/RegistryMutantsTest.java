@@ -53,10 +53,19 @@ class RegistryMutantsTest {
             20),
         Arguments.of(
             Mutant.of(
+                "a vote is not written down",
+                new DoesNothing(raft + "storage.system.MetaStore", "storeVote")),
+            CONTENDED,
+            "is not on its disk",
+            20),
+        Arguments.of(
+            Mutant.of(
                 "a voter that starts again knows neither term nor vote, nor that they are gone",
                 new DoesNothing(raft + "storage.system.MetaStore", "storeTerm"),
                 new DoesNothing(raft + "storage.system.MetaStore", "storeVote"),
-                new DoesNothing("io.weft.raft.store.RaftStore", "check")),
+                new DoesNothing("io.weft.raft.store.RaftStore", "check"),
+                // So that it comes to what follows from it.
+                new DoesNothing("io.weft.simulator.fleet.VoteJudge", "sends")),
             CONTENDED,
             "has two leaders",
             20),

@@ -2,5 +2,9 @@ package io.weft.node.api.view;
 
 import java.util.List;
 
-/** The keys at work on this node; never a key itself. */
-public record KeysView(GossipKeysView gossip, List<TunnelKeyView> tunnels, CaView ca) {}
+/**
+ * The keys at work on this node; never a key itself.
+ *
+ * @param tunnelEpoch how often all hosts were told to replace their tunnel keys
+ */
+public record KeysView(GossipKeysView gossip, List<TunnelKeyView> tunnels, long tunnelEpoch, CaView ca) {}

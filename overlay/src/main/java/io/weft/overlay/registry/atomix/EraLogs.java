@@ -1,5 +1,12 @@
 package io.weft.overlay.registry.atomix;
 
+import io.weft.raft.store.Disk;
+import io.weft.raft.store.DirectoryDisk;
+import io.weft.raft.store.EntryLog;
+import io.weft.raft.store.RaftStore;
+
+import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
+
 import io.weft.overlay.consensus.ConsensusEngine;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EraEngine;
@@ -92,6 +99,36 @@ public final class EraLogs implements EraEngine.Logs {
     }
     Files.deleteIfExists(sibling(directory, ".era"));
     Files.deleteIfExists(directory.resolveSibling(ClockFile.NAME));
+  }
+
+  /**
+   * Applies the commands that follow an index in the log that counts, whose engine does not run.
+   * The log does not say which of its last ones were committed: all may have been.
+   *
+   * @param machine holds the state as of that index
+   * @return the index that it has come to; the same where the log does not go on from there
+   * @throws IOException when the log is damaged
+   */
+  public long replay(StateMachine machine, long after) throws IOException {
+    long era = era();
+    Disk disk = new DirectoryDisk(directory(era));
+    if (!RaftStore.exists(disk) || new StateFile(disk).saysOut()) {
+      return after;
+    }
+    try (RaftStore store = RaftStore.open(disk, config.segmentBytes())) {
+      EntryLog log = store.log();
+      if (after - era < log.baseIndex()) {
+        return after;
+      }
+      long reached = after;
+      for (long index = after - era + 1; index <= log.lastIndex(); index++) {
+        if (new LogCodec().decode(log.read(index).content()) instanceof CommandEntry command) {
+          reached = era + index;
+          byte[] _ = machine.apply(reached, command.timestamp(), command.operation().value());
+        }
+      }
+      return reached;
+    }
   }
 
   /** Removes what was begun of an era that does not count. */
