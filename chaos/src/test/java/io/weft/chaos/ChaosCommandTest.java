@@ -2,6 +2,7 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.node.cli.WeftMain;
@@ -112,7 +113,8 @@ class ChaosCommandTest {
   @Test
   void aRunThatWasStuckDoesNotHoldWhenItIsJudgedAgain() throws IOException {
     RunFolder run =
-        RunFolder.create(dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7));
+        RunFolder.create(
+            dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT));
     Files.writeString(
         dir.resolve("stuck/rounds.jsonl"),
         """

@@ -144,8 +144,15 @@ class ModuleRulesTest {
     noClasses()
         .that(in("chaos").and(DescribedPredicate.not(in("chaos.containers"))))
         .should()
-        .dependOnClassesThat(in("node.lab").or(in("vxlan")))
+        .dependOnClassesThat(in("node.lab"))
         .because("only the containers' wires have to be tapped here; a lab does it by a command")
+        .check(classes);
+    noClasses()
+        .that(
+            in("chaos").and(DescribedPredicate.not(in("chaos.containers").or(in("chaos.traffic")))))
+        .should()
+        .dependOnClassesThat(in("vxlan"))
+        .because("only taps and endpoints' sockets are made in other namespaces")
         .check(classes);
     noClasses()
         .that(in("chaos"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.run.ChaosRun;
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
@@ -28,7 +29,8 @@ final class Rounds {
     Path report = Path.of("target", "chaos", name + "-" + seed);
     int hosts = cluster.hosts().size();
     RunFolder folder =
-        RunFolder.create(report, new RunPlan(backend, workload, nemesis, hosts, rounds, 40, seed));
+        RunFolder.create(
+            report, new RunPlan(backend, workload, nemesis, hosts, rounds, 40, seed, Hold.SHORT));
     List<RoundResult> results = new ArrayList<>();
 
     new ChaosRun(cluster, folder).run(System.nanoTime() + Long.MAX_VALUE / 2, results::add);

@@ -3,6 +3,7 @@ package io.weft.chaos.cli;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Nemesis;
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
@@ -38,7 +39,6 @@ import picocli.CommandLine.Option;
       "  weft chaos matrix --dir matrix --workload names --nemesis kill,partition"
     })
 final class ChaosMatrixCommand implements Callable<Integer> {
-  private static final double RATE = 40;
   private static final int FEWEST_HOSTS = 3;
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -54,7 +54,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       names = "--workload",
       split = ",",
       paramLabel = "W",
-      description = "Only these, by comma.")
+      description = "Only these, by comma; all but 'flood' else.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -74,6 +74,20 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       description = "How many of each; default: 3.")
   private int rounds;
 
+  @Option(
+      names = "--hold",
+      paramLabel = "T[..T]",
+      converter = HoldConverter.class,
+      description = HoldConverter.HELP)
+  private Hold hold = Hold.DEFAULT;
+
+  @Option(
+      names = "--rate",
+      defaultValue = "20",
+      paramLabel = "N",
+      description = "About how many calls a second clients make, 1 to 10000; default: 20.")
+  private double rate;
+
   @Option(names = "--seed", defaultValue = "1", paramLabel = "N", description = "Default: 1.")
   private long seed;
 
@@ -90,6 +104,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes is at least " + FEWEST_HOSTS + ", and --rounds at least 1");
     }
+    ChaosRunCommand.checkRate(rate);
     List<Cell> cells = cells();
     backend.check(hosts, needClocks());
     MatrixFolder matrix = new MatrixFolder(directory);
@@ -163,7 +178,9 @@ final class ChaosMatrixCommand implements Callable<Integer> {
 
   private List<Cell> cells() {
     List<Workload> chosen =
-        workloads.isEmpty() ? Workloads.all() : workloads.stream().map(Workloads::named).toList();
+        workloads.isEmpty()
+            ? Workloads.all().stream().filter(one -> !one.takesTheMachine()).toList()
+            : workloads.stream().map(Workloads::named).toList();
     List<Aim> aims =
         nemeses.isEmpty()
             ? Nemeses.all().stream()
@@ -200,7 +217,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     String nemesis = cell.aim().name();
     // Each draws for itself, and the same in each part.
     long own = seed + Integer.toUnsignedLong((workload + " " + nemesis).hashCode());
-    return new RunPlan(backend.name(), workload, nemesis, hosts, rounds, RATE, own);
+    return new RunPlan(backend.name(), workload, nemesis, hosts, rounds, rate, own, hold);
   }
 
   private void show(RunSummary run) {

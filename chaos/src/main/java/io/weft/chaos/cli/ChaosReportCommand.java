@@ -1,17 +1,11 @@
 package io.weft.chaos.cli;
 
-import io.weft.chaos.run.RoundResult;
+import io.weft.chaos.run.Judgement;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunSummary;
-import io.weft.chaos.workload.Workloads;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputOption;
-import io.weft.simulator.checker.Checker;
-import io.weft.simulator.checker.Verdict;
-import io.weft.simulator.history.MalformedHistoryException;
-import io.weft.simulator.history.Operation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = {
-      "Sum up a run or a matrix from its folder.",
-      "Exit code 0: all held; 1: something did not; 5: of a matrix nothing was done yet."
+      "Sum up a run or a matrix from its folder, and draw its page anew.",
+      "Exit code 0: all held; 1: something did not; 5: something could not be judged, or nothing was done yet."
     },
     footer = {
       "",
@@ -42,61 +36,41 @@ final class ChaosReportCommand implements Callable<Integer> {
       description = "The folder that 'weft chaos run' or 'weft chaos matrix' has made.")
   private Path folder = Path.of("");
 
-  @Option(names = "--check", description = "Judge the histories of a run again, whole.")
+  @Option(
+      names = "--check",
+      description = "Judge the histories again, of a run or of all in a matrix.")
   private boolean check;
-
-  /** What a second judgement says. */
-  record Judged(int part, String checker, Verdict.Outcome outcome, long judged, Verdict verdict) {}
 
   @Override
   public Integer call() throws IOException {
     MatrixFolder matrix = new MatrixFolder(folder);
-    if (!check && matrix.holdsOne()) {
-      MatrixView all = MatrixView.of(matrix.runs(), List.of());
+    boolean many = matrix.holdsOne();
+    List<RunFolder> runs = many ? matrix.runs() : List.of(RunFolder.open(folder));
+    if (check) {
+      List<Judgement> all = new ArrayList<>();
+      for (RunFolder run : runs) {
+        all.addAll(Judgement.again(run));
+      }
+      output.print(all, () -> text(all, many));
+      return Exit.of(all.stream().map(Judgement::outcome).toList());
+    }
+    if (many) {
+      MatrixView all = MatrixView.of(runs, List.of());
       output.print(all, all::text);
       return all.exitCode();
     }
-    RunFolder run = RunFolder.open(folder);
-    if (!check) {
-      RunSummary summary = run.summary();
-      output.print(summary, () -> RunText.of(summary));
-      return summary.ok() ? Exit.HOLDS : Exit.VIOLATED;
+    if (Files.isWritable(folder)) {
+      runs.getFirst().draw();
     }
-    List<Judged> all = new ArrayList<>();
-    for (int part = 1; part <= run.parts(); part++) {
-      List<Operation> history = history(run, part);
-      for (Checker checker : Workloads.named(run.plan().workload()).checkers()) {
-        Verdict verdict = checker.check(history);
-        all.add(new Judged(part, checker.name(), verdict.outcome(), verdict.judged(), verdict));
-      }
-    }
-    for (RoundResult round : run.rounds()) {
-      List<Verdict.Violation> stuck =
-          round.violations().stream()
-              .filter(v -> v.invariant().equals(RoundResult.LIVENESS))
-              .toList();
-      if (!stuck.isEmpty()) {
-        Verdict verdict = Verdict.of(RoundResult.LIVENESS, stuck, List.of(), 0);
-        all.add(new Judged(round.part(), verdict.checker(), verdict.outcome(), 0, verdict));
-      }
-    }
-    output.print(all, () -> text(all));
-    return all.stream().anyMatch(j -> j.outcome() == Verdict.Outcome.INVALID)
-        ? Exit.VIOLATED
-        : Exit.HOLDS;
+    RunSummary summary = runs.getFirst().summary();
+    output.print(summary, () -> RunText.of(summary));
+    return Exit.of(List.of(summary.outcome()));
   }
 
-  private static List<Operation> history(RunFolder run, int part) throws IOException {
-    try {
-      return run.history(part);
-    } catch (MalformedHistoryException e) {
-      throw new ApiException(ErrorKind.USAGE, "part " + part + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static String text(List<Judged> all) {
-    StringBuilder text = new StringBuilder();
-    for (Judged judged : all) {
+  private static String text(List<Judgement> all, boolean many) {
+    StringBuilder text = new StringBuilder(all.isEmpty() ? "there is nothing to judge\n" : "");
+    for (Judgement judged : all) {
+      text.append(many ? judged.run() + "  " : "");
       text.append(
           "part %d  %-14s %-8s %d answers judged%n"
               .formatted(judged.part(), judged.checker(), judged.outcome(), judged.judged()));

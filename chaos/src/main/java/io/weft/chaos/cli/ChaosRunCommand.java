@@ -2,6 +2,7 @@ package io.weft.chaos.cli;
 
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
@@ -30,12 +31,12 @@ import picocli.CommandLine.Option;
     description = {
       "Disturb a cluster for many rounds, or go on with a run that was cut short.",
       "Exit code 0: all held; 1: something did not, and the folder has history and logs; 2: wrong use;"
-          + " 4: the lab may not be built; 5: it could not be, or a fault did not take hold."
+          + " 4: the lab may not be built; 5: it could not be, a fault did not take hold, or a round could not be judged."
     },
     footer = {
       "",
       "Examples:",
-      "  weft chaos run --workload names --nemesis kill --rounds 1000 --time-limit 20m --dir kills",
+      "  weft chaos run --workload names --nemesis kill --hold 0s..2s --rounds 1000 --time-limit 20m --dir kills",
       "  weft chaos run --resume kills --time-limit 20m",
       "  weft chaos run --nemesis kill,pause,kill+partition --nodes 5"
     })
@@ -83,6 +84,13 @@ final class ChaosRunCommand implements Callable<Integer> {
       description = "About how many calls a second clients make, 1 to 10000; default: 40.")
   private @Nullable Double rate;
 
+  @Option(
+      names = "--hold",
+      paramLabel = "T[..T]",
+      converter = HoldConverter.class,
+      description = HoldConverter.HELP)
+  private @Nullable Hold hold;
+
   @Option(names = "--seed", paramLabel = "N", description = "Of all that is drawn; default: any.")
   private @Nullable Long seed;
 
@@ -115,7 +123,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       throw new ApiException(ErrorKind.REFUSED, TimeLimitOption.TOO_SHORT);
     }
     output.print(summary, () -> RunText.of(summary));
-    return summary.ok() ? Exit.HOLDS : Exit.VIOLATED;
+    return Exit.of(List.of(summary.outcome()));
   }
 
   private RunFolder begin() throws IOException {
@@ -128,7 +136,8 @@ final class ChaosRunCommand implements Callable<Integer> {
             Objects.requireNonNullElse(hosts, HOSTS),
             Objects.requireNonNullElse(rounds, ROUNDS),
             Objects.requireNonNullElse(rate, RATE),
-            drawn);
+            drawn,
+            Objects.requireNonNullElse(hold, Hold.DEFAULT));
     Workload clients = Workloads.named(plan.workload());
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
@@ -137,9 +146,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (plan.rounds() < 1 || plan.rounds() > MAX_ROUNDS) {
       throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + MAX_ROUNDS);
     }
-    if (!(plan.rate() >= 1 && plan.rate() <= MAX_RATE)) {
-      throw new ApiException(ErrorKind.USAGE, "--rate is 1 to " + MAX_RATE + " calls a second");
-    }
+    checkRate(plan.rate());
     if (plan.hosts() < HOSTS) {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes is at least 3: fewer have no majority to lose");
@@ -152,6 +159,12 @@ final class ChaosRunCommand implements Callable<Integer> {
     return Nemeses.named(plan.nemesis()).stream()
         .flatMap(List::stream)
         .anyMatch(aim -> aim.nemesis().needsClocks());
+  }
+
+  static void checkRate(double rate) {
+    if (!(rate >= 1 && rate <= MAX_RATE)) {
+      throw new ApiException(ErrorKind.USAGE, "--rate is 1 to " + MAX_RATE + " calls a second");
+    }
   }
 
   /** Refuses a nemesis that would have nothing to disturb. */
@@ -171,7 +184,7 @@ final class ChaosRunCommand implements Callable<Integer> {
   }
 
   private RunFolder resume(Path path) throws IOException {
-    if (Stream.of(backend, workload, nemesis, hosts, rate, seed, directory)
+    if (Stream.of(backend, workload, nemesis, hosts, rate, hold, seed, directory)
         .anyMatch(Objects::nonNull)) {
       throw new ApiException(
           ErrorKind.USAGE,

@@ -2,12 +2,21 @@ package io.weft.chaos.cli;
 
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunSummary;
+import io.weft.simulator.checker.Verdict;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Rounds and runs for people. */
 final class RunText {
   private RunText() {}
+
+  static String word(Verdict.Outcome outcome) {
+    return switch (outcome) {
+      case VALID -> "ok";
+      case INVALID -> "VIOLATED";
+      case UNKNOWN -> "UNJUDGED";
+    };
+  }
 
   static String of(RoundResult round) {
     @Nullable Double wait = round.writelessMillis();
@@ -17,7 +26,7 @@ final class RunText {
                 Locale.ROOT,
                 "%5d  %-8s %-18s %5.1f s  %4d calls, %d unknown%s%n",
                 round.round(),
-                round.holds() ? "ok" : "VIOLATED",
+                word(round.outcome()),
                 round.faults(),
                 round.seconds(),
                 round.calls(),
@@ -65,6 +74,8 @@ final class RunText {
                         wait.median() / 1_000,
                         wait.p99() / 1_000,
                         wait.longest() / 1_000)));
+    run.figures()
+        .forEach((name, figure) -> text.append(name).append(": ").append(figure).append('\n'));
     run.violations()
         .forEach(
             v ->
@@ -76,13 +87,17 @@ final class RunText {
                     .append(v.detail())
                     .append('\n'));
     if (!run.gaps().isEmpty()) {
-      text.append("not judged: ").append(run.gaps().size()).append(" keys; see the report\n");
+      text.append("not judged: ")
+          .append(run.gaps().size())
+          .append(", the first in ")
+          .append(run.gaps().getFirst())
+          .append('\n');
     }
     text.append("report: ").append(run.report()).append('\n');
     text.append(run.ok() ? "again: " : "repeat: ").append(run.command()).append('\n');
     if (run.rounds() < run.wanted()) {
       text.append("go on: weft chaos run --resume ").append(run.report()).append('\n');
     }
-    return text.append(run.ok() ? "ok\n" : "VIOLATED\n").toString();
+    return text.append(word(run.outcome())).append('\n').toString();
   }
 }

@@ -21,7 +21,7 @@ public record Footprint(long residentBytes, long openFiles) {
    * @param process its directory in a /proc
    * @throws IOException when it has ended
    */
-  static Footprint of(Path process) throws IOException {
+  public static Footprint of(Path process) throws IOException {
     long resident = 0;
     for (String line : Files.readAllLines(process.resolve("status"))) {
       if (line.startsWith(RESIDENT)) {

@@ -1,11 +1,12 @@
 package io.weft.chaos.cluster;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -13,14 +14,16 @@ import java.util.Map;
 public final class KeptLogs {
   private final Map<Path, Long> kept = new HashMap<>();
 
-  /** Copies what is new in a log, if there is one. */
+  /** Adds what is new in a log, if there is one, to its copy. */
   public void keep(Path log, Path copy) throws IOException {
     if (!Files.exists(log)) {
       return;
     }
-    try (FileChannel channel = FileChannel.open(log)) {
+    try (FileChannel channel = FileChannel.open(log);
+        OutputStream out =
+            Files.newOutputStream(copy, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       channel.position(kept.getOrDefault(log, 0L));
-      Files.copy(Channels.newInputStream(channel), copy, StandardCopyOption.REPLACE_EXISTING);
+      Channels.newInputStream(channel).transferTo(out);
       kept.put(log, channel.position());
     }
   }

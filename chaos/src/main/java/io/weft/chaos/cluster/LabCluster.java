@@ -283,7 +283,10 @@ public final class LabCluster implements LiveCluster {
       if (end == null) {
         throw new ApiException(ErrorKind.REFUSED, "the wires of the lab could not be listened to");
       }
-      return end.path("found").asLong();
+      JsonNode packets = end.path("packets");
+      return new Heard(
+          packets.path("esp").asLong() + packets.path("esp-in-udp").asLong(),
+          end.path("found").asLong());
     };
   }
 

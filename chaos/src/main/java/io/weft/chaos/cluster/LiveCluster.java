@@ -137,14 +137,17 @@ public interface LiveCluster extends AutoCloseable {
 
   /** Listens on the wires between the hosts. */
   interface Wire {
-    /** Ends it; how many packets held the text in clear. */
-    long end();
+    /** Ends it. */
+    Heard end();
   }
+
+  /** How many packets of ESP were on the wires, and how many of any kind held the text in clear. */
+  record Heard(long tunnelPackets, long found) {}
 
   /** Begins to look for a text in clear on the wires between the hosts. */
   Wire listen(String text);
 
-  /** Copies what the agents wrote since the last time into a directory, one file a host. */
+  /** Adds what the agents wrote since the last time to a directory, one file a host. */
   void keepLogs(Path directory) throws IOException;
 
   /** Removes it all. Safe to call twice. */

@@ -1,8 +1,6 @@
 package io.weft.chaos.containers;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.lab.FrameTap;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.charset.StandardCharsets;
@@ -36,17 +34,14 @@ final class Wires implements LiveCluster.Wire {
 
   private void hear(FrameTap.Frame frame, int device) {
     if (frame.device() == device && frame.outgoing()) {
-      heard.incrementAndGet();
+      heard.addAndGet(frame.isEsp() ? 1 : 0);
       found.addAndGet(frame.contains(sought) ? 1 : 0);
     }
   }
 
   @Override
-  public long end() {
+  public LiveCluster.Heard end() {
     taps.forEach(FrameTap::close);
-    if (heard.get() == 0) {
-      throw new ApiException(ErrorKind.REFUSED, "nothing was heard between the containers");
-    }
-    return found.get();
+    return new LiveCluster.Heard(heard.get(), found.get());
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.chaos.run;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.Footprint;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Act;
@@ -10,20 +11,22 @@ import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.chaos.workload.Acknowledged;
+import io.weft.chaos.workload.FaultSpan;
 import io.weft.chaos.workload.Load;
+import io.weft.chaos.workload.Observers;
+import io.weft.chaos.workload.RoundMark;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
-import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
-import io.weft.simulator.history.Fault;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -42,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class ChaosRun {
   private static final int LEAD_MILLIS = 200;
   private static final int MOST_LEAD_MILLIS = 700;
-  private static final int MOST_HOLD_MILLIS = 1_500;
   private static final int GAP_MILLIS = 300;
   private static final int FEWEST_VOTERS = 3;
 
@@ -84,9 +86,6 @@ public final class ChaosRun {
    */
   public void run(long untilNanos, Consumer<RoundResult> told) throws IOException {
     Files.createDirectories(folder.part(part));
-    Fault begin = new Fault.Cluster(cluster.hosts());
-    record(new Act(begin.f(), begin.toJson()), () -> {});
-    int written = 0;
     try {
       chooseVoters();
       int first = folder.rounds().size() + 1;
@@ -94,26 +93,10 @@ public final class ChaosRun {
         if (untilNanos - System.nanoTime() <= 0) {
           return;
         }
-        int from = recorder.history().size();
-        Judged judged = new Judged();
-        long roundNanos = System.nanoTime();
-        try {
-          round(number, judged);
-        } catch (StuckException e) {
-          judged.violations.add(
-              new Verdict.Violation(
-                  RoundResult.LIVENESS,
-                  System.nanoTime() - beganNanos,
-                  String.valueOf(e.getMessage())));
-        }
-        if (abandoned) {
+        RoundResult result = judgedRound(number);
+        if (result == null) {
           return;
         }
-        List<Operation> history = recorder.history();
-        judged.judge(history.subList(from, history.size()));
-        RoundResult result = judged.result(number, (System.nanoTime() - roundNanos) / 1e9);
-        folder.add(result, history.subList(written, history.size()));
-        written = history.size();
         told.accept(result);
         if (!result.holds()) {
           return;
@@ -123,6 +106,40 @@ public final class ChaosRun {
       cluster.keepLogs(folder.part(part));
       folder.draw();
     }
+  }
+
+  /** Does a round and keeps it, however it ends; null when it was abandoned. */
+  private @Nullable RoundResult judgedRound(int number) throws IOException {
+    Judged judged = new Judged();
+    long roundNanos = System.nanoTime();
+    RuntimeException failed = null;
+    RoundMark.record(recorder, cluster.hosts(), number);
+    try (Observers _ = Observers.begin(cluster, recorder, number)) {
+      round(number, judged);
+    } catch (StuckException e) {
+      judged.violations.add(
+          new Verdict.Violation(
+              RoundResult.LIVENESS, recorder.nowNanos(), String.valueOf(e.getMessage())));
+    } catch (RuntimeException e) {
+      failed = e;
+    }
+    if (abandoned) {
+      return null;
+    }
+    List<Operation> history = recorder.drain();
+    folder.add(part, history);
+    cluster.keepLogs(folder.part(part));
+    judged.judge(history);
+    if (failed != null) {
+      // It is done again by the next part, unless it has found something all the same.
+      if (judged.violations.isEmpty()) {
+        throw failed;
+      }
+      judged.gaps.add("the round was cut short: " + failed.getMessage());
+    }
+    RoundResult result = judged.result(number, (System.nanoTime() - roundNanos) / 1e9);
+    folder.add(result);
+    return result;
   }
 
   private void round(int number, Judged judged) {
@@ -144,7 +161,7 @@ public final class ChaosRun {
       Pause.millis(random.nextInt(LEAD_MILLIS, MOST_LEAD_MILLIS));
       List<Disturbance> faults = chosen.stream().map(aim -> aim.draw(cluster, random)).toList();
       judged.faults = faults;
-      disturb(faults, load.acknowledged(), random, judged);
+      disturb(number, faults, load.acknowledged(), random, judged);
       long liftedNanos = System.nanoTime();
       Insistence.until(
           "a write is acknowledged after all faults were lifted",
@@ -177,7 +194,11 @@ public final class ChaosRun {
   }
 
   private void disturb(
-      List<Disturbance> faults, Acknowledged writes, SplittableRandom random, Judged judged) {
+      int number,
+      List<Disturbance> faults,
+      Acknowledged writes,
+      SplittableRandom random,
+      Judged judged) {
     int struck = 0;
     try {
       for (Disturbance fault : faults) {
@@ -186,7 +207,7 @@ public final class ChaosRun {
         long[] placedNanos = new long[1];
         long beforeNanos = System.nanoTime();
         record(
-            fault.act(),
+            named(fault.act(), FaultSpan.STRIKES, fault),
             () -> {
               fault.strike();
               placedNanos[0] = System.nanoTime();
@@ -201,7 +222,7 @@ public final class ChaosRun {
               writes.longestSilence(beforeNanos, writes.firstAfter(holdsNanos).orElseThrow()) / 1e6;
         }
       }
-      Pause.millis(random.nextInt(MOST_HOLD_MILLIS));
+      Pause.millis(plan.hold().draw(number, random));
     } catch (RuntimeException e) {
       try {
         lift(faults.subList(0, struck));
@@ -214,7 +235,12 @@ public final class ChaosRun {
   }
 
   private void lift(List<Disturbance> placed) {
-    placed.reversed().forEach(fault -> byTheCluster(() -> record(fault.end(), fault::lift)));
+    placed
+        .reversed()
+        .forEach(
+            fault ->
+                byTheCluster(
+                    () -> record(named(fault.end(), FaultSpan.LIFTS, fault), fault::lift)));
     placed.forEach(fault -> byTheCluster(fault::awaitMended));
   }
 
@@ -225,6 +251,11 @@ public final class ChaosRun {
     } catch (ApiException e) {
       throw new StuckException(e.line());
     }
+  }
+
+  private static Act named(Act act, String key, Disturbance fault) {
+    ObjectNode value = act.value().deepCopy();
+    return new Act(act.f(), value.put(key, fault.kind()));
   }
 
   private void record(Act act, Runnable doing) {
@@ -242,6 +273,8 @@ public final class ChaosRun {
   private final class Judged {
     private final List<Verdict.Violation> violations = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();
+    private final SortedMap<String, RoundResult.Said> verdicts = new TreeMap<>();
+    private final SortedMap<String, Long> figures = new TreeMap<>();
     private List<Disturbance> faults = List.of();
     private @Nullable Double writelessMillis;
     private int calls;
@@ -249,13 +282,14 @@ public final class ChaosRun {
     private int unknown;
 
     void judge(List<Operation> history) {
-      for (Checker checker : workload.checkers()) {
-        Verdict verdict = checker.check(history);
+      figures.putAll(workload.figures(history));
+      for (Verdict verdict : Judgement.of(workload, history)) {
+        verdicts.put(verdict.checker(), new RoundResult.Said(verdict.outcome(), verdict.judged()));
         violations.addAll(verdict.violations());
         gaps.addAll(verdict.gaps());
       }
       for (Operation operation : history) {
-        if (!operation.process().equals(Operation.NEMESIS)) {
+        if (Observers.isOfClient(operation)) {
           calls += operation.type() == OperationType.INVOKE ? 1 : 0;
           answered += operation.type() == OperationType.OK ? 1 : 0;
           unknown += operation.type() == OperationType.INFO ? 1 : 0;
@@ -263,7 +297,7 @@ public final class ChaosRun {
       }
     }
 
-    RoundResult result(int number, double seconds) {
+    RoundResult result(int number, double seconds) throws IOException {
       return new RoundResult(
           number,
           part,
@@ -276,11 +310,13 @@ public final class ChaosRun {
           seconds,
           violations,
           gaps,
-          footprints());
+          footprints(),
+          verdicts,
+          figures);
     }
   }
 
-  private SortedMap<String, Footprint> footprints() {
+  private SortedMap<String, Footprint> footprints() throws IOException {
     SortedMap<String, Footprint> all = new TreeMap<>();
     for (String host : cluster.hosts()) {
       try {
@@ -289,6 +325,7 @@ public final class ChaosRun {
         // It does not run.
       }
     }
+    all.put("runner", Footprint.of(Path.of("/proc/self")));
     return all;
   }
 }

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param seconds how long the round took
  * @param violations what does not hold; empty when all does
  * @param gaps what could not be judged
- * @param footprints what each host's agent took at the end, where it ran; null in older reports
+ * @param footprints what each host's agent took at the end, where it ran, and the "runner"; null in
+ *     older reports
+ * @param verdicts what each checker said, by its name; null in older reports
+ * @param figures what the workload measured; null in older reports
  */
 public record RoundResult(
     int round,
@@ -36,7 +39,18 @@ public record RoundResult(
     double seconds,
     List<Verdict.Violation> violations,
     List<String> gaps,
-    @Nullable SortedMap<String, Footprint> footprints) {
+    @Nullable SortedMap<String, Footprint> footprints,
+    @Nullable SortedMap<String, Said> verdicts,
+    @Nullable SortedMap<String, Long> figures) {
+  /** What a checker said, and of how many answers, beliefs or packets. */
+  public record Said(Verdict.Outcome outcome, long judged) {
+    /** Both together: the worse outcome. */
+    Said and(Said other) {
+      boolean worse = outcome == Verdict.Outcome.VALID || other.outcome == Verdict.Outcome.INVALID;
+      return new Said(worse ? other.outcome : outcome, judged + other.judged);
+    }
+  }
+
   /** What is violated when the cluster does not come to a state in time. No history shows that. */
   public static final String LIVENESS = "liveness";
 
@@ -44,6 +58,11 @@ public record RoundResult(
   public RoundResult {
     violations = List.copyOf(violations);
     gaps = List.copyOf(gaps);
+  }
+
+  /** Valid only if nothing is broken and all was judged. */
+  public Verdict.Outcome outcome() {
+    return Verdict.of("round", violations, gaps, 1).outcome();
   }
 
   /** Whether nothing is broken. */

@@ -2,10 +2,13 @@ package io.weft.chaos.run;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weft.chaos.workload.RoundMark;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.HistoryCodec;
+import io.weft.simulator.history.MalformedHistoryException;
 import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Where a run is kept, written round by round, so that what ends it early loses one round at most:
@@ -128,17 +132,44 @@ public final class RunFolder {
     return path.resolve(PART + number);
   }
 
-  /** The history of a part, as far as it was written. */
-  public List<Operation> history(int part) throws IOException {
+  /**
+   * The history of a part, a round at a time; that of an older run in one piece.
+   *
+   * @throws ApiException of kind USAGE when it is malformed
+   */
+  void histories(int part, Consumer<List<Operation>> each) throws IOException {
     Path file = part(part).resolve(HISTORY);
-    return Files.exists(file) ? HistoryCodec.read(file) : List.of();
+    if (!Files.exists(file)) {
+      return;
+    }
+    List<Operation> round = new ArrayList<>();
+    try {
+      HistoryCodec.read(
+          file,
+          line -> {
+            if (RoundMark.is(line) && line.type() == OperationType.INVOKE && !round.isEmpty()) {
+              each.accept(List.copyOf(round));
+              round.clear();
+            }
+            round.add(line);
+          });
+    } catch (MalformedHistoryException e) {
+      throw new ApiException(ErrorKind.USAGE, file + ": " + e.getMessage(), e);
+    }
+    if (!round.isEmpty()) {
+      each.accept(round);
+    }
   }
 
-  /** Adds a round: first what happened, then the line that says that it counts. */
-  void add(RoundResult round, List<Operation> happened) throws IOException {
+  /** Adds what happened in a round. */
+  void add(int part, List<Operation> happened) throws IOException {
     StringBuilder lines = new StringBuilder();
     happened.forEach(operation -> lines.append(HistoryCodec.format(operation)).append('\n'));
-    append(part(round.part()).resolve(HISTORY), lines.toString());
+    append(part(part).resolve(HISTORY), lines.toString());
+  }
+
+  /** Adds the line that says that a round counts, once its history is kept. */
+  void add(RoundResult round) throws IOException {
     append(path.resolve(ROUNDS), JSON.writeValueAsString(round) + "\n");
   }
 
@@ -154,7 +185,7 @@ public final class RunFolder {
   }
 
   /** Draws the page that shows the run so far. */
-  void draw() throws IOException {
+  public void draw() throws IOException {
     Files.writeString(path.resolve(PAGE), RunPage.of(summary(), rounds()));
   }
 }

@@ -1,5 +1,7 @@
 package io.weft.chaos.run;
 
+import java.util.Objects;
+
 /**
  * What a run is to be: enough to do it again, or to go on with it.
  *
@@ -10,6 +12,7 @@ package io.weft.chaos.run;
  * @param rounds how many, over all parts
  * @param rate about how often clients ask, in calls a second
  * @param seed decides all that is drawn; what the agents make of it is theirs
+ * @param hold for how long faults stay
  */
 public record RunPlan(
     String backend,
@@ -18,15 +21,21 @@ public record RunPlan(
     int hosts,
     int rounds,
     double rate,
-    long seed) {
+    long seed,
+    Hold hold) {
+  /** The file of an older run has no hold. */
+  public RunPlan {
+    hold = Objects.requireNonNullElse(hold, Hold.SHORT);
+  }
+
   /** The same with so many rounds. */
   public RunPlan withRounds(int more) {
-    return new RunPlan(backend, workload, nemesis, hosts, more, rate, seed);
+    return new RunPlan(backend, workload, nemesis, hosts, more, rate, seed, hold);
   }
 
   /** The command that does the same again. */
   public String command() {
-    return "weft chaos run --backend %s --workload %s --nemesis %s --nodes %d --rounds %d --rate %s --seed %d"
+    return "weft chaos run --backend %s --workload %s --nemesis %s --nodes %d --rounds %d --rate %s --hold %s --seed %d"
         .formatted(
             backend,
             workload,
@@ -34,6 +43,7 @@ public record RunPlan(
             hosts,
             rounds,
             rate == Math.rint(rate) ? Long.toString((long) rate) : Double.toString(rate),
+            hold.text(),
             seed);
   }
 }

@@ -6,13 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the parts of a run come to together.
  *
  * @param rounds how many were done, of those that are wanted
- * @param held how many of them held
+ * @param held how many of them held, with nothing left unjudged
+ * @param faults how many were put in place
+ * @param verdicts by checker, over all rounds
+ * @param figures what the workload measured: the greatest of times, the sum of all else
+ * @param outcome unknown where nothing is broken but something was not judged, or nothing done
  * @param writeless by kind of fault, how long no write was acknowledged after it; for faults that
  *     left a majority
  * @param ok whether nothing was broken
@@ -27,6 +32,7 @@ public record RunSummary(
     int rounds,
     int wanted,
     int held,
+    long faults,
     long calls,
     long answered,
     long unknown,
@@ -34,6 +40,9 @@ public record RunSummary(
     SortedMap<String, Writeless> writeless,
     List<Violation> violations,
     List<String> gaps,
+    SortedMap<String, RoundResult.Said> verdicts,
+    SortedMap<String, Long> figures,
+    Verdict.Outcome outcome,
     boolean ok,
     String report,
     String command) {
@@ -58,6 +67,9 @@ public record RunSummary(
     SortedMap<String, List<Double>> waits = new TreeMap<>();
     List<Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
+    SortedMap<String, RoundResult.Said> verdicts = new TreeMap<>();
+    SortedMap<String, Long> figures = new TreeMap<>();
+    long faults = 0;
     long calls = 0;
     long answered = 0;
     long unknown = 0;
@@ -72,6 +84,18 @@ public record RunSummary(
         violations.add(new Violation(round.round(), violation.invariant(), violation.detail()));
       }
       round.gaps().forEach(gap -> gaps.add("round " + round.round() + ": " + gap));
+      SortedMap<String, RoundResult.Said> said = round.verdicts();
+      SortedMap<String, Long> measured = round.figures();
+      if (said != null && measured != null) {
+        said.forEach((checker, one) -> verdicts.merge(checker, one, RoundResult.Said::and));
+        measured.forEach(
+            (name, one) ->
+                figures.merge(name, one, name.endsWith("Millis") ? Math::max : Long::sum));
+      }
+      faults +=
+          Stream.of(round.faults().split("\\+", -1))
+              .filter(kind -> !kind.isEmpty() && !kind.equals("none"))
+              .count();
       calls += round.calls();
       answered += round.answered();
       unknown += round.unknown();
@@ -88,7 +112,8 @@ public record RunSummary(
         parts,
         rounds.size(),
         plan.rounds(),
-        (int) rounds.stream().filter(RoundResult::holds).count(),
+        (int) rounds.stream().filter(round -> round.outcome() == Verdict.Outcome.VALID).count(),
+        faults,
         calls,
         answered,
         unknown,
@@ -96,6 +121,14 @@ public record RunSummary(
         writeless,
         violations,
         gaps,
+        verdicts,
+        figures,
+        Verdict.of(
+                "run",
+                rounds.stream().flatMap(round -> round.violations().stream()).toList(),
+                gaps,
+                rounds.size())
+            .outcome(),
         violations.isEmpty(),
         folder,
         plan.command());

@@ -2,88 +2,110 @@ package io.weft.chaos.traffic;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import java.io.BufferedReader;
+import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
-/** The {@link Talker}s of some endpoints, each in the endpoint's network namespace. */
+/** Each of some endpoints sends numbered datagrams and a TCP stream to each other one. */
 public final class Conversation implements AutoCloseable {
-  private record Voice(Process process, Writer asks, BufferedReader says) {}
+  /** Who takes part: the endpoint of a host, and its network namespace as this machine sees it. */
+  public record Party(String host, String address, Path namespace) {}
 
-  /** By address. */
-  private final SortedMap<String, Voice> voices = new TreeMap<>();
+  private interface Step {
+    void run() throws InterruptedException;
+  }
+
+  private final List<Flow.End> ends = new ArrayList<>();
+  private final List<Flow> flows = new ArrayList<>();
+  private final List<Ledger> ledgers = new ArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean over;
 
   /**
    * Lets them begin.
    *
    * @param mark a text that all they send holds
-   * @param namespaces of the endpoints, by address
+   * @param clockNanos the history's
+   * @throws ApiException when an endpoint does not have its address
    */
-  public static Conversation begin(String mark, SortedMap<String, Path> namespaces) {
-    Conversation made = new Conversation();
-    try {
-      for (String own : namespaces.keySet()) {
-        List<String> command =
-            new ArrayList<>(
-                List.of(
-                    "nsenter",
-                    "--net=" + namespaces.get(own),
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-Xmx64m",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    Talker.class.getName(),
-                    mark,
-                    own));
-        namespaces.keySet().stream().filter(other -> !other.equals(own)).forEach(command::add);
-        Process process =
-            new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        made.voices.put(
-            own,
-            new Voice(
-                process,
-                process.outputWriter(StandardCharsets.UTF_8),
-                process.inputReader(StandardCharsets.UTF_8)));
-      }
-      return made;
-    } catch (IOException e) {
-      made.close();
-      throw new ApiException(ErrorKind.REFUSED, "endpoints cannot talk: " + e.getMessage(), e);
+  public void begin(List<Party> parties, String mark, Pace pace, LongSupplier clockNanos) {
+    for (Party party : parties) {
+      ends.add(
+          new Flow.End(
+              party.host(),
+              InetAddress.ofLiteral(party.address()),
+              NetworkNamespace.open(party.namespace())));
     }
-  }
-
-  /** How each endpoint stands with all others, by its address. */
-  public SortedMap<String, List<Standing>> ask() {
-    SortedMap<String, List<Standing>> all = new TreeMap<>();
-    voices.forEach((own, voice) -> all.put(own, ask(own, voice)));
-    return all;
-  }
-
-  private static List<Standing> ask(String own, Voice voice) {
-    try {
-      voice.asks().write("\n");
-      voice.asks().flush();
-      String line = voice.says().readLine();
-      if (line != null) {
-        return Standing.parse(line);
+    for (Flow.End from : ends) {
+      for (Flow.End to : ends) {
+        if (!from.host().equals(to.host())) {
+          ledgers.add(new Ledger(from.host(), to.host(), mark, clockNanos));
+          flows.add(new Flow(from, to, ledgers.getLast()));
+        }
       }
-    } catch (IOException e) {
-      // As if it had ended.
     }
-    throw new ApiException(ErrorKind.REFUSED, "the program of endpoint " + own + " has ended");
+    for (Flow flow : flows) {
+      try {
+        flow.bind();
+      } catch (IOException e) {
+        throw new ApiException(ErrorKind.REFUSED, "endpoints cannot talk: " + e.getMessage(), e);
+      }
+      repeat(() -> flow.stream(pace));
+    }
+    repeat(
+        () -> {
+          flows.forEach(Flow::exchange);
+          Thread.sleep(pace.datagramMillis());
+        });
   }
 
+  private void repeat(Step step) {
+    Runnable loop =
+        () -> {
+          try {
+            while (!over) {
+              step.run();
+            }
+          } catch (InterruptedException e) {
+            // It is over.
+          }
+        };
+    threads.add(Thread.ofPlatform().name("chaos-traffic").daemon().start(loop));
+  }
+
+  /** Whether each has reached each other one since this time, by datagram and by stream. */
+  public boolean allCarriedSince(long nanos) {
+    return ledgers.stream().allMatch(ledger -> ledger.carriedSince(nanos));
+  }
+
+  /** What came of all that was sent before this time; also once it is closed. */
+  public List<Talk> talks(long untilNanos) {
+    return ledgers.stream().map(ledger -> ledger.talk(untilNanos)).toList();
+  }
+
+  /** All fall silent. Safe to call twice. */
   @Override
   public void close() {
-    voices.values().forEach(voice -> voice.process().destroyForcibly());
-    voices.clear();
+    over = true;
+    threads.forEach(Thread::interrupt);
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      for (Flow flow : flows) {
+        flow.close();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    ends.forEach(end -> end.namespace().close());
+    ends.clear();
   }
 }

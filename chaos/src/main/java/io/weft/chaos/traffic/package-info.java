@@ -1,4 +1,4 @@
-/** Endpoints that talk to each other without end, each a process in its own network namespace. */
+/** Endpoints that talk to each other without end, by sockets in their network namespaces. */
 @NullMarked
 package io.weft.chaos.traffic;
 

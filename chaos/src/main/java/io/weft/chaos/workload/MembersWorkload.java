@@ -5,17 +5,18 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.view.MemberView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.MembersRead;
+import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** All hosts are asked whom they hold alive; after the heal it must be everybody. */
+/** All hosts are asked whom they hold alive: those whom they reach, and in the end everybody. */
 final class MembersWorkload implements Workload {
   private static final JsonNode NOTHING = JsonNodeFactory.instance.objectNode();
 
@@ -34,12 +35,18 @@ final class MembersWorkload implements Workload {
 
   @Override
   public String description() {
-    return "ask all hosts whom they hold alive; after the heal all hold all alive";
+    return "ask all hosts whom they hold alive; who is gone is found, and nobody else";
   }
 
   @Override
   public List<Checker> checkers() {
-    return List.of(new HealedChecker());
+    return List.of(new MembersChecker());
+  }
+
+  @Override
+  public SortedMap<String, Long> figures(List<Operation> history) {
+    return new TreeMap<>(
+        Map.of("beliefsJudgedAfterTheBound", MembersChecker.during(history).judged()));
   }
 
   @Override
@@ -66,12 +73,7 @@ final class MembersWorkload implements Workload {
     }
 
     private MembersRead read(String host) {
-      SortedMap<String, String> states = new TreeMap<>();
-      for (MemberView member : cluster.client(host).members().members()) {
-        // Who has left for good may have the name of who came in its place.
-        states.merge(member.name(), member.state(), (a, b) -> a.equals("left") ? b : a);
-      }
-      return new MembersRead(host, states);
+      return Observers.read(cluster, host);
     }
 
     /** What was read last is what counts: a host may be suspected again a moment later. */

@@ -1,17 +1,34 @@
 package io.weft.chaos.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.chaos.traffic.Talk;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.Operation;
-import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** What endpoints sent to each other came back as it was sent, and was never on a wire in clear. */
+/**
+ * Judges what endpoints sent to each other in one round.
+ *
+ * <ul>
+ *   <li>INV-NET-1: all arrives as it was sent; no datagram is lost and no stream breaks unless a
+ *       fault has come between these two hosts; after the heal each reaches each within {@value
+ *       #BOUND_SECONDS} s.
+ *   <li>INV-SEC-3: such a loss, in a round in which keys were rotated.
+ *   <li>INV-SEC-2: no datagram arrives twice, whatever the fault.
+ * </ul>
+ */
 final class TrafficChecker implements Checker {
-  /** The operation that says what came of a round's traffic. */
-  static final String TALKED = "talked";
+  /** Three times the longest pause between two tries of a lost link. */
+  static final int BOUND_SECONDS = 30;
+
+  /** What was sent so long before a fault may still have waited in a queue when that struck. */
+  private static final long UNDER_WAY_NANOS = 5_000_000_000L;
+
+  private static final String NET = "INV-NET-1";
 
   @Override
   public String name() {
@@ -20,44 +37,123 @@ final class TrafficChecker implements Checker {
 
   @Override
   public Verdict check(List<Operation> history) {
+    List<FaultSpan> faults = FaultSpan.of(history);
+    String ofLoss =
+        history.stream().anyMatch(line -> line.f().startsWith("rotate-")) ? "INV-SEC-3" : NET;
     List<Verdict.Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
     long judged = 0;
-    for (Operation operation : history) {
-      JsonNode value = operation.value();
-      if (!operation.f().equals(TALKED) || operation.type() == OperationType.INVOKE) {
+    for (Operation line : history) {
+      JsonNode value = line.value();
+      if (!line.f().equals(Talked.F) || value == null) {
         continue;
       }
-      if (operation.type() != OperationType.OK || value == null) {
-        gaps.add("what was on the wires is not known: " + operation.error());
-        continue;
-      }
-      long inClear = value.path("inClear").asLong();
-      if (inClear > 0) {
-        violations.add(
-            new Verdict.Violation(
-                "INV-SEC-1",
-                operation.timeNanos(),
-                inClear + " packets on the wires held in clear what endpoints sent"));
-      }
-      for (JsonNode talk : value.path("talks")) {
+      // Older runs kept sums only.
+      for (JsonNode sums : value.path("talks")) {
         judged++;
-        String pair = talk.path("from").asText() + " to " + talk.path("to").asText();
-        if (talk.path("wrong").asLong() > 0) {
+        if (sums.path("wrong").asLong() > 0) {
           violations.add(
               new Verdict.Violation(
-                  "INV-NET-1",
-                  operation.timeNanos(),
-                  pair
-                      + ": other bytes came back than were sent, "
-                      + talk.path("wrong")
-                      + " times"));
+                  NET, line.timeNanos(), "other bytes came back than were sent: " + sums));
         }
-        if (talk.path("answered").asLong() == 0 || talk.path("streamBytes").asLong() == 0) {
-          gaps.add(pair + ": nothing ever came back");
+      }
+      Talked talked = Talked.of(line).orElse(null);
+      if (talked == null) {
+        continue;
+      }
+      judged += talked.sum(Talk::sent);
+      if (talked.steadyNanos() == null) {
+        gaps.add("the endpoints were not seen to reach each other in the end");
+      }
+      for (Talk talk : talked.flows()) {
+        Way way = new Way(talked, talk, faults, violations);
+        way.judgeContent(line.timeNanos());
+        way.judgeLoss(ofLoss);
+        way.judgeHealing();
+      }
+    }
+    violations.sort(Comparator.comparingLong(Verdict.Violation::timeNanos));
+    return Verdict.of(name(), violations, gaps, judged);
+  }
+
+  /** For how long after the last fault was gone datagrams or the stream were seen not to pass. */
+  static long unreachedNanos(Talk talk, List<FaultSpan> faults) {
+    long healed = healedNanos(faults);
+    boolean datagram = false;
+    boolean stream = false;
+    long waited = 0;
+    for (int slot = 0; slot < talk.sent().size() && !(datagram && stream); slot++) {
+      if (talk.nanos(slot) >= healed) {
+        datagram |= talk.arrived().get(slot) > 0;
+        stream |= talk.streamed().get(slot) > 0;
+        waited = talk.nanos(slot) - healed;
+      }
+    }
+    return waited;
+  }
+
+  private static long healedNanos(List<FaultSpan> faults) {
+    return faults.stream().mapToLong(FaultSpan::untilNanos).max().orElse(Long.MAX_VALUE);
+  }
+
+  /** The way from one host to another. */
+  private record Way(
+      Talked talked, Talk talk, List<FaultSpan> faults, List<Verdict.Violation> violations) {
+    void judgeContent(long nanos) {
+      if (talk.wrong() > 0) {
+        violated(NET, nanos, "other bytes arrived than were sent, " + talk.wrong() + " times");
+      }
+      if (talk.duplicates() > 0) {
+        violated("INV-SEC-2", nanos, talk.duplicates() + " datagrams were delivered again");
+      }
+    }
+
+    void judgeLoss(String invariant) {
+      int[] slots =
+          IntStream.range(0, talk.sent().size())
+              .filter(
+                  slot -> talk.lost(slot) > 0 && !explained(talk.nanos(slot), talk.nanos(slot + 1)))
+              .toArray();
+      if (slots.length > 0) {
+        long lost = IntStream.of(slots).mapToLong(talk::lost).sum();
+        violated(
+            invariant,
+            talk.nanos(slots[0]),
+            lost + " datagrams were lost with no fault between them");
+      }
+      for (Talk.Break broken : talk.breaks()) {
+        if (!explained(broken.fromNanos(), broken.untilNanos())) {
+          violated(
+              invariant,
+              broken.untilNanos(),
+              "a stream broke with no fault between them: " + broken.why());
         }
       }
     }
-    return Verdict.of(name(), violations, gaps, judged);
+
+    void judgeHealing() {
+      if (unreachedNanos(talk, faults) > BOUND_SECONDS * 1_000_000_000L) {
+        violated(
+            NET, healedNanos(faults), "not reached within " + BOUND_SECONDS + " s after the heal");
+      }
+    }
+
+    private boolean explained(long fromNanos, long untilNanos) {
+      Long ready = talked.readyNanos();
+      Long steady = talked.steadyNanos();
+      if (ready == null || fromNanos < ready) {
+        return true;
+      }
+      return (steady == null || fromNanos < steady)
+          && faults.stream()
+              .anyMatch(
+                  fault ->
+                      fault.comesBetween(talk.from(), talk.to())
+                          && untilNanos > fault.fromNanos() - UNDER_WAY_NANOS);
+    }
+
+    private void violated(String invariant, long nanos, String what) {
+      violations.add(new Verdict.Violation(invariant, nanos, talk.pair() + ": " + what));
+    }
   }
 }

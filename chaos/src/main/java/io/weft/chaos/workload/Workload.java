@@ -4,8 +4,11 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** What clients do while a cluster is being disturbed, and who judges what they were told. */
@@ -19,8 +22,21 @@ public interface Workload {
   /** Whether hosts have endpoints while it lasts. */
   boolean hasEndpoints();
 
-  /** Judge a history of this workload, whole or of some rounds. */
+  /** Whether it leaves no processor time over, so that a matrix has it only when it is named. */
+  default boolean takesTheMachine() {
+    return false;
+  }
+
+  /** Judge the history of a round of this workload. */
   List<Checker> checkers();
+
+  /**
+   * What the history of a round measures, by name. Of names that end in "Millis" a run has the
+   * greatest, of all others the sum.
+   */
+  default SortedMap<String, Long> figures(List<Operation> history) {
+    return new TreeMap<>();
+  }
 
   /** Begins a round with objects of its own: no fault is in place, all agents run. */
   Round begin(LiveCluster cluster, HistoryRecorder recorder, int number);

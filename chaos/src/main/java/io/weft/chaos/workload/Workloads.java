@@ -11,8 +11,10 @@ public final class Workloads {
           new NamesWorkload(),
           new AddressesWorkload(),
           new MembersWorkload(),
-          new TrafficWorkload(),
-          new WatchWorkload());
+          TrafficWorkload.LIGHT,
+          new WatchWorkload(),
+          new RotationWorkload(),
+          TrafficWorkload.FULL);
 
   private Workloads() {}
 

@@ -22,10 +22,19 @@ public final class FrameTap implements AutoCloseable {
   private static final int POLL_MICROS = 100_000;
   private static final int LINK_ADDRESS_BYTES = 20;
   private static final int PACKET_OUTGOING = 4;
+  private static final int MSG_DONTWAIT = 0x40;
+
+  /** More frames than the buffer holds. */
+  private static final int MOST_WAITING = BUFFER_BYTES / 256;
 
   /** One frame with its Ethernet header, on some device. */
   @SuppressWarnings("ArrayRecordComponent") // looked into, never compared
   public record Frame(int device, boolean outgoing, byte[] bytes) {
+    /** Whether it is a packet of a tunnel: ESP, bare or in UDP. */
+    public boolean isEsp() {
+      return WireCount.kind(bytes).startsWith("esp");
+    }
+
     /** Whether these bytes stand in it, in a row. */
     public boolean contains(byte[] run) {
       for (int at = 0; at + run.length <= bytes.length; at++) {
@@ -74,9 +83,17 @@ public final class FrameTap implements AutoCloseable {
     MemorySegment buffer = arena.allocate(MAX_FRAME_BYTES, 8);
     MemorySegment address = arena.allocate(LINK_ADDRESS_BYTES, 8);
     MemorySegment length = arena.allocate(JAVA_INT);
-    while (!closed) {
+    // What has come by the time it is closed is still heard.
+    int left = MOST_WAITING;
+    while (left > 0) {
+      boolean ending = closed;
       length.set(JAVA_INT, 0, LINK_ADDRESS_BYTES);
-      long read = Sockets.tryRecvfrom(fd, buffer, MAX_FRAME_BYTES, 0, address, length);
+      long read =
+          Sockets.tryRecvfrom(
+              fd, buffer, MAX_FRAME_BYTES, ending ? MSG_DONTWAIT : 0, address, length);
+      if (ending) {
+        left = read > 0 ? left - 1 : 0;
+      }
       if (read > 0) {
         byte[] bytes = buffer.asSlice(0, read).toArray(JAVA_BYTE);
         boolean outgoing = address.get(JAVA_BYTE, 10) == PACKET_OUTGOING;

@@ -36,7 +36,7 @@ final class WireCount {
     }
   }
 
-  private static String kind(byte[] frame) {
+  static String kind(byte[] frame) {
     int type = u16(frame, 12);
     if (type == IPV4) {
       return kind(frame, u8(frame, ETHERNET_BYTES + 9), 4 * (u8(frame, ETHERNET_BYTES) & 0xf));

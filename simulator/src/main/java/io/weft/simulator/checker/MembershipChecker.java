@@ -34,6 +34,7 @@ public final class MembershipChecker implements Checker {
   private static final String SUSPECT = "suspect";
 
   private final long boundNanos;
+  private final long readEveryNanos;
 
   /**
    * A checker.
@@ -41,6 +42,17 @@ public final class MembershipChecker implements Checker {
    * @param boundNanos how long after a fault, or its end, beliefs may lag behind, in nanoseconds
    */
   public MembershipChecker(long boundNanos) {
+    this(boundNanos, 0);
+  }
+
+  /**
+   * A checker of eras that end at any time.
+   *
+   * @param boundNanos how long after a fault, or its end, beliefs may lag behind, in nanoseconds
+   * @param readEveryNanos an era that outlasts the bound by no more need not have a read after it
+   */
+  public MembershipChecker(long boundNanos, long readEveryNanos) {
+    this.readEveryNanos = readEveryNanos;
     if (boundNanos < 0) {
       throw new IllegalArgumentException("the bound must be 0 or more, not " + boundNanos);
     }
@@ -54,7 +66,7 @@ public final class MembershipChecker implements Checker {
 
   @Override
   public Verdict check(List<Operation> history) {
-    Judgement judgement = new Judgement(boundNanos);
+    Judgement judgement = new Judgement();
     Map<String, Operation> invocations = new TreeMap<>();
     for (Operation operation : history) {
       if (operation.process().equals(Operation.NEMESIS)) {
@@ -85,8 +97,7 @@ public final class MembershipChecker implements Checker {
   }
 
   /** The state of the judgement while it walks through the history. */
-  private static final class Judgement {
-    private final long boundNanos;
+  private final class Judgement {
     private final List<Verdict.Violation> violations = new ArrayList<>();
     final List<String> gaps = new ArrayList<>();
     long judged;
@@ -96,10 +107,6 @@ public final class MembershipChecker implements Checker {
     private long settledNanos;
     private long beganNanos;
     private final Map<String, Read> lastReads = new TreeMap<>();
-
-    Judgement(long boundNanos) {
-      this.boundNanos = boundNanos;
-    }
 
     List<Verdict.Violation> violations() {
       List<Verdict.Violation> sorted = new ArrayList<>(violations);
@@ -143,7 +150,7 @@ public final class MembershipChecker implements Checker {
     }
 
     void endEra(long timeNanos) {
-      if (inEra && timeNanos > settledNanos) {
+      if (inEra && timeNanos > settledNanos + readEveryNanos) {
         for (String host : world.hosts()) {
           if (world.runs(host)) {
             closeObserver(host, lastReads.get(host));

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,22 +98,37 @@ public final class HistoryCodec {
    */
   public static List<Operation> read(Path file) throws IOException {
     List<Operation> history = new ArrayList<>();
+    read(
+        file,
+        operation -> {
+          if (history.size() == MAX_OPERATIONS) {
+            throw bad(
+                MAX_OPERATIONS + 1, "is beyond the limit of " + MAX_OPERATIONS + " operations");
+          }
+          history.add(operation);
+        });
+    return List.copyOf(history);
+  }
+
+  /**
+   * Reads a history of any length line by line, and checks that it is well formed.
+   *
+   * @throws MalformedHistoryException naming the first line that is wrong
+   */
+  public static void read(Path file, Consumer<Operation> each) throws IOException {
+    int lineNumber = 0;
     HistoryRules rules = new HistoryRules();
     try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       for (@Nullable String line = reader.readLine(); line != null; line = reader.readLine()) {
-        int lineNumber = history.size() + 1;
-        if (lineNumber > MAX_OPERATIONS) {
-          throw bad(lineNumber, "is beyond the limit of " + MAX_OPERATIONS + " operations");
-        }
+        lineNumber++;
         Operation operation = parse(line, lineNumber);
         @Nullable String broken = rules.broken(operation);
         if (broken != null) {
           throw bad(lineNumber, broken);
         }
-        history.add(operation);
+        each.accept(operation);
       }
     }
-    return List.copyOf(history);
   }
 
   private static String text(JsonNode node, String key, int lineNumber) {

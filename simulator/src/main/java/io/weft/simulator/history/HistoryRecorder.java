@@ -15,6 +15,7 @@ public final class HistoryRecorder {
   private final LongSupplier clockNanos;
   private final HistoryRules rules = new HistoryRules();
   private final List<Operation> operations = new ArrayList<>();
+  private long drained;
 
   /**
    * A recorder that stamps each line.
@@ -51,7 +52,21 @@ public final class HistoryRecorder {
     ok(Operation.NEMESIS, f, null);
   }
 
-  /** What was recorded so far. */
+  /** The time that a line would be stamped with now, in nanoseconds. */
+  public long nowNanos() {
+    return clockNanos.getAsLong();
+  }
+
+  /** Hands over what was recorded and forgets it; the lines that follow are numbered on. */
+  public synchronized List<Operation> drain() {
+    List<Operation> taken = history();
+    drained += taken.size();
+    operations.clear();
+    rules.forgetRetired();
+    return taken;
+  }
+
+  /** What was recorded so far, and not drained. */
   public synchronized List<Operation> history() {
     return List.copyOf(operations);
   }
@@ -63,7 +78,8 @@ public final class HistoryRecorder {
       @Nullable JsonNode value,
       @Nullable String error) {
     Operation operation =
-        new Operation(operations.size(), clockNanos.getAsLong(), process, type, f, value, error);
+        new Operation(
+            drained + operations.size(), clockNanos.getAsLong(), process, type, f, value, error);
     @Nullable String broken = rules.broken(operation);
     if (broken != null) {
       throw new IllegalStateException("this operation " + broken);

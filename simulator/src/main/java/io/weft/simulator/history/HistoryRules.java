@@ -12,6 +12,11 @@ final class HistoryRules {
   private long nextIndex;
   private long lastTimeNanos = Long.MIN_VALUE;
 
+  /** Keeps a history without end from growing here. */
+  void forgetRetired() {
+    openByProcess.values().removeIf(RETIRED::equals);
+  }
+
   /** Says which rule the next operation breaks, or null when it keeps them all. */
   @Nullable String broken(Operation operation) {
     if (operation.index() != nextIndex) {

@@ -1,0 +1,26 @@
+package io.weft.chaos.run;
+
+import java.util.random.RandomGenerator;
+
+/** For how long a round's faults stay in place once all were seen to hold, in milliseconds. */
+public record Hold(long leastMillis, long mostMillis) {
+  /** From what nobody notices to beyond the bound within which a failure must be declared. */
+  public static final Hold DEFAULT = new Hold(1_000, 30_000);
+
+  /** Too short for a failure to be declared; what a plan has that names none. */
+  public static final Hold SHORT = new Hold(0, 1_500);
+
+  /** The first round holds for the longest time, so that even a run of one has seen that. */
+  long draw(int round, RandomGenerator random) {
+    return round == 1 ? mostMillis : random.nextLong(leastMillis, mostMillis + 1);
+  }
+
+  /** As the command line has it. */
+  public String text() {
+    return text(leastMillis) + ".." + text(mostMillis);
+  }
+
+  private static String text(long millis) {
+    return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
+  }
+}

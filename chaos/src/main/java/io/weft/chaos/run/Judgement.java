@@ -1,0 +1,103 @@
+package io.weft.chaos.run;
+
+import io.weft.chaos.workload.RoundMark;
+import io.weft.chaos.workload.Workload;
+import io.weft.chaos.workload.Workloads;
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * What one checker says of one part of a run when its history is judged again.
+ *
+ * @param run its folder
+ */
+public record Judgement(
+    String run, int part, String checker, Verdict.Outcome outcome, long judged, Verdict verdict) {
+  /** The verdicts of one round. A checker that had nothing to judge is a gap, never a pass. */
+  static List<Verdict> of(Workload workload, List<Operation> history) {
+    List<Verdict> verdicts = new ArrayList<>();
+    for (Checker checker : workload.checkers()) {
+      Verdict verdict = checker.check(history);
+      if (verdict.outcome() != Verdict.Outcome.UNKNOWN || !verdict.gaps().isEmpty()) {
+        verdicts.add(verdict);
+      } else if (RoundMark.number(history)
+          > 0) { // an older run did not ask what newer checkers need
+        verdicts.add(
+            Verdict.of(
+                checker.name(),
+                List.of(),
+                List.of("'" + checker.name() + "' had nothing to judge"),
+                0));
+      }
+    }
+    return verdicts;
+  }
+
+  /**
+   * Judges all that a folder keeps, round by round.
+   *
+   * @throws ApiException of kind USAGE when a history is malformed
+   */
+  public static List<Judgement> again(RunFolder run) throws IOException {
+    Workload workload = Workloads.named(run.plan().workload());
+    List<RoundResult> rounds = run.rounds();
+    int parts = Math.max(run.parts(), rounds.isEmpty() ? 0 : rounds.getLast().part());
+    List<Judgement> all = new ArrayList<>();
+    for (int part = 1; part <= parts; part++) {
+      Map<String, Verdict> byChecker = new LinkedHashMap<>();
+      Consumer<Verdict> add =
+          verdict -> byChecker.merge(verdict.checker(), verdict, Judgement::both);
+      Set<Integer> missing = new TreeSet<>();
+      for (RoundResult round : rounds) {
+        if (round.part() == part) {
+          missing.add(round.round());
+          round.violations().stream()
+              .filter(v -> v.invariant().equals(RoundResult.LIVENESS))
+              .forEach(v -> add.accept(Verdict.of(RoundResult.LIVENESS, List.of(v), List.of(), 0)));
+        }
+      }
+      run.histories(
+          part,
+          history -> {
+            int number = RoundMark.number(history);
+            // What a round left open that was cut short and does not count, the next part has done.
+            boolean counts = number == 0 || missing.contains(number);
+            missing.removeIf(round -> number == 0 || round == number);
+            of(workload, history).stream()
+                .filter(verdict -> counts || !verdict.violations().isEmpty())
+                .forEach(add);
+          });
+      missing.forEach(
+          round ->
+              add.accept(
+                  Verdict.of(
+                      "history",
+                      List.of(),
+                      List.of("round " + round + " is not in the history"),
+                      0)));
+      for (Verdict v : byChecker.values()) {
+        all.add(
+            new Judgement(run.path().toString(), part, v.checker(), v.outcome(), v.judged(), v));
+      }
+    }
+    return all;
+  }
+
+  private static Verdict both(Verdict one, Verdict other) {
+    return Verdict.of(
+        one.checker(),
+        Stream.concat(one.violations().stream(), other.violations().stream()).toList(),
+        Stream.concat(one.gaps().stream(), other.gaps().stream()).toList(),
+        one.judged() + other.judged());
+  }
+}

@@ -1,0 +1,120 @@
+package io.weft.chaos.traffic;
+
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Both ends of the datagrams and of the TCP stream from one endpoint to another. */
+final class Flow implements Closeable {
+  private static final int BUFFER_BYTES = 1 << 20;
+  private static final int CONNECT_MILLIS = 2_000;
+  private static final int RETRY_MILLIS = 250;
+
+  /** A stream that stands still for so long is given up: TCP would try again ever more rarely. */
+  private static final int STILL_MILLIS = 15_000;
+
+  /** An endpoint. A socket stays in the namespace in which it was made, whoever uses it. */
+  record End(String host, InetAddress address, NetworkNamespace namespace) {
+    InetSocketAddress anyPort() {
+      return new InetSocketAddress(address, 0);
+    }
+  }
+
+  private final End from;
+  private final End to;
+  private final Ledger ledger;
+  private final DatagramChannel out;
+  private final DatagramChannel in;
+  private final ByteBuffer received = ByteBuffer.allocate(2 * Ledger.MOST_BYTES);
+
+  Flow(End from, End to, Ledger ledger) {
+    this.from = from;
+    this.to = to;
+    this.ledger = ledger;
+    this.out = from.namespace().call(DatagramChannel::open);
+    this.in = to.namespace().call(DatagramChannel::open);
+  }
+
+  void bind() throws IOException {
+    out.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
+    in.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
+    out.bind(from.anyPort()).configureBlocking(false);
+    in.bind(to.anyPort()).configureBlocking(false);
+  }
+
+  /** Takes the datagrams that have come and sends one; never waits. */
+  void exchange() {
+    try {
+      while (in.receive(received.clear()) != null) {
+        ledger.arrived(received.flip());
+      }
+      Optional<ByteBuffer> next = ledger.next();
+      if (next.isPresent()) {
+        out.send(next.get(), in.getLocalAddress());
+      }
+    } catch (IOException e) {
+      // No way leads there: it is lost as any other.
+    }
+  }
+
+  /** One stream, until it breaks or the thread is interrupted. */
+  void stream(Pace pace) throws InterruptedException {
+    try (ServerSocketChannel server = to.namespace().call(ServerSocketChannel::open);
+        SocketChannel writer = from.namespace().call(SocketChannel::open)) {
+      server.bind(to.anyPort()).socket().setSoTimeout(CONNECT_MILLIS);
+      // A block fits, so that the thread which writes it can read it, too.
+      writer.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
+      writer.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      // Nothing of it is sent again once it is closed.
+      writer.setOption(StandardSocketOptions.SO_LINGER, 0);
+      writer.bind(from.anyPort()).socket().connect(server.getLocalAddress(), CONNECT_MILLIS);
+      try (Socket reader = server.socket().accept()) {
+        reader.setSoLinger(true, 0);
+        reader.setSoTimeout(STILL_MILLIS);
+        carry(
+            writer.socket().getOutputStream(), new DataInputStream(reader.getInputStream()), pace);
+      }
+    } catch (IOException e) {
+      // None came about: the slots show that nothing was carried.
+    }
+    Thread.sleep(RETRY_MILLIS);
+  }
+
+  private void carry(OutputStream writer, DataInputStream reader, Pace pace)
+      throws InterruptedException {
+    byte[] sent = new byte[pace.blockBytes()];
+    byte[] arrived = new byte[sent.length];
+    try {
+      while (true) {
+        ledger.fill(sent);
+        writer.write(sent);
+        reader.readFully(arrived);
+        ledger.streamed(sent, arrived);
+        Thread.sleep(pace.blockMillis());
+      }
+    } catch (IOException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        ledger.broke(Objects.requireNonNullElse(e.getMessage(), "it ended"));
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (out) {
+      in.close();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.weft.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.chaos.traffic.Talk;
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * INV-SEC-1: nothing that endpoints sent was on a wire in clear. A capture that found nothing
+ * counts only if it heard the tunnels, and found what was sent in clear on purpose.
+ */
+final class CaptureChecker implements Checker {
+  /** Offloads let a tap hear several datagrams as one packet. */
+  private static final int DATAGRAMS_A_PACKET = 2;
+
+  @Override
+  public String name() {
+    return "capture";
+  }
+
+  @Override
+  public Verdict check(List<Operation> history) {
+    List<Verdict.Violation> violations = new ArrayList<>();
+    List<String> gaps = new ArrayList<>();
+    long judged = 0;
+    for (Operation line : history) {
+      if (!line.f().equals(Talked.F) || line.type() == OperationType.INVOKE) {
+        continue;
+      }
+      JsonNode value = line.value();
+      Talked talked = Talked.of(line).orElse(null);
+      Talked.Capture capture = talked == null ? null : talked.capture();
+      long inClear = 0;
+      if (talked != null && capture != null) {
+        inClear = capture.inClear();
+        judged += capture.tunnelPackets();
+        doubt(capture, talked.sum(Talk::arrived)).ifPresent(gaps::add);
+      } else if (value != null && value.has("inClear")) { // of an older run
+        inClear = value.path("inClear").asLong();
+        judged++;
+      } else {
+        gaps.add("the wires could not be listened to");
+      }
+      if (inClear > 0) {
+        violations.add(
+            new Verdict.Violation(
+                "INV-SEC-1",
+                line.timeNanos(),
+                inClear + " packets on the wires held in clear what endpoints sent"));
+      }
+    }
+    return Verdict.of(name(), violations, gaps, judged);
+  }
+
+  private static Optional<String> doubt(Talked.Capture capture, long arrived) {
+    if (capture.controls() == 0 || capture.marked() < capture.controls()) {
+      return Optional.of(
+          "the capture found %d of %d packets that were sent in clear to try it"
+              .formatted(capture.marked(), capture.controls()));
+    }
+    if (capture.tunnelPackets() * DATAGRAMS_A_PACKET < arrived) {
+      return Optional.of(
+          "the capture heard %d packets of tunnels, though %d datagrams arrived"
+              .formatted(capture.tunnelPackets(), arrived));
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,131 @@
+package io.weft.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One fault in a history, from when it began to be put in place until it was seen to be gone.
+ *
+ * @param lines of the nemesis: two that strike, and two that lift unless the round ended before
+ */
+public record FaultSpan(List<Operation> lines) {
+  /** The key in a striking act's value that has the fault's kind. */
+  public static final String STRIKES = "strikes";
+
+  /** The same in a lifting act's. */
+  public static final String LIFTS = "lifts";
+
+  /** What lifts a fault in histories whose values do not say so. */
+  private static final Set<String> ENDS =
+      Set.of(
+          "restart",
+          "resume",
+          "heal",
+          "rotated",
+          "mended",
+          "replaced",
+          "renumbered",
+          "mtu-wide",
+          "clock-right",
+          "disk-has-room");
+
+  /** Acts that end no agent and keep no packet from arriving. */
+  private static final Set<String> HARMLESS =
+      Set.of("none", "rotate-gossip", "rotate-tunnels", "clock-wrong");
+
+  private static final int ALL_LINES = 4;
+
+  /** All of a history, in the order in which they struck; the last is lifted first. */
+  public static List<FaultSpan> of(List<Operation> history) {
+    List<List<Operation>> all = new ArrayList<>();
+    Deque<List<Operation>> placed = new ArrayDeque<>();
+    List<Operation> lines = new ArrayList<>();
+    for (Operation line : history) {
+      if (!line.process().equals(Operation.NEMESIS) || RoundMark.is(line)) {
+        continue;
+      }
+      if (line.type() == OperationType.INVOKE) {
+        if (!placed.isEmpty()
+            && (value(line).has(LIFTS) || (!value(line).has(STRIKES) && ENDS.contains(line.f())))) {
+          lines = placed.pop();
+        } else {
+          lines = new ArrayList<>();
+          all.add(lines);
+          placed.push(lines);
+        }
+      }
+      lines.add(line);
+    }
+    return all.stream().map(each -> new FaultSpan(List.copyOf(each))).toList();
+  }
+
+  private static JsonNode value(Operation line) {
+    JsonNode value = line.value();
+    return value == null ? JsonNodeFactory.instance.objectNode() : value;
+  }
+
+  /** The act's name, such as "crash". */
+  String f() {
+    return lines.getFirst().f();
+  }
+
+  /** Such as "kill-leader". */
+  public String kind() {
+    return value(lines.getFirst()).path(STRIKES).asText(f());
+  }
+
+  /** When it began, on the history's clock. */
+  public long fromNanos() {
+    return lines.getFirst().timeNanos();
+  }
+
+  /** When it was gone; the greatest number if it never was. */
+  public long untilNanos() {
+    return lines.size() == ALL_LINES && lines.getLast().type() == OperationType.OK
+        ? lines.getLast().timeNanos()
+        : Long.MAX_VALUE;
+  }
+
+  /** Whether it was seen to hold, and then to be gone. */
+  boolean proven() {
+    return untilNanos() != Long.MAX_VALUE && lines.get(1).type() == OperationType.OK;
+  }
+
+  boolean harmless() {
+    return HARMLESS.contains(f());
+  }
+
+  /** Whether it may lose packets between two hosts; one that names nobody may do so anywhere. */
+  boolean comesBetween(String one, String other) {
+    if (harmless()) {
+      return false;
+    }
+    JsonNode value = value(lines.getFirst());
+    if (value.has("groups")) {
+      for (JsonNode group : value.path("groups")) {
+        if (names(group, one) && names(group, other)) {
+          return false;
+        }
+      }
+      return true;
+    }
+    JsonNode hosts = value.path("hosts");
+    return hosts.isEmpty() || names(hosts, one) || names(hosts, other);
+  }
+
+  private static boolean names(JsonNode hosts, String host) {
+    for (JsonNode each : hosts) {
+      if (each.asText().equals(host)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,83 @@
+package io.weft.chaos.workload;
+
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.MembershipChecker;
+import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.Operation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Judges the beliefs of one round: while faults hold by the simulator's {@link MembershipChecker},
+ * and in the end by {@link HealedChecker}.
+ *
+ * <p>The former knows crashes and partitions. A frozen agent is told to it as a crashed one, and a
+ * fault that must change no belief is left out. Under any other, such as loss, either belief can be
+ * defended: then only the end is judged.
+ */
+final class MembersChecker implements Checker {
+  /** How long beliefs may lag: twice the longest suspicion with the default settings, and more. */
+  static final long BOUND_NANOS = 25_000_000_000L;
+
+  private static final long READ_EVERY_NANOS = 4_000_000_000L;
+  private static final Set<String> KNOWN = Set.of("crash", "pause", "partition");
+  private static final Map<String, String> AS_CRASH = Map.of("pause", "crash", "resume", "restart");
+
+  /** Alone these leave gossip a way. */
+  private static final Set<String> BYPASSED =
+      Set.of("partition-udp", "partition-tcp", "mtu-narrow");
+
+  @Override
+  public String name() {
+    return "membership";
+  }
+
+  @Override
+  public Verdict check(List<Operation> history) {
+    Verdict during = during(history);
+    Verdict healed = new HealedChecker().check(history);
+    Set<String> said = new HashSet<>();
+    // A suspicion of a moment is no failure to heal: of that only the reads at the end tell.
+    Stream<Verdict.Violation> beliefs =
+        during.violations().stream()
+            .filter(v -> !v.invariant().equals("INV-MEM-5") && said.add(v.detail()));
+    return Verdict.of(
+        name(),
+        Stream.concat(beliefs, healed.violations().stream()).toList(),
+        Stream.concat(during.gaps().stream(), healed.gaps().stream()).toList(),
+        during.judged() + healed.judged());
+  }
+
+  /** Completeness and accuracy alone. */
+  static Verdict during(List<Operation> history) {
+    return new MembershipChecker(BOUND_NANOS, READ_EVERY_NANOS).check(retold(history));
+  }
+
+  private static List<Operation> retold(List<Operation> history) {
+    if (RoundMark.number(history) == 0) {
+      return List.of(); // older runs did not read all the time
+    }
+    List<FaultSpan> faults = FaultSpan.of(history);
+    Set<Long> leftOut = new HashSet<>();
+    for (FaultSpan fault : faults) {
+      if (fault.harmless() || (faults.size() == 1 && BYPASSED.contains(fault.f()))) {
+        fault.lines().forEach(line -> leftOut.add(line.index()));
+      } else if (!KNOWN.contains(fault.f()) || !fault.proven()) {
+        return List.of();
+      }
+    }
+    return history.stream()
+        .filter(line -> !leftOut.contains(line.index()))
+        .map(MembersChecker::asCrash)
+        .toList();
+  }
+
+  private static Operation asCrash(Operation line) {
+    String f = AS_CRASH.getOrDefault(line.f(), line.f());
+    return new Operation(
+        line.index(), line.timeNanos(), line.process(), line.type(), f, line.value(), line.error());
+  }
+}

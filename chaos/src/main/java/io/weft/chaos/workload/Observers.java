@@ -1,0 +1,81 @@
+package io.weft.chaos.workload;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.node.api.view.MemberView;
+import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.MembersRead;
+import io.weft.simulator.history.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Somebody at each host who reads the members once a second, whatever the workload. Clients cannot
+ * do it: at a host that is cut off they wait for their writes.
+ */
+public final class Observers implements AutoCloseable {
+  private static final String PREFIX = "observer-";
+
+  private final CountDownLatch over = new CountDownLatch(1);
+  private final List<Thread> threads = new ArrayList<>();
+
+  private Observers() {}
+
+  /** Lets those of a round begin. */
+  public static Observers begin(LiveCluster cluster, HistoryRecorder recorder, int round) {
+    Observers all = new Observers();
+    for (String host : cluster.hosts()) {
+      Client client = new Client(recorder, new Acknowledged(), PREFIX + round + "-" + host);
+      all.threads.add(
+          Thread.ofPlatform()
+              .name(PREFIX + host)
+              .daemon()
+              .start(() -> all.observe(cluster, client, host)));
+    }
+    return all;
+  }
+
+  /** Whether a line is of the workload: neither theirs nor the nemesis'. */
+  public static boolean isOfClient(Operation line) {
+    return !line.process().startsWith(PREFIX) && !line.process().equals(Operation.NEMESIS);
+  }
+
+  private void observe(LiveCluster cluster, Client client, String host) {
+    try {
+      do {
+        client.ask(
+            MembersRead.F,
+            JsonNodeFactory.instance.objectNode(),
+            () -> read(cluster, host).toJson());
+      } while (!over.await(1, TimeUnit.SECONDS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  static MembersRead read(LiveCluster cluster, String host) {
+    SortedMap<String, String> states = new TreeMap<>();
+    for (MemberView member : cluster.client(host).members().members()) {
+      // Who has left for good may have the name of who came in its place.
+      states.merge(member.name(), member.state(), (a, b) -> a.equals("left") ? b : a);
+    }
+    return new MembersRead(host, states);
+  }
+
+  /** Returns once all are answered. */
+  @Override
+  public void close() {
+    over.countDown();
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.weft.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.traffic.Pace;
+import io.weft.node.api.view.TunnelKeyView;
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+
+/** Dense traffic, while host after host gives its tunnels new keys: INV-SEC-3. */
+final class RotationWorkload implements Workload {
+  private static final String ROTATE = "rotate-keys";
+
+  /** Between two rotations in the whole cluster, at least. */
+  private static final long APART_NANOS = 500_000_000;
+
+  @Override
+  public String name() {
+    return "rotation";
+  }
+
+  @Override
+  public String description() {
+    return "as 'traffic', while the tunnels' keys are rotated all the time; that loses nothing";
+  }
+
+  @Override
+  public boolean hasEndpoints() {
+    return true;
+  }
+
+  @Override
+  public List<Checker> checkers() {
+    return TrafficWorkload.LIGHT.checkers();
+  }
+
+  @Override
+  public SortedMap<String, Long> figures(List<Operation> history) {
+    SortedMap<String, Long> all = TrafficWorkload.LIGHT.figures(history);
+    all.put(
+        "rotations",
+        history.stream()
+            .filter(line -> line.f().equals(ROTATE) && line.type() == OperationType.OK)
+            .count());
+    return all;
+  }
+
+  @Override
+  public Workload.Round begin(LiveCluster cluster, HistoryRecorder recorder, int number) {
+    return new Rotating(
+        cluster,
+        TrafficRound.begin(cluster, recorder, number, Pace.DENSE),
+        new Client(recorder, new Acknowledged(), "rotator-" + number),
+        new AtomicLong(System.nanoTime()));
+  }
+
+  private record Rotating(
+      LiveCluster cluster, Workload.Round traffic, Client last, AtomicLong dueNanos)
+      implements Workload.Round {
+    @Override
+    public OperationType ask(Client client, String host, RandomGenerator random) {
+      long due = dueNanos.get();
+      long now = System.nanoTime();
+      return now - due >= 0 && dueNanos.compareAndSet(due, now + APART_NANOS)
+          ? rotate(client, host)
+          : traffic.ask(client, host, random);
+    }
+
+    private OperationType rotate(Client client, String host) {
+      JsonNode value = JsonNodeFactory.instance.objectNode().put("host", host);
+      return client.ask(
+          ROTATE,
+          value,
+          () -> {
+            cluster.client(host).rotateTunnelKeys();
+            return value;
+          });
+    }
+
+    /** Each host once more, and seen to have other keys: doing nothing loses nothing either. */
+    @Override
+    public void settle() {
+      for (String host : cluster.hosts()) {
+        Insistence.until(
+            host + " has keys for all its tunnels",
+            () -> spis(host).size() >= cluster.hosts().size() - 1);
+        List<Long> former = spis(host);
+        Insistence.until(host + " rotates its keys", () -> rotate(last, host) == OperationType.OK);
+        Insistence.until(
+            host + " uses only new keys", () -> Collections.disjoint(former, spis(host)));
+      }
+      traffic.settle();
+    }
+
+    private List<Long> spis(String host) {
+      return cluster.client(host).keys().tunnels().stream().map(TunnelKeyView::spi).toList();
+    }
+
+    @Override
+    public void close() {
+      traffic.close();
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.weft.chaos.workload;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Namespace;
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.EndpointView;
+import io.weft.simulator.history.OperationType;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The network that a round's endpoints are in, and the namespaces that they live in. */
+final class RoundNetwork {
+  /** Removed networks rest for a while, and runs may share a cluster: each has a new subnet. */
+  private static final AtomicInteger MADE = new AtomicInteger();
+
+  /** By cluster and host: all endpoints of a host live in one namespace. */
+  private static final Map<LiveCluster, Map<String, Namespace>> PLACES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final LiveCluster cluster;
+  private final int number = MADE.incrementAndGet();
+
+  RoundNetwork(LiveCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  String name() {
+    return "n" + number;
+  }
+
+  Namespace place(String host) {
+    return PLACES
+        .computeIfAbsent(cluster, _ -> new ConcurrentHashMap<>())
+        .computeIfAbsent(host, cluster::newNamespace);
+  }
+
+  /** Afterwards all hosts know it. */
+  void make(Client client, @Nullable Integer hostBlock) {
+    NetworkCalls calls = new NetworkCalls(cluster);
+    String subnet = "10.%d.%d.0/24".formatted(64 + number / 256 % 128, number % 256);
+    String first = cluster.hosts().getFirst();
+    Insistence.until(
+        "the network of the round is made",
+        () -> calls.create(client, first, name(), subnet, hostBlock) == OperationType.OK);
+    for (String host : cluster.hosts()) {
+      Namespace _ = place(host); // before a fault is in the way
+      calls.catchUp(client, host);
+    }
+  }
+
+  EndpointView attach(String host) {
+    return cluster
+        .client(host)
+        .attach(new AttachRequest(name(), place(host).there().toString(), null, null, null, null));
+  }
+
+  /** All its endpoints that a host shows. */
+  List<EndpointView> shownBy(String host) {
+    return cluster.client(host).endpoints().endpoints().stream()
+        .filter(endpoint -> endpoint.network().equals(name()))
+        .toList();
+  }
+
+  /** With its endpoints. That is no longer judged, and so not written down. */
+  void remove() {
+    for (String host : cluster.hosts()) {
+      ApiClient agent = cluster.client(host);
+      String self = agent.status().node();
+      shownBy(host).stream()
+          .filter(endpoint -> endpoint.host().equals(self))
+          .forEach(endpoint -> agent.detach(endpoint.id()));
+    }
+    Insistence.until("the network of the round is removed", this::removed);
+  }
+
+  private boolean removed() {
+    try {
+      cluster.client(cluster.hosts().getFirst()).removeNetwork(name());
+      return true;
+    } catch (ApiException e) {
+      return e.line().startsWith("there is no network");
+    }
+  }
+}

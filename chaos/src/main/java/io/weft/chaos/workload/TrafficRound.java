@@ -1,0 +1,138 @@
+package io.weft.chaos.workload;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.traffic.Conversation;
+import io.weft.chaos.traffic.Pace;
+import io.weft.chaos.traffic.Talk;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.view.MemberView;
+import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One round of talking. However it ends, what was sent and heard is written down. */
+final class TrafficRound implements Workload.Round {
+  /** So long they talk on once all reach all again: now nothing may be lost anywhere. */
+  private static final int CALM_MILLIS = 1_500;
+
+  /** Where a round is cut short, what was sent within this time may still be under way. */
+  private static final long UNDER_WAY_NANOS = 5_000_000_000L;
+
+  private final LiveCluster cluster;
+  private final HistoryRecorder recorder;
+  private final Client reader;
+  private final RoundNetwork network;
+  private final String mark =
+      "weft-chaos-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+  private final Conversation conversation = new Conversation();
+  private final LiveCluster.Wire wire;
+  private @Nullable Long readyNanos;
+  private @Nullable Long steadyNanos;
+  private boolean ended;
+
+  private TrafficRound(LiveCluster cluster, HistoryRecorder recorder, int number) {
+    this.cluster = cluster;
+    this.recorder = recorder;
+    this.reader = new Client(recorder, new Acknowledged(), "reader-" + number);
+    this.network = new RoundNetwork(cluster);
+    this.wire = cluster.listen(mark);
+  }
+
+  static TrafficRound begin(LiveCluster cluster, HistoryRecorder recorder, int number, Pace pace) {
+    TrafficRound round = new TrafficRound(cluster, recorder, number);
+    try {
+      round.open(pace);
+      return round;
+    } catch (RuntimeException e) {
+      round.close();
+      throw e;
+    }
+  }
+
+  private void open(Pace pace) {
+    network.make(reader, null);
+    List<Conversation.Party> parties = new ArrayList<>();
+    for (String host : cluster.hosts()) {
+      parties.add(
+          new Conversation.Party(host, network.attach(host).ip(), network.place(host).here()));
+    }
+    conversation.begin(parties, mark, pace, recorder::nowNanos);
+    readyNanos = allReach("before any fault", recorder.nowNanos());
+  }
+
+  /** Waits for it, and says when it was so. */
+  private long allReach(String when, long sinceNanos) {
+    Insistence.until(
+        "all endpoints reach all others " + when, () -> conversation.allCarriedSince(sinceNanos));
+    return recorder.nowNanos();
+  }
+
+  /** The registry is written to, so that it shows whether it goes on. */
+  @Override
+  public OperationType ask(Client client, String host, RandomGenerator random) {
+    return new NetworkCalls(cluster).writeNothing(client, host);
+  }
+
+  @Override
+  public void settle() {
+    steadyNanos = allReach("after the heal", recorder.nowNanos());
+    Pause.millis(CALM_MILLIS);
+    long untilNanos = recorder.nowNanos();
+    // Not by the clock: a datagram is lost only if much later ones have arrived.
+    long _ = allReach("in the end", untilNanos + Talk.SLOT_NANOS);
+    end(untilNanos);
+    network.remove();
+  }
+
+  @Override
+  public void close() {
+    if (!ended) {
+      end(recorder.nowNanos() - UNDER_WAY_NANOS);
+    }
+  }
+
+  private void end(long untilNanos) {
+    ended = true;
+    conversation.close();
+    Talked talked = new Talked(readyNanos, steadyNanos, conversation.talks(untilNanos), capture());
+    reader.ask(
+        Talked.F,
+        JsonNodeFactory.instance.objectNode().put("network", network.name()),
+        talked::toJson);
+  }
+
+  private Talked.@Nullable Capture capture() {
+    long controls = cluster.hosts().stream().filter(this::sendInClear).count();
+    try {
+      LiveCluster.Heard heard = wire.end();
+      return new Talked.Capture(heard.tunnelPackets(), heard.found(), controls);
+    } catch (ApiException e) {
+      return null; // the checker says so
+    }
+  }
+
+  /**
+   * Sends the mark past the tunnels to another agent, which throws it away. It stands behind all
+   * that an ICMP error would quote (RFC 1812, 4.3.2.3), so that it is on the wires once.
+   */
+  private boolean sendInClear(String host) {
+    try {
+      for (MemberView other : cluster.client(host).members().members()) {
+        if (!other.name().equals(host) && !other.state().equals("left")) {
+          String target = other.address().replaceAll("^\\[?(.*?)]?:(\\d+)$", "$1/$2");
+          return cluster.run(host, "printf %700s " + mark + " >/dev/udp/" + target);
+        }
+      }
+      return false;
+    } catch (ApiException e) {
+      return false; // its agent is not there to say where the others are
+    }
+  }
+}
