@@ -11,6 +11,7 @@ import io.weft.node.lab.WireView;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -41,6 +42,8 @@ import picocli.CommandLine.Parameters;
       LabCommand.Renumber.class,
       LabCommand.Rejoin.class,
       LabCommand.Clock.class,
+      LabDiskCommands.PowerCut.class,
+      LabDiskCommands.Stall.class,
       LabCommand.Netns.class,
       LabCommand.Wire.class,
       LabCommand.Status.class,
@@ -65,6 +68,19 @@ final class LabCommand extends CommandGroup {
 
     String name() {
       return name;
+    }
+  }
+
+  /** Which build the agents are of that a command starts. */
+  static final class Build {
+    @Option(
+        names = "--build",
+        paramLabel = "WEFT",
+        description = "Run the agents by the 'weft' of another build.")
+    private @Nullable Path launcher;
+
+    Lab of(Lab lab) {
+      return launcher == null ? lab : lab.running(AgentProgram.ofLauncher(launcher));
     }
   }
 
@@ -123,6 +139,7 @@ final class LabCommand extends CommandGroup {
   static final class Up implements Callable<Integer> {
     @Mixin private final LabName name = new LabName();
     @Mixin private final LabShapeOptions shape = new LabShapeOptions();
+    @Mixin private final Build build = new Build();
     @Mixin private final OutputOption output = new OutputOption();
 
     @Option(names = "--keep-failed", description = "Leave what was built when it does not come up.")
@@ -132,7 +149,8 @@ final class LabCommand extends CommandGroup {
     public Integer call() throws IOException {
       long startNanos = System.nanoTime();
       LabView view =
-          name.lab()
+          build
+              .of(name.lab())
               .up(
                   shape.options(name.name()),
                   (step, detail) -> tell(startNanos, detail),
@@ -286,9 +304,11 @@ final class LabCommand extends CommandGroup {
       description = "Start agents again after they were killed; nothing is done where one runs.",
       footer = {"", "Example:", "  weft lab start 2"})
   static final class Start extends HostsChange {
+    @Mixin private final Build build = new Build();
+
     @Override
     LabView change(Lab lab, int... numbers) throws IOException {
-      return lab.start(numbers);
+      return build.of(lab).start(numbers);
     }
   }
 
@@ -339,9 +359,11 @@ final class LabCommand extends CommandGroup {
       },
       footer = {"", "Example:", "  weft lab rejoin 3"})
   static final class Rejoin extends HostsChange {
+    @Mixin private final Build build = new Build();
+
     @Override
     LabView change(Lab lab, int... numbers) throws IOException {
-      return lab.rejoin(numbers);
+      return build.of(lab).rejoin(numbers);
     }
   }
 

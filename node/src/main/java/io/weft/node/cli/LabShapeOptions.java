@@ -1,6 +1,7 @@
 package io.weft.node.cli;
 
 import io.weft.node.lab.LabOptions;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** What a lab looks like. */
@@ -40,7 +41,19 @@ final class LabShapeOptions {
       description = "Give each agent a wall clock of its own, for 'lab clock'; needs libfaketime.")
   private boolean clocks;
 
+  @Option(
+      names = "--disks",
+      description =
+          "Give each host a disk of its own, for 'lab powercut' and 'lab stall'; needs root.")
+  private boolean disks;
+
+  @Option(
+      names = "--quarantine",
+      paramLabel = "TIME",
+      description = "How long a released or fenced address block rests, such as 10s.")
+  private @Nullable String quarantine;
+
   LabOptions options(String name) {
-    return new LabOptions(name, hosts, driver.name(), underlayMtu, clocks);
+    return new LabOptions(name, hosts, driver.name(), underlayMtu, clocks, disks, quarantine);
   }
 }

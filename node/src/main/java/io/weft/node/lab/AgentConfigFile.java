@@ -15,12 +15,15 @@ final class AgentConfigFile {
         dataDir: %s
         socket: %s
         driver: %s
-        """
+        %s"""
         .formatted(
             "lab-" + options.name(),
             host,
             LabFolder.dataBeside(folder.socket(host).toString()),
             folder.socket(host),
-            options.driver());
+            options.driver(),
+            options.quarantine() == null
+                ? ""
+                : "registry:\n  quarantine: " + options.quarantine() + "\n");
   }
 }

@@ -1,5 +1,7 @@
 package io.weft.node.lab;
 
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +57,20 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
     java.addAll(main);
     quick.addAll(main);
     return new AgentProgram(java, quick);
+  }
+
+  /**
+   * Another build, by its {@code weft}.
+   *
+   * @throws ApiException of kind USAGE when that is no program
+   */
+  public static AgentProgram ofLauncher(Path launcher) {
+    if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
+      throw new ApiException(
+          ErrorKind.USAGE, launcher + " is no program: name the 'weft' of another build");
+    }
+    List<String> command = List.of(launcher.toAbsolutePath().toString());
+    return new AgentProgram(command, command);
   }
 
   /** From /proc, because {@link ProcessHandle} gives up on a long class path. */

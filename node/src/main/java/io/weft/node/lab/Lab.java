@@ -75,12 +75,23 @@ public final class Lab {
    * is nothing. True when there was something.
    */
   public boolean down() throws IOException {
+    for (LabDisk disk : folder.disks()) {
+      disk.thaw(); // who waits for it does not end
+    }
     int killed = LabProcesses.killAll(folder);
+    for (LabDisk disk : folder.disks()) {
+      disk.unmount();
+    }
     List<Path> bound = folder.machineRoot() ? folder.boundNamespaces() : List.of();
     bound.forEach(NetworkNamespace::unbind);
     boolean existed = folder.exists();
     folder.delete();
     return existed || killed > 0 || !bound.isEmpty();
+  }
+
+  /** The same lab, where agents that are started are those of another build. */
+  public Lab running(AgentProgram other) {
+    return new Lab(folder, other);
   }
 
   /** The lab as it is now. */
@@ -229,6 +240,48 @@ public final class Lab {
           agents.forEach(LabAgents::awaitGone);
           return state;
         });
+  }
+
+  /** Ends the agents of these hosts at once, and has their disks lose all that was not synced. */
+  public LabView cutPower(int... hosts) throws IOException {
+    List<LabDisk> disks = disks(hosts);
+    kill(hosts);
+    return update(
+        state -> {
+          for (LabDisk disk : disks) {
+            disk.cutPower();
+          }
+          return state;
+        });
+  }
+
+  /** Has all writes to the disks of these hosts wait for so long, and returns when they go on. */
+  public LabView stall(int millis, int... hosts) throws IOException {
+    List<LabDisk> disks = disks(hosts);
+    return update(
+        state -> {
+          try {
+            for (LabDisk disk : disks) {
+              disk.freeze();
+            }
+            LabProcesses.pause(millis);
+          } finally {
+            for (LabDisk disk : disks) {
+              disk.thaw();
+            }
+          }
+          return state;
+        });
+  }
+
+  private List<LabDisk> disks(int... hosts) {
+    List<LabDisk> disks = Arrays.stream(hosts).mapToObj(folder::disk).toList();
+    if (!disks.stream().allMatch(LabDisk::exists)) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the hosts of this lab share the machine's disk: build it with --disks");
+    }
+    return disks;
   }
 
   /** Freezes the agents of these hosts. */

@@ -132,6 +132,9 @@ final class LabBuilder {
       Files.createDirectory(folder.host(host.host()));
       Files.writeString(
           folder.config(host.host()), AgentConfigFile.text(folder, host.host(), options));
+      if (options.disks()) {
+        folder.disk(host.host()).create();
+      }
       if (options.clocks()) {
         folder.clock(host.host()).set(0);
       }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -113,6 +114,18 @@ final class LabFolder {
 
   LabClock clock(int host) {
     return new LabClock(host(host).resolve("clock"));
+  }
+
+  LabDisk disk(int host) {
+    return new LabDisk(dataBeside(socket(host).toString()));
+  }
+
+  /** All that hosts have of their own, whether those are in the lab's state or not. */
+  List<LabDisk> disks() {
+    return IntStream.rangeClosed(1, LabNetwork.MAX_HOSTS)
+        .mapToObj(this::disk)
+        .filter(LabDisk::exists)
+        .toList();
   }
 
   Path log(int host) {

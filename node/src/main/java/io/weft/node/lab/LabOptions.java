@@ -2,6 +2,7 @@ package io.weft.node.lab;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What lab to build.
@@ -11,11 +12,20 @@ import io.weft.node.api.ErrorKind;
  * @param driver "auto", "kernel", "user" or "clear"
  * @param underlayMtu bytes
  * @param clocks whether each agent has a wall clock of its own, which can be put off
+ * @param disks whether each host has a disk of its own, which can stall and lose power
+ * @param quarantine the setting {@code registry.quarantine}, such as "10s"; null for its default
  */
-public record LabOptions(String name, int hosts, String driver, int underlayMtu, boolean clocks) {
+public record LabOptions(
+    String name,
+    int hosts,
+    String driver,
+    int underlayMtu,
+    boolean clocks,
+    boolean disks,
+    @Nullable String quarantine) {
   /** With the machine's clock for all. */
   public LabOptions(String name, int hosts, String driver, int underlayMtu) {
-    this(name, hosts, driver, underlayMtu, false);
+    this(name, hosts, driver, underlayMtu, false, false, null);
   }
 
   /** Checks the ranges. */
