@@ -1,5 +1,6 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Nemesis;
@@ -106,7 +107,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
     ChaosRunCommand.checkRate(rate);
     List<Cell> cells = cells();
-    backend.check(hosts, needClocks());
+    backend.check(hosts, outfit());
     MatrixFolder matrix = new MatrixFolder(directory);
     matrix.check();
     List<RunFolder> folders = new ArrayList<>();
@@ -152,7 +153,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     Stage now() {
       Stage present = stage;
       if (present == null) {
-        present = new Stage(backend, hosts, needClocks());
+        present = new Stage(backend, hosts, outfit());
         stage = present;
       }
       return present;
@@ -172,8 +173,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
   }
 
-  private boolean needClocks() {
-    return nemeses.stream().anyMatch(name -> alone(name).nemesis().needsClocks());
+  private Outfit outfit() {
+    return nemeses.stream().map(Nemeses::needs).reduce(Outfit.PLAIN, Outfit::and);
   }
 
   private List<Cell> cells() {
@@ -184,7 +185,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     List<Aim> aims =
         nemeses.isEmpty()
             ? Nemeses.all().stream()
-                .filter(nemesis -> !nemesis.name().equals("none") && !nemesis.needsClocks())
+                .filter(nemesis -> !nemesis.name().equals("none") && nemesis.worksAnywhere())
                 .map(nemesis -> new Aim(nemesis, null))
                 .toList()
             : nemeses.stream().map(ChaosMatrixCommand::alone).toList();

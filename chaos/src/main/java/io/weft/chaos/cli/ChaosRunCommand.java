@@ -115,7 +115,7 @@ final class ChaosRunCommand implements Callable<Integer> {
         "%s %s: %d hosts come up; report: %s%n"
             .formatted(where, Stage.name(), plan.hosts(), folder.path()));
     int before = folder.summary().rounds();
-    try (Stage stage = new Stage(where, plan.hosts(), needsClocks(plan))) {
+    try (Stage stage = new Stage(where, plan.hosts(), Nemeses.needs(plan.nemesis()))) {
       stage.run(folder, timeLimit.untilNanos(), this::show);
     }
     RunSummary summary = folder.summary();
@@ -151,14 +151,8 @@ final class ChaosRunCommand implements Callable<Integer> {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes is at least 3: fewer have no majority to lose");
     }
-    Backend.valueOf(plan.backend()).check(plan.hosts(), needsClocks(plan));
+    Backend.valueOf(plan.backend()).check(plan.hosts(), Nemeses.needs(plan.nemesis()));
     return RunFolder.create(directory == null ? Path.of("chaos-" + drawn) : directory, plan);
-  }
-
-  private static boolean needsClocks(RunPlan plan) {
-    return Nemeses.named(plan.nemesis()).stream()
-        .flatMap(List::stream)
-        .anyMatch(aim -> aim.nemesis().needsClocks());
   }
 
   static void checkRate(double rate) {

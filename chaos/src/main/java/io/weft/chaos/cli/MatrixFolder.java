@@ -53,7 +53,7 @@ record MatrixFolder(Path directory) {
    * @throws ApiException of kind USAGE when it was begun by another plan
    */
   RunFolder run(RunPlan plan) throws IOException {
-    Path path = directory.resolve(plan.workload()).resolve(plan.nemesis().replace(':', '-'));
+    Path path = directory.resolve(plan.workload()).resolve(plan.nemesis().replaceAll("[:/]", "-"));
     if (!Files.exists(path)) {
       return RunFolder.create(path, plan);
     }

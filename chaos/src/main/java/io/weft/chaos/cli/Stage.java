@@ -1,6 +1,7 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.run.ChaosRun;
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
@@ -15,8 +16,8 @@ final class Stage implements AutoCloseable {
   private volatile @Nullable ChaosRun running;
   private volatile boolean interrupted;
 
-  Stage(Backend backend, int hosts, boolean clocks) {
-    cluster = backend.up(name(), hosts, clocks);
+  Stage(Backend backend, int hosts, Outfit outfit) {
+    cluster = backend.up(name(), hosts, outfit);
     Runtime.getRuntime().addShutdownHook(hook);
   }
 

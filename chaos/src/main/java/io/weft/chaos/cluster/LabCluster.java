@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,10 @@ public final class LabCluster implements LiveCluster {
   private final String lab;
   private final Guard guard;
   private final KeptLogs logs = new KeptLogs();
+
+  /** By host: what tells the lab its build. */
+  private final Map<String, List<String>> builds = new ConcurrentHashMap<>();
+
   private volatile List<Host> hosts = List.of();
 
   private LabCluster(String lab, Guard guard) {
@@ -60,18 +67,17 @@ public final class LabCluster implements LiveCluster {
    * process ends in any other way.
    *
    * @param name tells labs beside each other apart
-   * @param clocks whether each agent has a wall clock of its own
    */
-  public static LabCluster up(String name, int hosts, boolean clocks) {
+  public static LabCluster up(String name, int hosts, Outfit outfit) {
     LabCluster cluster =
         new LabCluster(name, Guard.runs(WeftMain.class, "lab", "down", "--name", name));
     try {
       List<String> shape = new ArrayList<>(List.of("--hosts", Integer.toString(hosts)));
-      if (clocks) {
-        shape.add("--clocks");
-      }
+      shape.addAll(outfit.labOptions());
+      shape.addAll(buildOption(outfit.otherBuild()));
       cluster.lab("up", shape.toArray(String[]::new));
       cluster.hosts = hosts(cluster.lab("status"));
+      cluster.hosts().forEach(host -> cluster.install(host, outfit.otherBuild()));
       return cluster;
     } catch (RuntimeException e) {
       cluster.close();
@@ -176,9 +182,7 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public void terminate(List<String> names) {
-    String[] line =
-        Stream.concat(Stream.of("--term"), Stream.of(numbers(names))).toArray(String[]::new);
-    lab("kill", line);
+    onHosts("kill", names, List.of("--term"));
   }
 
   @Override
@@ -195,7 +199,7 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public void rejoin(List<String> names) {
-    lab("rejoin", numbers(names));
+    byBuild("rejoin", names);
   }
 
   @Override
@@ -216,12 +220,51 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public boolean run(String host, String command) {
-    return new HostNetwork(host(host).netns()).run(command);
+    return network(host).run(command);
   }
 
   @Override
   public void start(List<String> names) {
-    lab("start", numbers(names));
+    byBuild("start", names);
+  }
+
+  private void byBuild(String command, List<String> names) {
+    names.stream()
+        .collect(Collectors.groupingBy(name -> builds.getOrDefault(name, List.of())))
+        .forEach((build, same) -> onHosts(command, same, build));
+  }
+
+  private void onHosts(String command, List<String> names, List<String> options) {
+    lab(command, Stream.concat(options.stream(), Stream.of(numbers(names))).toArray(String[]::new));
+  }
+
+  private static List<String> buildOption(@Nullable Path launcher) {
+    return launcher == null ? List.of() : List.of("--build=" + launcher);
+  }
+
+  @Override
+  public void install(String host, @Nullable Path launcher) {
+    builds.put(host, buildOption(launcher));
+  }
+
+  @Override
+  public void cutPower(List<String> names) {
+    lab("powercut", numbers(names));
+  }
+
+  @Override
+  public void stallDisks(List<String> names, int millis) {
+    onHosts("stall", names, List.of("--millis=" + millis));
+  }
+
+  @Override
+  public HostNetwork network(String host) {
+    return new HostNetwork(host(host).netns());
+  }
+
+  @Override
+  public String address(String host) {
+    return host(host).address();
   }
 
   @Override
@@ -260,7 +303,7 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public boolean reaches(String from, String to, String protocol) {
-    return new HostNetwork(host(from).netns()).reaches(host(to).address(), protocol);
+    return network(from).reaches(address(to), protocol);
   }
 
   /** The command listens until its thread is interrupted. */

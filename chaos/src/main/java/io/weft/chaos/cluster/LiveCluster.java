@@ -95,6 +95,25 @@ public interface LiveCluster extends AutoCloseable {
   /** Takes all room that a host's agent has for its files, or gives it back. */
   void fillDisk(String host, boolean full);
 
+  /** Ends these agents at once, and has their disks lose all that was not synced. */
+  void cutPower(List<String> hosts);
+
+  /** Has all writes to these hosts' disks wait for so long, and returns when they go on. */
+  void stallDisks(List<String> hosts, int millis);
+
+  /**
+   * Says of which build a host's agent is from its next start on.
+   *
+   * @param launcher that build's {@code weft}; null for this build
+   */
+  void install(String host, @Nullable Path launcher);
+
+  /** A host's network namespace. */
+  HostNetwork network(String host);
+
+  /** A host's present address on the underlay. */
+  String address(String host);
+
   /** Where a host's agent keeps what it knows. */
   Path data(String host);
 

@@ -9,6 +9,7 @@ import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.cluster.KeptLogs;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.image.Checkout;
 import io.weft.chaos.image.ImageBuilder;
 import io.weft.node.api.ApiException;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -209,7 +211,8 @@ public final class LiveContainers implements LiveCluster {
     new FileRoom(String.valueOf(agents.pid(host)), List.of("nsenter", "--pid=" + there)).set(full);
   }
 
-  private HostNetwork network(String host) {
+  @Override
+  public HostNetwork network(String host) {
     return new HostNetwork(cluster.networkNamespace(host));
   }
 
@@ -281,6 +284,21 @@ public final class LiveContainers implements LiveCluster {
   }
 
   @Override
+  public void cutPower(List<String> hosts) {
+    Outfit.of(Outfit.Part.DISKS).checkContainers();
+  }
+
+  @Override
+  public void stallDisks(List<String> hosts, int millis) {
+    Outfit.of(Outfit.Part.DISKS).checkContainers();
+  }
+
+  @Override
+  public void install(String host, @Nullable Path launcher) {
+    new Outfit(Set.of(), launcher).checkContainers();
+  }
+
+  @Override
   public void rejoin(List<String> hosts) {
     told(
         () -> {
@@ -328,7 +346,8 @@ public final class LiveContainers implements LiveCluster {
     losses.heal();
   }
 
-  private String address(String host) {
+  @Override
+  public String address(String host) {
     return Objects.requireNonNull(addresses.get(host), host);
   }
 

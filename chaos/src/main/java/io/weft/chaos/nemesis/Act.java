@@ -18,6 +18,16 @@ public record Act(String f, JsonNode value) {
     return new Act(fault.f(), fault.toJson());
   }
 
+  /** The same, with one thing more said. */
+  Act with(String key, String text) {
+    return new Act(f, ((ObjectNode) value).deepCopy().put(key, text));
+  }
+
+  /** The same, with one number more. */
+  Act with(String key, int number) {
+    return new Act(f, ((ObjectNode) value).deepCopy().put(key, number));
+  }
+
   static Act on(String f, List<String> hosts) {
     ObjectNode value = JsonNodeFactory.instance.objectNode();
     ArrayNode all = value.putArray("hosts");

@@ -31,6 +31,10 @@ public record Aim(Nemesis nemesis, @Nullable String target) {
   static Aim named(String text) {
     String[] parts = text.strip().split(COLON, 2);
     Nemesis nemesis = Nemeses.nemesis(parts[0]);
+    if (nemesis instanceof UpgradeNemesis) {
+      String launcher = parts.length == 1 ? "" : parts[1];
+      return at(UpgradeNemesis.from(launcher), launcher);
+    }
     return parts.length == 1 ? new Aim(nemesis, null) : at(nemesis, parts[1]);
   }
 

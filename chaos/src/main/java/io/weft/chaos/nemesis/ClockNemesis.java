@@ -1,6 +1,7 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -35,8 +36,8 @@ final class ClockNemesis implements HostsNemesis {
   }
 
   @Override
-  public boolean needsClocks() {
-    return true;
+  public Outfit needs() {
+    return Outfit.of(Outfit.Part.CLOCKS);
   }
 
   @Override

@@ -12,6 +12,16 @@ public final class Insistence {
 
   private Insistence() {}
 
+  /** Asks an agent for something until it does not refuse; else as {@link #until}. */
+  static void on(String what, Runnable asking) {
+    until(
+        what,
+        () -> {
+          asking.run();
+          return true;
+        });
+  }
+
   /**
    * Waits until something holds. While an agent that is asked for it does not answer, it does not.
    *

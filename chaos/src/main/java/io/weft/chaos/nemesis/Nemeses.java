@@ -1,10 +1,15 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.underlay.Mischief;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -15,15 +20,27 @@ public final class Nemeses {
               ProcessNemesis.all().stream(),
               Stream.of(
                   new RollingNemesis(),
+                  new UpgradeNemesis("PATH"),
                   new PartitionNemesis(),
                   new LossNemesis(),
+                  new ShimNemesis(Mischief.DELAY),
+                  new ShimNemesis(Mischief.REORDER),
+                  new ShimNemesis(Mischief.DUPLICATE),
+                  new ShimNemesis(Mischief.REPLAY),
                   new MtuNemesis(),
                   new RenumberNemesis(),
                   new SabotageNemesis(),
-                  new BitRotNemesis(),
+                  new TableNemesis(KernelTable.FDB),
+                  new TableNemesis(KernelTable.NEIGHBOURS),
+                  new TableNemesis(KernelTable.SAS),
+                  new TableNemesis(KernelTable.POLICIES),
+                  new DamageNemesis(FileDamage.BITROT),
+                  new DamageNemesis(FileDamage.TRUNCATE),
                   new FullDiskNemesis(),
+                  new SlowDiskNemesis(),
                   new RotationNemesis(),
                   new ReplaceNemesis(),
+                  new EvictionNemesis(),
                   new ClockNemesis(),
                   new None()))
           .toList();
@@ -43,9 +60,33 @@ public final class Nemeses {
    * @throws ApiException of kind USAGE when there is no such one
    */
   public static List<List<Aim>> named(String names) {
-    return Stream.of(names.split(",", -1))
-        .map(entry -> Stream.of(entry.split("\\+", -1)).map(Aim::named).toList())
-        .toList();
+    return Stream.of(names.split(",", -1)).map(Nemeses::together).toList();
+  }
+
+  private static List<Aim> together(String entry) {
+    List<Aim> aims =
+        Stream.of(entry.split("\\+", -1))
+            .map(Aim::named)
+            .sorted(Comparator.comparing(aim -> aim.nemesis().turn()))
+            .toList();
+    Set<String> seen = new HashSet<>();
+    for (Aim aim : aims) {
+      if (!seen.add(aim.nemesis().name()) && !aim.nemesis().stacks()) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "'%s' cannot be in place twice at a time: put a comma between them"
+                .formatted(aim.nemesis().name()));
+      }
+    }
+    return aims;
+  }
+
+  /** What a cluster must be built with for all that {@link #named} makes of these names. */
+  public static Outfit needs(String names) {
+    return named(names).stream()
+        .flatMap(List::stream)
+        .map(aim -> aim.nemesis().needs())
+        .reduce(Outfit.PLAIN, Outfit::and);
   }
 
   static Nemesis nemesis(String name) {

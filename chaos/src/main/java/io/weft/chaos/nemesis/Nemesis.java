@@ -1,6 +1,7 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -22,9 +23,36 @@ public interface Nemesis {
     return false;
   }
 
-  /** Whether agents need wall clocks of their own for it. */
-  default boolean needsClocks() {
-    return false;
+  /** What a cluster must be built with for it. */
+  default Outfit needs() {
+    return Outfit.PLAIN;
+  }
+
+  /** Whether any cluster will do, and nothing more has to be said: a matrix has it unasked. */
+  default boolean worksAnywhere() {
+    return needs().equals(Outfit.PLAIN);
+  }
+
+  /** Of several at once, who strikes earlier and is lifted later. */
+  enum Turn {
+    /** It proves itself on a network that is whole. */
+    WIRES,
+    /** It needs all agents to run. */
+    BUILDS,
+    /** It needs a majority. */
+    ORDERS,
+    /** As the command line has them. */
+    ANY
+  }
+
+  /** When it strikes. */
+  default Turn turn() {
+    return Turn.ANY;
+  }
+
+  /** Whether two of its faults can be in place at a time. */
+  default boolean stacks() {
+    return turn() == Turn.ANY;
   }
 
   /** Whether it has something to disturb, and leaves what it must, where there are endpoints. */

@@ -2,13 +2,15 @@ package io.weft.chaos.nemesis;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
+import io.weft.chaos.underlay.Survey;
+import io.weft.node.api.view.LabelsRequest;
 import io.weft.simulator.history.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,8 @@ final class PartitionNemesis implements Nemesis {
     RING,
     FLAPPING,
     UDP,
-    TCP;
+    TCP,
+    REGION;
 
     String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -35,6 +38,9 @@ final class PartitionNemesis implements Nemesis {
   /** With fewer hosts each one of a ring reaches all others. */
   private static final int FEWEST_IN_RING = 4;
 
+  /** So many that each may be lost. */
+  private static final int REGIONS = 3;
+
   @Override
   public String name() {
     return "partition";
@@ -42,7 +48,7 @@ final class PartitionNemesis implements Nemesis {
 
   @Override
   public String description() {
-    return "cut the network into halves, cut one host or the leader off, lose what one host sends,"
+    return "cut the network into halves, cut one host, the leader or a region off, lose what one host sends,"
         + " leave one host as the only bridge, give each host another majority, cut one host off"
         + " again and again, or lose only UDP or only TCP between halves";
   }
@@ -50,6 +56,11 @@ final class PartitionNemesis implements Nemesis {
   @Override
   public List<String> targets() {
     return Stream.of(Shape.values()).map(Shape::word).toList();
+  }
+
+  @Override
+  public boolean stacks() {
+    return false;
   }
 
   @Override
@@ -69,6 +80,7 @@ final class PartitionNemesis implements Nemesis {
       case UDP -> cut(cluster, "partition-udp", half(hosts, random), Loss.UDP);
       case TCP -> cut(cluster, "partition-tcp", half(hosts, random), Loss.TCP);
       case BRIDGE -> bridge(cluster, Victims.some(hosts, 1, random).getFirst());
+      case REGION -> cut(cluster, "partition-region", region(cluster, random), Loss.ALL);
       case RING -> ring(cluster);
       case FLAPPING -> new Flapping(one(cluster, "partition-flapping", random), random.nextLong());
     };
@@ -86,11 +98,17 @@ final class PartitionNemesis implements Nemesis {
     @Nullable String only() {
       return this == UDP || this == TCP ? name().toLowerCase(Locale.ROOT) : null;
     }
+  }
 
-    /** What shows whether it is lost. */
-    String probe() {
-      return this == UDP ? "udp" : "tcp";
+  /** Labels the hosts in turn with their regions, over which voters spread; those of one. */
+  private static List<String> region(LiveCluster cluster, RandomGenerator random) {
+    List<String> hosts = cluster.hosts();
+    for (int i = 0; i < hosts.size(); i++) {
+      Map<String, String> label = Map.of("region", "region" + (i % REGIONS + 1));
+      cluster.client(hosts.get(i)).labels(new LabelsRequest(new TreeMap<>(label), null));
     }
+    int lost = random.nextInt(REGIONS);
+    return hosts.stream().filter(host -> hosts.indexOf(host) % REGIONS == lost).toList();
   }
 
   private static List<String> half(List<String> hosts, RandomGenerator random) {
@@ -224,39 +242,29 @@ final class PartitionNemesis implements Nemesis {
 
     @Override
     public void strike() {
-      probe(true); // a path that was down before would prove nothing
+      Survey.expect(cluster, _ -> true); // a path that was down before would prove nothing
       cluster.partition(groups, loss == Loss.SENT, loss.only());
     }
 
     @Override
     public void prove() {
-      probe(false);
+      Survey.expect(cluster, this::leavesOpen);
     }
 
     @Override
     public void lift() {
       cluster.heal();
-      probe(true);
+      Survey.expect(cluster, _ -> true);
     }
 
-    /** One connection of those that are cut. */
-    private void probe(boolean open) {
-      String from = groups.getFirst().getFirst();
-      String to =
-          cluster.hosts().stream()
-              .filter(h -> groups.stream().noneMatch(g -> g.contains(from) && g.contains(h)))
-              .findFirst()
-              .orElseThrow();
-      boolean reached =
-          open ? cluster.hasPath(from, to, loss.probe()) : cluster.reaches(from, to, loss.probe());
-      if (reached != open) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            from
-                + (open ? " cannot reach " : " still reaches ")
-                + to
-                + (open ? " though nothing cuts them off" : " though it was cut off"));
-      }
+    private boolean leavesOpen(Survey.Way way) {
+      return groups.stream().anyMatch(g -> g.contains(way.from()) && g.contains(way.to()))
+          || switch (loss) {
+            case ALL -> false;
+            case SENT -> !way.tcp() && !groups.getFirst().contains(way.from());
+            case UDP -> way.tcp();
+            case TCP -> !way.tcp();
+          };
     }
   }
 }

@@ -2,6 +2,7 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.LiveCluster.State;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
@@ -22,6 +23,8 @@ final class ProcessNemesis implements HostsNemesis {
     STOP("orderly end", true),
     /** SIGKILL again and again, each time that it has just answered, and another start. */
     STORM("kill -9, and twice more as soon as the agent answers,", true),
+    /** SIGKILL, the disk loses what was not synced, and another start. */
+    POWERCUT("power cut, which loses what was not synced,", true),
     /** SIGSTOP, and SIGCONT. */
     PAUSE("freeze", false);
 
@@ -58,6 +61,11 @@ final class ProcessNemesis implements HostsNemesis {
   }
 
   @Override
+  public Outfit needs() {
+    return blow == Blow.POWERCUT ? Outfit.of(Outfit.Part.DISKS) : Outfit.PLAIN;
+  }
+
+  @Override
   public List<Victims> victims() {
     return List.of(Victims.values());
   }
@@ -91,7 +99,8 @@ final class ProcessNemesis implements HostsNemesis {
 
     @Override
     public Act act() {
-      return blow.deadly ? Act.of(new Fault.Crash(hosts)) : Act.on("pause", hosts);
+      Act act = blow.deadly ? Act.of(new Fault.Crash(hosts)) : Act.on("pause", hosts);
+      return blow == Blow.POWERCUT ? act.with("means", "ext4-shutdown") : act;
     }
 
     @Override
@@ -112,6 +121,7 @@ final class ProcessNemesis implements HostsNemesis {
       }
       switch (blow) {
         case KILL, STORM -> cluster.kill(struck);
+        case POWERCUT -> cluster.cutPower(struck);
         case STOP -> cluster.terminate(struck);
         case PAUSE -> cluster.freeze(struck);
       }

@@ -21,7 +21,7 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
    *
    * @throws MalformedMessageException when lengths do not add up
    */
-  static List<NetlinkMessage> split(byte[] datagram) {
+  public static List<NetlinkMessage> split(byte[] datagram) {
     ByteBuffer all = ByteBuffer.wrap(datagram).order(ByteOrder.nativeOrder());
     List<NetlinkMessage> messages = new ArrayList<>();
     int at = 0;

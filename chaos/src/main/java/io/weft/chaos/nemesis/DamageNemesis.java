@@ -1,32 +1,29 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.VoterView;
 import io.weft.simulator.history.Fault;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
- * Flips a bit in what one host's registry has on disk, while its agent is dead. Only of one at a
- * time: what a majority has lost nobody can give back.
+ * Damages what one host's registry has on disk, while its agent is dead. Only of one at a time:
+ * what a majority has lost nobody can give back.
  */
-final class BitRotNemesis implements Nemesis {
+record DamageNemesis(FileDamage damage) implements Nemesis {
   @Override
   public String name() {
-    return "bitrot";
+    return damage.word();
   }
 
   @Override
   public String description() {
-    return "kill -9 of one host or the leader, and a bit flipped in its registry's files";
+    return "kill -9 of one host or the leader, and "
+        + (damage == FileDamage.BITROT ? "a bit flipped in" : "the end cut off one of")
+        + " its registry's files";
   }
 
   @Override
@@ -42,7 +39,7 @@ final class BitRotNemesis implements Nemesis {
     List<String> others = Victims.voters(cluster);
     boolean first = Victims.named(target) == Victims.LEADER;
     String victim = first ? leader : Victims.some(others, 1, random).getFirst();
-    return new Rot(cluster, victim, voters, random.nextDouble());
+    return new Rot(cluster, victim, voters, damage, random.nextLong());
   }
 
   /** How many vote and are alive. */
@@ -51,16 +48,16 @@ final class BitRotNemesis implements Nemesis {
         cluster.client(asked).voters().voters().stream().filter(VoterView::reachable).count();
   }
 
-  private record Rot(LiveCluster cluster, String host, int voters, double where)
+  private record Rot(LiveCluster cluster, String host, int voters, FileDamage damage, long seed)
       implements Disturbance {
     @Override
     public String kind() {
-      return "bitrot";
+      return damage.word();
     }
 
     @Override
     public Act act() {
-      return Act.on("bitrot", List.of(host));
+      return Act.on(damage.word(), List.of(host));
     }
 
     @Override
@@ -78,41 +75,11 @@ final class BitRotNemesis implements Nemesis {
       cluster.kill(List.of(host));
     }
 
-    /** The bit is flipped only now: that another write takes its place cannot be. */
+    /** The damage is done only now: that another write takes its place cannot be. */
     @Override
     public void prove() {
       try {
-        flip();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-
-    private void flip() throws IOException {
-      List<Path> files;
-      try (Stream<Path> all = Files.walk(cluster.data(host).resolve("raft"))) {
-        files = all.filter(Files::isRegularFile).filter(file -> size(file) > 0).sorted().toList();
-      }
-      long bytes = files.stream().mapToLong(Rot::size).sum();
-      long at = (long) (where * bytes);
-      for (Path file : files) {
-        if (at < size(file)) {
-          try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            open.seek(at);
-            int old = open.read();
-            open.seek(at);
-            open.write(old ^ 1 << (int) (at % 8));
-          }
-          return;
-        }
-        at -= size(file);
-      }
-      throw new ApiException(ErrorKind.REFUSED, host + " has nothing of a registry on its disk");
-    }
-
-    private static long size(Path file) {
-      try {
-        return Files.size(file);
+        damage.strike(cluster.data(host).resolve("raft"), new SplittableRandom(seed));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -127,7 +94,7 @@ final class BitRotNemesis implements Nemesis {
     @Override
     public void awaitMended() {
       Insistence.until(
-          "all hosts vote again since a bit was flipped on " + host,
+          "all hosts vote again since a file was damaged on " + host,
           () -> Victims.isVoter(cluster, host) && reachable(cluster, host) >= voters);
     }
   }

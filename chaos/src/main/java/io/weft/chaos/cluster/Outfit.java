@@ -1,0 +1,85 @@
+package io.weft.chaos.cluster;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a cluster must be built with for some faults to be possible. Only a lab has any of it.
+ *
+ * @param otherBuild the {@code weft} that the hosts begin with; null for this one
+ */
+public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
+  /** What every cluster has. */
+  public static final Outfit PLAIN = of();
+
+  /** One thing more. */
+  public enum Part {
+    /** A wall clock for each agent. */
+    CLOCKS("--clocks", "all agents have the machine's clock"),
+    /** A file system for each host. */
+    DISKS("--disks", "all agents have the machine's disk"),
+    /** Fenced blocks are free again within a round. */
+    SHORT_QUARANTINE("--quarantine=10s", "fenced blocks rest for longer than a round lasts"),
+    /** Associations and policies stand in the kernel. */
+    KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen");
+
+    private final String labOption;
+    private final String without;
+
+    Part(String labOption, String without) {
+      this.labOption = labOption;
+      this.without = without;
+    }
+  }
+
+  /** Copies the set. */
+  public Outfit {
+    parts = Set.copyOf(parts);
+  }
+
+  /** With these, and this build. */
+  public static Outfit of(Part... parts) {
+    return new Outfit(Set.of(parts), null);
+  }
+
+  /**
+   * All that either has.
+   *
+   * @throws ApiException of kind USAGE when they begin with different builds
+   */
+  public Outfit and(Outfit more) {
+    if (otherBuild != null && more.otherBuild != null && !otherBuild.equals(more.otherBuild)) {
+      throw new ApiException(ErrorKind.USAGE, "a run upgrades from one build: name only one");
+    }
+    Set<Part> both = new TreeSet<>(parts);
+    both.addAll(more.parts);
+    return new Outfit(both, otherBuild == null ? more.otherBuild : otherBuild);
+  }
+
+  /** What {@code weft lab up} takes for the parts. */
+  List<String> labOptions() {
+    return parts.stream().sorted().map(part -> part.labOption).toList();
+  }
+
+  /**
+   * Refuses what containers do not have.
+   *
+   * @throws ApiException of kind USAGE, unless this is plain
+   */
+  public void checkContainers() {
+    if (!equals(PLAIN)) {
+      String why =
+          parts.stream()
+              .sorted()
+              .map(part -> part.without)
+              .findFirst()
+              .orElse("all agents are of the image's build");
+      throw new ApiException(ErrorKind.USAGE, "in containers " + why + ": take the lab");
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.EndpointView;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * What fences are for (decision 0021): a host freezes, an operator says that it will not come back,
+ * another is given its block, and it comes back. It must give up its endpoint in there.
+ */
+final class EvictionNemesis implements HostsNemesis {
+  /** Of the network and of its only block: who wants an address needs that one. */
+  private static final int PREFIX = 29;
+
+  @Override
+  public String name() {
+    return "evict";
+  }
+
+  @Override
+  public String description() {
+    return "one host or the leader freezes, is removed, loses its address to another, and comes back";
+  }
+
+  @Override
+  public List<Victims> victims() {
+    return List.of(Victims.ONE, Victims.LEADER);
+  }
+
+  @Override
+  public boolean endsEndpoints() {
+    return true;
+  }
+
+  @Override
+  public Outfit needs() {
+    return Outfit.of(Outfit.Part.SHORT_QUARANTINE);
+  }
+
+  @Override
+  public Turn turn() {
+    return Turn.ORDERS;
+  }
+
+  @Override
+  public Disturbance draw(
+      LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
+    String host = hosts.getFirst();
+    List<String> others =
+        Victims.voters(cluster).stream().filter(one -> !one.equals(host)).toList();
+    String heir = Victims.some(others, 1, random).getFirst();
+    // Of the range for tests (RFC 2544), which no workload has; the last one may still rest.
+    int number = random.nextInt(1 << 13);
+    String subnet = "198.18.%d.%d/%d".formatted(number / 32, number % 32 * 8, PREFIX);
+    String network = "evict" + number;
+    cluster
+        .client(host)
+        .createNetwork(new CreateNetworkRequest(network, subnet, null, null, null, PREFIX, null));
+    return new Eviction(
+        cluster, victims, host, heir, cluster.client(host).attach(request(cluster, host, network)));
+  }
+
+  private static AttachRequest request(LiveCluster cluster, String host, String network) {
+    return new AttachRequest(
+        network, cluster.newNamespace(host).there().toString(), null, null, null, null);
+  }
+
+  private record Eviction(
+      LiveCluster cluster, Victims victims, String host, String heir, EndpointView stale)
+      implements Disturbance {
+    @Override
+    public String kind() {
+      return "evict-" + victims.word();
+    }
+
+    @Override
+    public Act act() {
+      return Act.on("evict", List.of(host)).with("heir", heir).with("ip", stale.ip());
+    }
+
+    @Override
+    public Act end() {
+      return Act.on("comes-back", List.of(host));
+    }
+
+    @Override
+    public boolean leavesMajority() {
+      return true;
+    }
+
+    @Override
+    public void strike() {
+      cluster.freeze(List.of(host));
+      ApiClient agent = cluster.client(heir);
+      Insistence.on(host + " is removed", () -> agent.removeNode(stale.host()));
+      AttachRequest request = request(cluster, heir, stale.network());
+      Insistence.on(heir + " is given the block of " + host, () -> agent.attach(request));
+    }
+
+    @Override
+    public void prove() {
+      if (shown(heir).stream()
+          .noneMatch(e -> e.ip().equals(stale.ip()) && !e.id().equals(stale.id()))) {
+        throw new ApiException(ErrorKind.REFUSED, heir + " was not given " + stale.ip());
+      }
+    }
+
+    @Override
+    public void lift() {
+      cluster.thaw(List.of(host));
+    }
+
+    @Override
+    public void awaitMended() {
+      Insistence.until(
+          "%s gives up %s, which %s has now (INV-IPAM-1)".formatted(host, stale.ip(), heir),
+          () -> shown(host).stream().noneMatch(e -> e.id().equals(stale.id())) && !hasPort());
+      Reunion.await(cluster, kind());
+      ApiClient agent = cluster.client(heir);
+      Insistence.on(
+          "the network " + stale.network() + " is removed",
+          () -> {
+            shown(heir).forEach(endpoint -> agent.detach(endpoint.id()));
+            if (agent.networks().networks().stream()
+                .anyMatch(n -> n.name().equals(stale.network()))) {
+              agent.removeNetwork(stale.network());
+            }
+          });
+    }
+
+    /** Whatever the agent says; no workload beside this has endpoints. */
+    private boolean hasPort() {
+      return cluster.run(host, "ip -o link show | grep ': wfe'");
+    }
+
+    private List<EndpointView> shown(String observer) {
+      return cluster.client(observer).endpoints().endpoints().stream()
+          .filter(endpoint -> endpoint.network().equals(stale.network()))
+          .toList();
+    }
+  }
+}

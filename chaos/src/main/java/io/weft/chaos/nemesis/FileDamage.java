@@ -1,0 +1,64 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** What a bad disk does to a file. */
+enum FileDamage {
+  /** One bit is flipped. */
+  BITROT,
+  /** Its end is cut off. */
+  TRUNCATE;
+
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Damages one of the files in a directory: half of the time the largest, else any.
+   *
+   * @throws ApiException when there is none
+   */
+  void strike(Path directory, RandomGenerator random) throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(directory)) {
+      files =
+          all.filter(file -> Files.isRegularFile(file) && size(file) > 0)
+              .sorted(Comparator.comparingLong(FileDamage::size).thenComparing(Path::toString))
+              .toList();
+    }
+    if (files.isEmpty()) {
+      throw new ApiException(ErrorKind.REFUSED, "there is nothing to damage in " + directory);
+    }
+    Path file = random.nextBoolean() ? files.getLast() : files.get(random.nextInt(files.size()));
+    byte[] bytes = Files.readAllBytes(file);
+    int at = random.nextInt(written(bytes));
+    switch (this) {
+      case BITROT -> bytes[at] = (byte) (bytes[at] ^ (1 << random.nextInt(Byte.SIZE)));
+      case TRUNCATE -> bytes = Arrays.copyOf(bytes, at);
+    }
+    Files.write(file, bytes);
+  }
+
+  /** A log ends in zeros that wait for entries: nobody would miss those. */
+  private static int written(byte[] bytes) {
+    int length = bytes.length;
+    while (length > 1 && bytes[length - 1] == 0) {
+      length--;
+    }
+    return length;
+  }
+
+  private static long size(Path file) {
+    return file.toFile().length();
+  }
+}

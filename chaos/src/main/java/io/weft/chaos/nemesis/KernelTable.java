@@ -1,0 +1,100 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.EndpointView;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Entries that an agent keeps in the kernel, as iproute2 lists and deletes them. */
+enum KernelTable {
+  FDB(
+      "forwarding entries",
+      "bridge fdb show | grep ' dev wfx[0-9]* dst '",
+      "bridge fdb del $1 dev $3 dst $5 self"),
+  NEIGHBOURS(
+      "neighbours",
+      "ip neigh show nud permanent | grep ' dev wfx[0-9]* '",
+      "ip neigh del $1 dev $3"),
+  SAS(
+      "kernel driver's security associations",
+      "ip -o xfrm state | grep 'proto esp'",
+      "ip xfrm state flush"),
+  POLICIES(
+      "kernel driver's IPsec policies",
+      "ip -o xfrm policy | grep 'proto esp'",
+      "ip xfrm policy flush");
+
+  private final String words;
+  private final String list;
+  private final String delete;
+
+  KernelTable(String words, String list, String delete) {
+    this.words = words;
+    this.list = list;
+    this.delete = delete;
+  }
+
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** What the entries are called. */
+  String words() {
+    return words;
+  }
+
+  /** Those are by peer and go all at once; the others are by endpoint and go one by one. */
+  boolean isOfIpsec() {
+    return this == SAS || this == POLICIES;
+  }
+
+  boolean hasAny(LiveCluster cluster, String host) {
+    return cluster.run(host, list);
+  }
+
+  /** Deletes all; whether the kernel said of any that it was there and is gone. */
+  boolean empty(LiveCluster cluster, String host) {
+    String each =
+        """
+        all=$(%s) || exit
+        code=1
+        while read -r one; do set -- $one; %s && code=0; done <<<"$all"
+        exit $code
+        """
+            .formatted(list, delete);
+    return cluster.run(host, isOfIpsec() ? list + " && " + delete : each);
+  }
+
+  /** Whether it has what the host needs now. */
+  boolean isWhole(LiveCluster cluster, String host) {
+    String checks =
+        needed(cluster, host)
+            .map(text -> " && grep -qwF '" + text + "' <<<\"$all\"")
+            .collect(Collectors.joining());
+    return cluster.run(host, "all=$(" + list + "); true" + checks);
+  }
+
+  /** Texts that the list must hold. */
+  private Stream<String> needed(LiveCluster cluster, String host) {
+    return switch (this) {
+      case FDB, NEIGHBOURS -> remote(cluster.client(host)).map(EndpointView::mac);
+      case SAS ->
+          cluster.hosts().stream()
+              .map(cluster::address)
+              .flatMap(address -> Stream.of("src " + address, "dst " + address));
+      case POLICIES -> Stream.of("dir in", "dir out");
+    };
+  }
+
+  /** Others' endpoints in the networks in which this host has some. */
+  private static Stream<EndpointView> remote(ApiClient agent) {
+    String self = agent.status().node();
+    List<EndpointView> all = agent.endpoints().endpoints();
+    List<String> networks =
+        all.stream().filter(e -> e.host().equals(self)).map(EndpointView::network).toList();
+    return all.stream().filter(e -> !e.host().equals(self) && networks.contains(e.network()));
+  }
+}

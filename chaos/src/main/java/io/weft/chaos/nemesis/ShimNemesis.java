@@ -1,0 +1,138 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.underlay.Mischief;
+import io.weft.chaos.underlay.Shim;
+import io.weft.chaos.underlay.Volley;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/** Has the packets of some hosts come late, out of order, twice, or again when they are old. */
+record ShimNemesis(Mischief mischief) implements HostsNemesis {
+  /** A busy machine may spoil a volley, but not so many. */
+  private static final int VOLLEYS = 10;
+
+  /** What all other shims may add to a datagram's way. */
+  private static final int SLACK_MILLIS = 300;
+
+  @Override
+  public String name() {
+    return mischief.name().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public String description() {
+    return switch (mischief) {
+          case DELAY -> "hold for 50 to 150 ms all packets to";
+          case REORDER -> "let others overtake a third of the packets to";
+          case DUPLICATE -> "send twice a third of the packets of";
+          case REPLAY -> "send again, a second later and when all else is lifted, the datagrams of";
+        }
+        + " one host, the leader, a minority, a majority or all";
+  }
+
+  @Override
+  public List<Victims> victims() {
+    return List.of(Victims.values());
+  }
+
+  @Override
+  public Turn turn() {
+    return Turn.WIRES;
+  }
+
+  @Override
+  public Disturbance draw(
+      LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
+    int millis =
+        switch (mischief) {
+          case DELAY -> random.nextInt(50, 151);
+          case REORDER, DUPLICATE -> random.nextInt(10, 41);
+          case REPLAY -> random.nextInt(800, 1_201);
+        };
+    return new Meddling(cluster, victims, hosts, millis, random.nextLong());
+  }
+
+  private final class Meddling implements Disturbance {
+    private final LiveCluster cluster;
+    private final Victims victims;
+    private final List<String> hosts;
+    private final int millis;
+    private final SplittableRandom random;
+    private final List<Shim> shims = new ArrayList<>();
+
+    Meddling(LiveCluster cluster, Victims victims, List<String> hosts, int millis, long seed) {
+      this.cluster = cluster;
+      this.victims = victims;
+      this.hosts = hosts;
+      this.millis = millis;
+      this.random = new SplittableRandom(seed);
+    }
+
+    @Override
+    public String kind() {
+      return name() + "-" + victims.word();
+    }
+
+    @Override
+    public Act act() {
+      return Act.on(name(), hosts).with("millis", millis).with("means", Shim.MEANS);
+    }
+
+    @Override
+    public Act end() {
+      return Act.on(name() + "-ends", hosts);
+    }
+
+    @Override
+    public boolean leavesMajority() {
+      return true;
+    }
+
+    @Override
+    public void strike() {
+      hosts.forEach(
+          host -> shims.add(new Shim(cluster.network(host), mischief, millis, random.split())));
+    }
+
+    @Override
+    public void prove() {
+      hosts.forEach(host -> expect(host, true));
+    }
+
+    @Override
+    public void lift() {
+      shims.forEach(Shim::close);
+    }
+
+    /** Only now: one shim leaves marks like those of another. */
+    @Override
+    public void awaitMended() {
+      hosts.forEach(host -> expect(host, false));
+    }
+
+    private void expect(String host, boolean disturbed) {
+      List<String> all = cluster.hosts();
+      String other = all.get((all.indexOf(host) + 1) % all.size());
+      String from = mischief.copies() ? host : other;
+      String to = mischief.copies() ? other : host;
+      for (int i = 0; i < VOLLEYS; i++) {
+        Volley volley =
+            Volley.between(
+                cluster, from, to, millis + SLACK_MILLIS, sofar -> sofar.shows(mischief, millis));
+        if (!volley.arrivals().isEmpty() && volley.shows(mischief, millis) == disturbed) {
+          return;
+        }
+      }
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "'%s' %s between %s and %s"
+              .formatted(name(), disturbed ? "did not take hold" : "has not ended", from, to));
+    }
+  }
+}

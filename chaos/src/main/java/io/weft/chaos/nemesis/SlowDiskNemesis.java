@@ -1,0 +1,142 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Has the disks of some hosts stall again and again, with a moment between in which they work. */
+final class SlowDiskNemesis implements HostsNemesis {
+  private static final int LEAST_MILLIS = 300;
+  private static final int MOST_MILLIS = 2_000;
+  private static final int BETWEEN_MILLIS = 20;
+
+  /** Of so many writes one meets the beginning of a stall, or none. */
+  private static final int WRITES = 500;
+
+  @Override
+  public String name() {
+    return "slow";
+  }
+
+  @Override
+  public String description() {
+    return "the disk of one host, the leader, a minority, a majority or all stalls again and again,"
+        + " for 0.3 to 2 s";
+  }
+
+  @Override
+  public List<Victims> victims() {
+    return List.of(Victims.values());
+  }
+
+  @Override
+  public Outfit needs() {
+    return Outfit.of(Outfit.Part.DISKS);
+  }
+
+  @Override
+  public boolean stacks() {
+    return false;
+  }
+
+  @Override
+  public Disturbance draw(
+      LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
+    return new Stalls(cluster, victims, hosts, random.nextInt(LEAST_MILLIS, MOST_MILLIS));
+  }
+
+  private static final class Stalls implements Disturbance {
+    private final LiveCluster cluster;
+    private final Victims victims;
+    private final List<String> hosts;
+    private final List<String> voters;
+    private final int millis;
+    private @Nullable CompletableFuture<Void> stalling;
+    private volatile boolean lifted;
+
+    Stalls(LiveCluster cluster, Victims victims, List<String> hosts, int millis) {
+      this.cluster = cluster;
+      this.victims = victims;
+      this.hosts = hosts;
+      this.voters = Victims.voters(cluster);
+      this.millis = millis;
+    }
+
+    @Override
+    public String kind() {
+      return "slow-" + victims.word();
+    }
+
+    @Override
+    public Act act() {
+      return Act.on("disk-slow", hosts).with("millis", millis).with("means", "fsfreeze");
+    }
+
+    @Override
+    public Act end() {
+      return Act.on("disk-fast", hosts);
+    }
+
+    @Override
+    public boolean leavesMajority() {
+      return Victims.leaveMajority(voters, hosts);
+    }
+
+    @Override
+    public void strike() {
+      stalling =
+          CompletableFuture.runAsync(
+              this::stall, Thread.ofPlatform().name("chaos-stall").daemon()::start);
+    }
+
+    private void stall() {
+      while (!lifted) {
+        cluster.stallDisks(hosts, millis);
+        Pause.millis(BETWEEN_MILLIS);
+      }
+    }
+
+    @Override
+    public void prove() {
+      hosts.forEach(host -> expect(host, true));
+    }
+
+    @Override
+    public void lift() {
+      lifted = true;
+      if (stalling != null) {
+        stalling.join();
+      }
+      hosts.forEach(host -> expect(host, false));
+    }
+
+    private void expect(String host, boolean slow) {
+      for (int i = 0; i < WRITES; i++) {
+        if ((writeMillis(host) >= millis / 2) == slow) {
+          return;
+        }
+        Pause.millis(BETWEEN_MILLIS);
+      }
+      throw new ApiException(
+          ErrorKind.REFUSED, "the disk of " + host + (slow ? " is not slow" : " is still slow"));
+    }
+
+    private long writeMillis(String host) {
+      long beganNanos = System.nanoTime();
+      try {
+        Files.delete(Files.writeString(cluster.data(host).resolve("how-slow"), "?"));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return (System.nanoTime() - beganNanos) / 1_000_000;
+    }
+  }
+}

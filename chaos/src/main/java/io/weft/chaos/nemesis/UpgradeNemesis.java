@@ -1,0 +1,151 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the hosts, one after the other, from another build to this one, and the next time back.
+ * While the fault holds both builds run side by side.
+ *
+ * @param launcher the other build's {@code weft}, with which the cluster comes up
+ */
+record UpgradeNemesis(String launcher) implements Nemesis {
+  /**
+   * From what the command line names.
+   *
+   * @throws ApiException of kind USAGE when that is no program
+   */
+  static UpgradeNemesis from(String launcher) {
+    if (!Files.isRegularFile(Path.of(launcher)) || !Files.isExecutable(Path.of(launcher))) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "'upgrade:%s' names no program: give the 'weft' of another build, as in upgrade:/usr/local/bin/weft"
+              .formatted(launcher));
+    }
+    return new UpgradeNemesis(launcher);
+  }
+
+  @Override
+  public String name() {
+    return "upgrade";
+  }
+
+  @Override
+  public String description() {
+    return "upgrade:PATH takes one host after the other from the 'weft' at PATH to this one,"
+        + " and the next time back";
+  }
+
+  @Override
+  public List<String> targets() {
+    return List.of(launcher);
+  }
+
+  @Override
+  public Outfit needs() {
+    return new Outfit(Set.of(), Path.of(launcher));
+  }
+
+  @Override
+  public Turn turn() {
+    return Turn.BUILDS;
+  }
+
+  @Override
+  public Disturbance draw(LiveCluster cluster, String target, RandomGenerator random) {
+    List<String> hosts = cluster.hosts();
+    List<String> early = Victims.some(hosts, random.nextInt(1, hosts.size()), random);
+    return new Change(
+        cluster, early, runsThisBuild(cluster, hosts.getFirst()) ? Path.of(launcher) : null);
+  }
+
+  /** By its class path: two builds may well say the same version. */
+  private static boolean runsThisBuild(LiveCluster cluster, String host) {
+    try {
+      return Files.readString(cluster.process(host).resolve("cmdline"))
+          .contains("\0" + System.getProperty("java.class.path") + "\0");
+    } catch (IOException e) {
+      throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " does not run", e);
+    }
+  }
+
+  /**
+   * All go to one build.
+   *
+   * @param early those that do before the fault is lifted
+   * @param build null for this one
+   */
+  private record Change(LiveCluster cluster, List<String> early, @Nullable Path build)
+      implements Disturbance {
+    @Override
+    public String kind() {
+      return build == null ? "upgrade" : "downgrade";
+    }
+
+    @Override
+    public Act act() {
+      return Act.on(kind(), cluster.hosts()).with("first", String.join(",", early));
+    }
+
+    @Override
+    public Act end() {
+      return Act.on(kind() + "d", cluster.hosts());
+    }
+
+    @Override
+    public boolean leavesMajority() {
+      return true;
+    }
+
+    @Override
+    public void strike() {
+      early.forEach(this::change);
+    }
+
+    @Override
+    public void prove() {
+      expect(early);
+    }
+
+    @Override
+    public void lift() {
+      cluster.hosts().stream().filter(host -> !early.contains(host)).forEach(this::change);
+      expect(cluster.hosts());
+    }
+
+    @Override
+    public void awaitMended() {
+      Reunion.await(cluster, "the " + kind());
+    }
+
+    private void change(String host) {
+      cluster.terminate(List.of(host));
+      cluster.install(host, build);
+      try {
+        cluster.start(List.of(host));
+      } catch (ApiException e) {
+        throw new StuckException("after the " + kind() + ", " + e.line());
+      }
+    }
+
+    private void expect(List<String> changed) {
+      for (String host : cluster.hosts()) {
+        boolean there = runsThisBuild(cluster, host) == (build == null);
+        if (there != changed.contains(host)) {
+          throw new ApiException(
+              ErrorKind.REFUSED,
+              host + " does not run the build that it should: are the two the same?");
+        }
+      }
+    }
+  }
+}

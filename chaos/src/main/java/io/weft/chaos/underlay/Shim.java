@@ -1,0 +1,143 @@
+package io.weft.chaos.underlay;
+
+import io.weft.chaos.cluster.HostNetwork;
+import io.weft.chaos.underlay.PacketQueue.Packet;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+
+/**
+ * Stands between a host and its wire, and does some mischief to the packets; it loses none
+ * (decision 0048). Should this process end, packets pass as if it had never been there.
+ */
+public final class Shim implements AutoCloseable {
+  /** How a history names the means. */
+  public static final String MEANS = "nfqueue";
+
+  /** Of so many packets one is reordered, or duplicated. */
+  private static final int ONE_IN = 3;
+
+  /** No more copies than these wait for their time. */
+  private static final int MOST_WAITING = 16_384;
+
+  /** The first so many are replayed in the end: the oldest. */
+  private static final int MOST_KEPT = 1_000;
+
+  private static final int IDLE_MILLIS = 50;
+
+  private record Due(long nanos, Packet packet) {}
+
+  private final HostNetwork network;
+  private final Mischief mischief;
+  private final int millis;
+  private final RandomGenerator random;
+  private final PacketQueue queue;
+  private final RawSender sender;
+  private final Queue<Due> waiting = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
+  private final List<Packet> kept = new ArrayList<>();
+  private final CompletableFuture<Void> work;
+  private volatile boolean ending;
+
+  /**
+   * One that is at work from now on.
+   *
+   * @param millis the time that the mischief speaks of; above 0
+   * @param random for this one alone
+   * @throws ApiException when this machine cannot queue packets
+   */
+  public Shim(HostNetwork network, Mischief mischief, int millis, RandomGenerator random) {
+    this.network = network;
+    this.mischief = mischief;
+    this.millis = millis;
+    this.random = random;
+    if (!network.run(rule("-A", mischief))) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "packets cannot be queued: install iptables, and load xt_NFQUEUE and xt_policy");
+    }
+    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(network.path()))) {
+      sender = namespace.call(RawSender::new);
+      queue = namespace.call(() -> new PacketQueue(mischief.queue()));
+    }
+    work =
+        CompletableFuture.runAsync(
+            this::forward, Thread.ofPlatform().name("chaos-shim").daemon()::start);
+  }
+
+  private static String rule(String verb, Mischief mischief) {
+    return "iptables -w -t mangle %s %s -m mark ! --mark %d -j NFQUEUE --queue-num %d --queue-bypass"
+        .formatted(verb, mischief.match(), RawSender.MARK, mischief.queue());
+  }
+
+  private void forward() {
+    try (queue;
+        sender) {
+      boolean drained = false;
+      while (!drained) {
+        boolean last = ending;
+        List<Packet> come = queue.take(waitMillis());
+        come.forEach(this::meet);
+        while (!waiting.isEmpty() && waiting.element().nanos() <= System.nanoTime()) {
+          pass(waiting.remove().packet());
+        }
+        drained = last && come.isEmpty() && waiting.isEmpty();
+      }
+      for (Packet old : kept) {
+        pass(old);
+        // All at once would overrun the receiver's socket, and that is loss.
+        queue.take(1).forEach(queue::release);
+      }
+    }
+  }
+
+  private int waitMillis() {
+    Due next = waiting.peek();
+    return next == null
+        ? IDLE_MILLIS
+        : Math.clamp(Math.ceilDiv(next.nanos() - System.nanoTime(), 1_000_000), 0, IDLE_MILLIS);
+  }
+
+  private void meet(Packet packet) {
+    int afterMillis =
+        switch (mischief) {
+          case DELAY, REPLAY -> millis;
+          case REORDER, DUPLICATE -> random.nextInt(ONE_IN) == 0 ? 1 + random.nextInt(millis) : 0;
+        };
+    boolean struck = afterMillis > 0 && waiting.size() < MOST_WAITING;
+    if (struck) {
+      waiting.add(new Due(System.nanoTime() + afterMillis * 1_000_000L, packet));
+    }
+    if (!struck || mischief.copies()) {
+      queue.release(packet);
+    }
+    if (mischief == Mischief.REPLAY && kept.size() < MOST_KEPT) {
+      kept.add(packet);
+    }
+  }
+
+  private void pass(Packet packet) {
+    if (mischief.copies()) {
+      sender.send(packet.bytes());
+    } else {
+      queue.release(packet);
+    }
+  }
+
+  /** Takes no more packets, and returns when all that it has are on their way. */
+  @Override
+  public void close() {
+    if (!network.run(rule("-D", mischief))) {
+      throw new ApiException(ErrorKind.REFUSED, "iptables does not give up the shim's rule");
+    }
+    ending = true;
+    work.join();
+  }
+}
