@@ -1,5 +1,6 @@
 package io.weft.chaos;
 
+import io.weft.chaos.cluster.Outfit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.cluster.LabCluster;
@@ -29,7 +30,9 @@ final class LabChaosTest {
   @BeforeAll
   static void build() {
     Needs.netns();
-    cluster = LabCluster.up(NAME, HOSTS, Lab.canHaveClocks());
+    Outfit clocks = Lab.canHaveClocks() ? Outfit.of(Outfit.Part.CLOCKS) : Outfit.PLAIN;
+    Outfit disks = Needs.hasDisks() ? Outfit.of(Outfit.Part.DISKS) : Outfit.PLAIN;
+    cluster = LabCluster.up(NAME, HOSTS, clocks.and(disks));
   }
 
   @AfterAll
@@ -50,6 +53,8 @@ final class LabChaosTest {
     "members, rotate+full, 1",
     "watch, roll, 1",
     "names, replace, 1",
+    "names, slow:one+powercut:one, 1",
+    "traffic, delay:one+reorder:one+duplicate:one+replay:one+fdb+neighbours, 1",
     "addresses, clock, 1",
     "traffic, 'sabotage,renumber,loss,bitrot,stop', 2"
   })
@@ -58,6 +63,9 @@ final class LabChaosTest {
     if (nemesis.equals("clock")) {
       Needs.clocks();
     }
+    if (nemesis.contains("powercut")) {
+Needs.disks();
+}
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);
   }
 }

@@ -43,6 +43,18 @@ final class Needs {
     }
   }
 
+  /** Whether a lab's hosts can have disks of their own. */
+  static boolean hasDisks() {
+    return Files.isWritable(Path.of("/dev/loop-control")) && Files.exists(Path.of("/sbin/mkfs.ext4"));
+  }
+
+  /** Disks of their own for a lab's hosts. */
+  static void disks() {
+    if (!hasDisks()) {
+      missing("disks", "there are no loop devices, or the package e2fsprogs is missing");
+    }
+  }
+
   static void missing(String word, String reason) {
     String required = System.getenv().getOrDefault("WEFT_REQUIRE", "");
     if (Arrays.asList(required.split(",", -1)).contains(word)) {

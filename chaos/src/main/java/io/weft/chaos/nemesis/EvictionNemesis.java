@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  */
 final class EvictionNemesis implements HostsNemesis {
   /** Of the network and of its only block: who wants an address needs that one. */
-  private static final int PREFIX = 29;
+  private static final int PREFIX = 28;
 
   @Override
   public String name() {
@@ -57,8 +57,8 @@ final class EvictionNemesis implements HostsNemesis {
         Victims.voters(cluster).stream().filter(one -> !one.equals(host)).toList();
     String heir = Victims.some(others, 1, random).getFirst();
     // Of the range for tests (RFC 2544), which no workload has; the last one may still rest.
-    int number = random.nextInt(1 << 13);
-    String subnet = "198.18.%d.%d/%d".formatted(number / 32, number % 32 * 8, PREFIX);
+    int number = random.nextInt(1 << 12);
+    String subnet = "198.18.%d.%d/%d".formatted(number / 16, number % 16 * 16, PREFIX);
     String network = "evict" + number;
     cluster
         .client(host)

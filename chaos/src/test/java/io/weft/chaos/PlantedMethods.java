@@ -1,0 +1,21 @@
+package io.weft.chaos;
+
+import java.util.List;
+import java.util.Collection;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.VxlanSpec;
+
+/** What agents with a planted fault run in place of their own methods. */
+public final class PlantedMethods {
+  private PlantedMethods() {}
+
+  /** Of a tunnel's inbound associations only the newest. */
+  public static <T> List<T> copyOf(Collection<T> all) {
+    return all.stream().skip(Math.max(0, all.size() - 1)).toList();
+  }
+
+  /** In the host's namespace, where nothing keeps its frames from the wire (decision 0003). */
+  public static void createInside(Kernel host, VxlanSpec spec) {
+    host.createVxlan(spec);
+  }
+}
