@@ -18,5 +18,14 @@ public final class AddressCalls {
    */
   public static final String READ = "addresses";
 
+  /** Which endpoints a host shows, at any time: answers {@code {"observer","ids":[]}}. */
+  public static final String SHOWN = "endpoints";
+
+  /**
+   * The registry's leases, at any time and not stale: answers {@code {"observer","leases":[]}},
+   * each with its {@code "fence"}.
+   */
+  public static final String LEASES = "leases";
+
   private AddressCalls() {}
 }

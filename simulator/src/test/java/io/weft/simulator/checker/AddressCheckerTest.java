@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.simulator.checker.Verdict.Outcome;
 import io.weft.simulator.history.HistoryRecorder;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,76 @@ class AddressCheckerTest {
         json(
             "{'network':'n','observer':'%s','endpoints':[%s],'leases':[%s]}"
                 .formatted(observer, String.join(",", endpoints), leases)));
+  }
+
+  private void shows(String observer, String ids) {
+    recorder.invoke("reader", "endpoints", null);
+    recorder.ok(
+        "reader", "endpoints", json("{'observer':'%s','ids':[%s]}".formatted(observer, ids)));
+  }
+
+  private static JsonNode lease(String holder, int fence, String state) {
+    return json(
+        "{'observer':'o','leases':[{'network':'n','block':'x','holder':'%s','fence':%d,'state':'%s'}]}"
+            .formatted(holder, fence, state));
+  }
+
+  private void leased(String holder, int fence, String state) {
+    recorder.invoke("reader", "leases", null);
+    recorder.ok("reader", "leases", lease(holder, fence, state));
+  }
+
+  private List<String> brokenFences() {
+    return new FenceChecker()
+        .check(recorder.history()).violations().stream().map(Verdict.Violation::invariant).toList();
+  }
+
+  @Test
+  void anEndpointThatComesLateIsStaleAndOneThatGoesAgainIsLost() {
+    attach("e1", "10.0.0.1", "a");
+    shows("a", "'e1'");
+    shows("b", "");
+    shows("b", "'e1'");
+    assertThat(new SetFullChecker().check(recorder.history()).outcome()).isEqualTo(Outcome.VALID);
+    assertThat(SetFullChecker.fates(recorder.history()))
+        .containsExactly(new SetFullChecker.Fate("e1", 2, 3, List.of()));
+
+    shows("a", "");
+    assertThat(new SetFullChecker().check(recorder.history()).violations())
+        .extracting(Verdict.Violation::detail)
+        .containsExactly("e1 was acknowledged and is lost at a");
+  }
+
+  @Test
+  void anEndpointIsNotDueInAReadThatBeganBeforeItNorAfterItsDetaching() {
+    recorder.invoke("slow", "endpoints", null);
+    attach("e1", "10.0.0.1", "a");
+    recorder.ok("slow", "endpoints", json("{'observer':'b','ids':[]}"));
+    detach("e1");
+    shows("a", "");
+    assertThat(SetFullChecker.fates(recorder.history())).isEmpty();
+  }
+
+  @Test
+  void aBlockChangesHandsUnderAHigherFenceWhichOnlyASlowReadMayMiss() {
+    recorder.invoke("slow", "leases", null);
+    leased("a", 1, "held");
+    leased("a", 1, "fenced");
+    leased("b", 2, "held");
+    recorder.ok("slow", "leases", lease("a", 1, "held"));
+    assertThat(brokenFences()).isEmpty();
+
+    leased("a", 1, "held");
+    assertThat(brokenFences()).containsExactly("INV-IPAM-2");
+  }
+
+  @Test
+  void aFenceHasOneHolderAndIsNotHeldAgainOnceItHasEnded() {
+    leased("a", 1, "held");
+    leased("b", 1, "held");
+    leased("b", 2, "fenced");
+    leased("b", 2, "held");
+    assertThat(brokenFences()).containsExactly("INV-IPAM-1", "INV-IPAM-2");
   }
 
   private void assertInvalid(String invariant, String detail) {

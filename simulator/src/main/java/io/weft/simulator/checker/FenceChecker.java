@@ -1,0 +1,83 @@
+package io.weft.simulator.checker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.simulator.history.AddressCalls;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Whether blocks change hands under fences only.
+ *
+ * <ul>
+ *   <li>INV-IPAM-1: under one fence a block has one holder, whoever is asked and when.
+ *   <li>INV-IPAM-2: no read shows a block under a lower fence than one that was over when it began,
+ *       nor as held under a fence that was seen to have ended.
+ * </ul>
+ */
+public final class FenceChecker implements Checker {
+  private record Lease(long fence, boolean ended) {}
+
+  private static final Comparator<Lease> AGE =
+      Comparator.comparingLong(Lease::fence).thenComparing(Lease::ended);
+
+  @Override
+  public String name() {
+    return "fences";
+  }
+
+  @Override
+  public Verdict check(List<Operation> history) {
+    List<Verdict.Violation> violations = new ArrayList<>();
+    Set<String> said = new TreeSet<>();
+    Map<String, String> holders = new TreeMap<>();
+    Map<String, Lease> newest = new TreeMap<>();
+    Map<String, Map<String, Lease>> knownWhenAsked = new TreeMap<>();
+    long judged = 0;
+    for (Operation line : history) {
+      JsonNode value = line.value();
+      if (!line.f().equals(AddressCalls.LEASES)) {
+        continue;
+      }
+      if (line.type() == OperationType.INVOKE) {
+        knownWhenAsked.put(line.process(), new TreeMap<>(newest));
+        continue;
+      }
+      Map<String, Lease> known = knownWhenAsked.remove(line.process());
+      if (value == null || known == null) {
+        continue;
+      }
+      judged++;
+      for (JsonNode shown : value.path("leases")) {
+        String block = shown.path("network").asText() + " " + shown.path("block").asText();
+        String holder = shown.path("holder").asText();
+        Lease lease =
+            new Lease(shown.path("fence").asLong(), !shown.path("state").asText().equals("held"));
+        String name = block + " under fence " + lease.fence();
+        String other = lease.ended() ? null : holders.putIfAbsent(name, holder);
+        if (other != null && !other.equals(holder) && said.add(name)) {
+          violations.add(
+              new Verdict.Violation(
+                  "INV-IPAM-1",
+                  line.timeNanos(),
+                  name + " is held by " + other + " and by " + holder));
+        }
+        if (AGE.compare(lease, known.getOrDefault(block, lease)) < 0 && said.add(name)) {
+          violations.add(
+              new Verdict.Violation(
+                  "INV-IPAM-2",
+                  line.timeNanos(),
+                  value.path("observer").asText() + " shows " + name + ", which was over"));
+        }
+        newest.merge(block, lease, (a, b) -> AGE.compare(a, b) < 0 ? b : a);
+      }
+    }
+    return Verdict.of(name(), violations, List.of(), judged);
+  }
+}

@@ -1,0 +1,103 @@
+package io.weft.simulator.checker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.simulator.history.AddressCalls;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * INV-SYN-1 for the set of one network's endpoints, after Jepsen's set-full. An endpoint is due in
+ * each read that begins after its attaching was acknowledged and ends before its detaching is asked
+ * for. It is <em>lost</em> if it is due in some host's last read and missing there, and else
+ * <em>stale</em> if any read missed it. Gossip promises no more than that all arrives in the end:
+ * only a loss is a violation.
+ */
+public final class SetFullChecker implements Checker {
+  /**
+   * What came of one endpoint that was due in some read.
+   *
+   * @param unstableNanos from its acknowledgement to the beginning of the last read that missed it:
+   *     its latency to stable; 0 if none did
+   * @param lostAt the hosts whose last read missed it
+   */
+  public record Fate(String id, long acknowledgedNanos, long unstableNanos, List<String> lostAt) {
+    /** Whether it was missed for a time only. */
+    public boolean stale() {
+      return unstableNanos > 0 && lostAt.isEmpty();
+    }
+  }
+
+  @Override
+  public String name() {
+    return "set-full";
+  }
+
+  @Override
+  public Verdict check(List<Operation> history) {
+    List<Verdict.Violation> violations = new ArrayList<>();
+    for (Fate fate : fates(history)) {
+      if (!fate.lostAt().isEmpty()) {
+        violations.add(
+            new Verdict.Violation(
+                "INV-SYN-1",
+                fate.acknowledgedNanos() + fate.unstableNanos(),
+                fate.id()
+                    + " was acknowledged and is lost at "
+                    + String.join(", ", fate.lostAt())));
+      }
+    }
+    violations.sort(Comparator.comparingLong(Verdict.Violation::timeNanos));
+    long reads =
+        history.stream().filter(line -> is(line, OperationType.OK, AddressCalls.SHOWN)).count();
+    return Verdict.of(name(), violations, List.of(), reads);
+  }
+
+  /** Of all endpoints, by id. */
+  public static List<Fate> fates(List<Operation> history) {
+    Map<String, Long> began = new TreeMap<>();
+    Map<String, Long> acknowledged = new TreeMap<>();
+    Map<String, Long> live = new TreeMap<>();
+    Map<String, Long> unstable = new TreeMap<>();
+    Map<String, Set<String>> lastMissed = new TreeMap<>();
+    for (Operation line : history) {
+      JsonNode value = line.value();
+      if (is(line, OperationType.INVOKE, AddressCalls.SHOWN)) {
+        began.put(line.process(), line.timeNanos());
+      } else if (value != null && is(line, OperationType.OK, AddressCalls.ATTACH)) {
+        acknowledged.put(value.path("id").asText(), line.timeNanos());
+        live.put(value.path("id").asText(), line.timeNanos());
+      } else if (value != null && is(line, OperationType.INVOKE, AddressCalls.DETACH)) {
+        live.remove(value.path("id").asText());
+      } else if (value != null && is(line, OperationType.OK, AddressCalls.SHOWN)) {
+        long readNanos = began.getOrDefault(line.process(), 0L);
+        Map<String, Long> missed = new TreeMap<>(live);
+        missed.values().removeIf(since -> since >= readNanos);
+        missed.keySet().forEach(id -> unstable.putIfAbsent(id, 0L));
+        value.path("ids").forEach(id -> missed.remove(id.asText()));
+        missed.forEach((id, since) -> unstable.merge(id, readNanos - since, Math::max));
+        lastMissed.put(value.path("observer").asText(), missed.keySet());
+      }
+    }
+    List<Fate> fates = new ArrayList<>();
+    unstable.forEach(
+        (id, nanos) -> {
+          List<String> lostAt =
+              lastMissed.entrySet().stream()
+                  .filter(host -> host.getValue().contains(id))
+                  .map(Map.Entry::getKey)
+                  .toList();
+          fates.add(new Fate(id, acknowledged.getOrDefault(id, 0L), nanos, lostAt));
+        });
+    return fates;
+  }
+
+  private static boolean is(Operation line, OperationType type, String f) {
+    return line.type() == type && line.f().equals(f);
+  }
+}
