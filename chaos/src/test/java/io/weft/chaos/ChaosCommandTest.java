@@ -61,6 +61,13 @@ class ChaosCommandTest {
   }
 
   @Test
+  void aHoldIsATimeOrARangeWithTheShorterFirst() {
+    assertThat(weft("chaos", "run", "--hold", "9s..2s")).isEqualTo(2);
+    assertThat(weft("chaos", "run", "--hold", "1s..")).isEqualTo(2);
+    assertThat(err.toString()).contains("write the shorter time first", "is not a duration");
+  }
+
+  @Test
   void aMatrixIsSummedUpAndNotGoneOnWithByAnotherPlan() throws IOException {
     Path run = Files.createDirectories(dir.resolve("names").resolve("kill-one"));
     Files.writeString(
@@ -78,7 +85,8 @@ class ChaosCommandTest {
                 "chaos", "matrix", "--dir", matrix, "--workload", "names", "--nemesis", "kill:one"))
         .isEqualTo(2);
     assertThat(err.toString())
-        .contains("was begun with --backend lab --nodes 5 --rounds 9 and another --seed");
+        .contains(
+            "was begun with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --rounds 9 and another --seed");
   }
 
   /** A network that was made, acknowledged, and is gone after the heal, in the second part. */

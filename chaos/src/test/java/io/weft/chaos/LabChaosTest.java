@@ -48,6 +48,7 @@ final class LabChaosTest {
 
   @ParameterizedTest
   @CsvSource({
+    "rotation, none, 1",
     "names, 'kill,partition', 3",
     "addresses, pause+kill, 1",
     "members, rotate+full, 1",

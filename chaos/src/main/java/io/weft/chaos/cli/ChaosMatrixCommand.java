@@ -1,6 +1,7 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.cluster.Outfit;
+import java.util.Objects;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Nemesis;
@@ -14,6 +15,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputFormat;
 import io.weft.node.cli.OutputOption;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +33,8 @@ import picocli.CommandLine.Option;
       "Do some rounds of each workload with each nemesis, aimed at each of its targets.",
       "What the folder holds already is not done again: call it until nothing is left. Where a round"
           + " did not hold, no more are done: remove that folder to have it tried again.",
-      "Exit code 0: all held so far; 1: something did not; 5: something could not be done."
+      "Several of the same command may run at once: each takes what no other has.",
+      "Exit code 0: all held so far; 1: something did not; 5: something could not be done or judged."
     },
     footer = {
       "",
@@ -80,7 +83,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       paramLabel = "T[..T]",
       converter = HoldConverter.class,
       description = HoldConverter.HELP)
-  private Hold hold = Hold.DEFAULT;
+  private @Nullable Hold hold;
 
   @Option(
       names = "--rate",
@@ -109,41 +112,50 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     List<Cell> cells = cells();
     backend.check(hosts, outfit());
     MatrixFolder matrix = new MatrixFolder(directory);
-    matrix.check();
-    List<RunFolder> folders = new ArrayList<>();
-    for (Cell cell : cells) {
-      folders.add(matrix.run(plan(cell)));
-    }
+    List<RunFolder> folders = matrix.begin(cells.stream().map(this::plan).toList());
     MatrixView before = MatrixView.of(folders, List.of());
     if (output.format() == OutputFormat.table) {
       output.out().printf("%d combinations, %d rounds left%n", cells.size(), before.left());
       output.out().flush();
     }
     List<String> errors = new ArrayList<>();
+    boolean shared = false;
     try (Stages stages = new Stages()) {
       for (RunFolder folder : folders) {
-        RunSummary sofar = folder.summary();
-        if (sofar.ok() && sofar.rounds() < rounds && untilNanos - System.nanoTime() > 0) {
-          try {
-            stages.now().run(folder, untilNanos, _ -> {});
-            show(folder.summary());
-          } catch (RuntimeException | IOException e) {
-            errors.add(folder.path() + ": " + e.getMessage());
-            output.err().println("weft: " + errors.getLast());
-            stages.end();
-          }
-          if (!folder.summary().ok()) {
-            stages.end(); // what is broken there may stay so
+        try (Closeable claim = folder.claim()) {
+          if (claim == null) {
+            shared = true;
+          } else if (untilNanos - System.nanoTime() > 0) {
+            goOn(folder, stages, errors);
           }
         }
       }
     }
+    matrix.draw();
     MatrixView all = MatrixView.of(folders, errors);
-    if (errors.isEmpty() && all.done() == before.done() && all.left() > 0) {
+    if (!shared && errors.isEmpty() && all.done() == before.done() && all.left() > 0) {
       throw new ApiException(ErrorKind.REFUSED, TimeLimitOption.TOO_SHORT);
     }
     output.print(all, all::text);
     return all.exitCode();
+  }
+
+  private void goOn(RunFolder folder, Stages stages, List<String> errors) throws IOException {
+    RunSummary sofar = folder.summary();
+    if (!sofar.ok() || sofar.rounds() >= rounds) {
+      return;
+    }
+    try {
+      stages.now().run(folder, timeLimit.untilNanos(), _ -> {});
+      show(folder.summary());
+    } catch (RuntimeException | IOException e) {
+      errors.add(folder.path() + ": " + e.getMessage());
+      output.err().println("weft: " + errors.getLast());
+      stages.end();
+    }
+    if (!folder.summary().ok()) {
+      stages.end(); // what is broken there may stay so
+    }
   }
 
   /** One cluster after the other, each made when it is asked for. */
@@ -218,7 +230,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     String nemesis = cell.aim().name();
     // Each draws for itself, and the same in each part.
     long own = seed + Integer.toUnsignedLong((workload + " " + nemesis).hashCode());
-    return new RunPlan(backend.name(), workload, nemesis, hosts, rounds, rate, own, hold);
+    return new RunPlan(backend.name(), workload, nemesis, hosts, rounds, rate, own, Objects.requireNonNullElse(hold, Hold.of(cell.workload(), hosts)));
   }
 
   private void show(RunSummary run) {

@@ -55,6 +55,9 @@ final class ChaosReportCommand implements Callable<Integer> {
       return Exit.of(all.stream().map(Judgement::outcome).toList());
     }
     if (many) {
+      if (Files.isWritable(folder)) {
+        matrix.draw();
+      }
       MatrixView all = MatrixView.of(runs, List.of());
       output.print(all, all::text);
       return all.exitCode();

@@ -13,6 +13,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputFormat;
 import io.weft.node.cli.OutputOption;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -109,6 +110,17 @@ final class ChaosRunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     RunFolder folder = resumed == null ? begin() : resume(resumed);
+    try (Closeable claim = folder.claim()) {
+      if (claim == null) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "another process goes on with " + folder.path() + ": wait for its end");
+      }
+      return run(folder);
+    }
+  }
+
+  private int run(RunFolder folder) throws IOException {
     RunPlan plan = folder.plan();
     Backend where = Backend.valueOf(plan.backend());
     tell(
@@ -128,17 +140,18 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   private RunFolder begin() throws IOException {
     long drawn = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000_000) : seed;
+Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
+int many = Objects.requireNonNullElse(hosts, HOSTS);
     RunPlan plan =
         new RunPlan(
             Objects.requireNonNullElse(backend, Backend.lab).name(),
-            Objects.requireNonNullElse(workload, "names"),
+            clients.name(),
             Objects.requireNonNullElse(nemesis, "kill"),
-            Objects.requireNonNullElse(hosts, HOSTS),
+            many,
             Objects.requireNonNullElse(rounds, ROUNDS),
             Objects.requireNonNullElse(rate, RATE),
             drawn,
-            Objects.requireNonNullElse(hold, Hold.DEFAULT));
-    Workload clients = Workloads.named(plan.workload());
+            Objects.requireNonNullElse(hold, Hold.of(clients, many)));
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
       round.forEach(aim -> aim.check(plan.hosts()));

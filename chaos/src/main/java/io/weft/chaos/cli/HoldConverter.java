@@ -8,7 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Reads "1s..30s", or one time for both ends. */
 final class HoldConverter implements ITypeConverter<Hold> {
   static final String HELP =
-      "For how long faults stay: a time, or a range to draw from, of which the first round takes the longest; default: 1s..30s.";
+      "For how long faults stay: a time, or a range to draw from, of which the first round takes the longest; default: 1s..30s, and for 'members' up to 10s a host and 5s more.";
 
   /** A round is kept in memory until it is judged. */
   private static final long MOST_MILLIS = 3_600_000;

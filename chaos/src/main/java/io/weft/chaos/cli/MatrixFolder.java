@@ -1,5 +1,6 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.run.Page;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.workload.Workload;
@@ -7,14 +8,19 @@ import io.weft.chaos.workload.Workloads;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Where a matrix is kept: a folder a workload, and in it a run's folder a nemesis. */
 record MatrixFolder(Path directory) {
+  private static final String LOCK = ".lock";
+
   /** Whether it is there, and all that it holds is a matrix's. */
   boolean holdsOne() throws IOException {
     List<String> own = Workloads.all().stream().map(Workload::name).toList();
@@ -28,12 +34,45 @@ record MatrixFolder(Path directory) {
    *
    * @throws ApiException of kind USAGE when it is there and holds something else
    */
-  void check() throws IOException {
-    boolean empty = Files.isDirectory(directory) && entries(directory).isEmpty();
-    if (Files.exists(directory) && !empty && !holdsOne()) {
+  private void check() throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    boolean empty =
+        Files.isDirectory(directory)
+            && entries(directory).isEmpty()
+            && !Files.exists(directory.resolve(Page.INDEX.file()));
+    if (!empty && !holdsOne()) {
       throw new ApiException(
           ErrorKind.USAGE, directory + " is there and holds no matrix: name a new --dir");
     }
+  }
+
+  /** The runs of these plans; of several processes, one at a time makes what is missing. */
+  List<RunFolder> begin(List<RunPlan> plans) throws IOException {
+    check();
+    Files.createDirectories(directory);
+    try (FileChannel channel = lockFile();
+        FileLock _ = channel.lock()) {
+      List<RunFolder> runs = new ArrayList<>();
+      for (RunPlan plan : plans) {
+        runs.add(run(plan));
+      }
+      return runs;
+    }
+  }
+
+  /** Draws the page that leads to all runs. */
+  void draw() throws IOException {
+    try (FileChannel channel = lockFile();
+        FileLock _ = channel.lock()) {
+      Page.INDEX.write(directory, MatrixView.of(runs(), List.of()));
+    }
+  }
+
+  private FileChannel lockFile() throws IOException {
+    return FileChannel.open(
+        directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
   /** All that was begun. */
@@ -52,7 +91,7 @@ record MatrixFolder(Path directory) {
    *
    * @throws ApiException of kind USAGE when it was begun by another plan
    */
-  RunFolder run(RunPlan plan) throws IOException {
+  private RunFolder run(RunPlan plan) throws IOException {
     Path path = directory.resolve(plan.workload()).resolve(plan.nemesis().replaceAll("[:/]", "-"));
     if (!Files.exists(path)) {
       return RunFolder.create(path, plan);
@@ -62,11 +101,13 @@ record MatrixFolder(Path directory) {
     if (!begun.withRounds(plan.rounds()).equals(plan) || begun.rounds() > plan.rounds()) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "%s was begun with --backend %s --nodes %d --rounds %d%s: only --rounds may be another, and more; or name another --dir"
+          "%s was begun with --backend %s --nodes %d --rate %s --hold %s --rounds %d%s: only --rounds may be another, and more; or name another --dir"
               .formatted(
                   path,
                   begun.backend(),
                   begun.hosts(),
+                  begun.rate(),
+                  begun.hold().text(),
                   begun.rounds(),
                   begun.seed() == plan.seed() ? "" : " and another --seed"));
     }
@@ -81,7 +122,10 @@ record MatrixFolder(Path directory) {
       return List.of();
     }
     try (Stream<Path> entries = Files.list(directory)) {
-      return entries.sorted().toList();
+      return entries
+          .filter(entry -> !entry.endsWith(LOCK) && !entry.endsWith(Page.INDEX.file()))
+          .sorted()
+          .toList();
     }
   }
 }

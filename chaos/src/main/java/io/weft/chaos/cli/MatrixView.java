@@ -4,16 +4,21 @@ import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunSummary;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.Table;
+import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What the whole came to so far.
  *
  * @param left how many rounds are still to be done; where one did not hold, none are
  * @param errors what could not be done this time, and is tried again the next
+ * @param totals by workload, and last of all together
  */
 record MatrixView(
     int done,
@@ -22,28 +27,70 @@ record MatrixView(
     double seconds,
     boolean ok,
     List<String> errors,
+    Verdict.Outcome outcome,
+    List<Total> totals,
     List<RunSummary> runs) {
+  /**
+   * What some runs come to.
+   *
+   * @param runs those that have done a round
+   * @param seconds that their rounds took; of labs side by side each counts
+   */
+  record Total(
+      String workload,
+      long runs,
+      long rounds,
+      long operations,
+      long faults,
+      long violations,
+      long unjudged,
+      double seconds) {
+    static Total of(String workload, List<RunSummary> runs) {
+      return new Total(
+          workload,
+          runs.stream().filter(run -> run.rounds() > 0).count(),
+          runs.stream().mapToLong(RunSummary::rounds).sum(),
+          runs.stream().mapToLong(RunSummary::calls).sum(),
+          runs.stream().mapToLong(RunSummary::faults).sum(),
+          runs.stream().mapToLong(run -> run.violations().size()).sum(),
+          runs.stream().mapToLong(run -> run.gaps().size()).sum(),
+          runs.stream().mapToDouble(RunSummary::seconds).sum());
+    }
+
+    /** Where no round was done, nothing held. */
+    Verdict.Outcome outcome() {
+      if (violations > 0) {
+        return Verdict.Outcome.INVALID;
+      }
+      return unjudged > 0 || rounds == 0 ? Verdict.Outcome.UNKNOWN : Verdict.Outcome.VALID;
+    }
+  }
+
   static MatrixView of(List<RunFolder> folders, List<String> errors) throws IOException {
     List<RunSummary> runs = new ArrayList<>();
     for (RunFolder folder : folders) {
       runs.add(folder.summary());
     }
+    List<Total> totals = new ArrayList<>();
+    runs.stream()
+        .collect(Collectors.groupingBy(RunSummary::workload, TreeMap::new, Collectors.toList()))
+        .forEach((workload, its) -> totals.add(Total.of(workload, its)));
+    Total all = Total.of("all", runs);
+    totals.add(all);
     return new MatrixView(
-        runs.stream().mapToInt(RunSummary::rounds).sum(),
+        (int) all.rounds(),
         runs.stream().filter(RunSummary::ok).mapToInt(run -> run.wanted() - run.rounds()).sum(),
-        runs.stream().mapToLong(RunSummary::calls).sum(),
-        runs.stream().mapToDouble(RunSummary::seconds).sum(),
-        runs.stream().allMatch(RunSummary::ok),
+        all.operations(),
+        all.seconds(),
+        all.violations() == 0,
         errors,
+        all.outcome(),
+        totals,
         runs);
   }
 
-  /** Where no round was done, nothing held. */
   int exitCode() {
-    if (!ok) {
-      return Exit.VIOLATED;
-    }
-    return errors.isEmpty() && done > 0 ? Exit.HOLDS : ErrorKind.REFUSED.exitCode();
+    return ok && !errors.isEmpty() ? ErrorKind.REFUSED.exitCode() : Exit.of(List.of(outcome));
   }
 
   String text() {
@@ -57,13 +104,38 @@ record MatrixView(
           run.calls(),
           run.violations().isEmpty() ? null : run.violations().size() + ", see " + run.report());
     }
+    Table sums =
+        new Table(
+            "WORKLOAD",
+            "RUNS",
+            "ROUNDS",
+            "OPERATIONS",
+            "FAULTS",
+            "VIOLATIONS",
+            "UNJUDGED",
+            "HOURS");
+    for (Total t : totals) {
+      String hours =
+          String.format(Locale.ROOT, "%.2f", t.seconds() / Duration.ofHours(1).toSeconds());
+      sums.row(
+          t.workload(),
+          t.runs(),
+          t.rounds(),
+          t.operations(),
+          t.faults(),
+          t.violations(),
+          t.unjudged(),
+          hours);
+    }
     return table.format()
+        + "\n"
+        + sums.format()
         + "%d rounds in %.1f hours, %d calls: %s; %d left%n"
             .formatted(
                 done,
                 seconds / Duration.ofHours(1).toSeconds(),
                 calls,
-                !ok ? "VIOLATED" : done > 0 ? "ok" : "nothing done yet",
+                done > 0 ? RunText.word(outcome) : "nothing done yet",
                 left)
         + (errors.isEmpty() ? "" : "%d could not be done, see above%n".formatted(errors.size()));
   }

@@ -1,14 +1,17 @@
 package io.weft.chaos.run;
 
+import io.weft.chaos.workload.Workload;
 import java.util.random.RandomGenerator;
 
 /** For how long a round's faults stay in place once all were seen to hold, in milliseconds. */
 public record Hold(long leastMillis, long mostMillis) {
-  /** From what nobody notices to beyond the bound within which a failure must be declared. */
-  public static final Hold DEFAULT = new Hold(1_000, 30_000);
-
   /** Too short for a failure to be declared; what a plan has that names none. */
   public static final Hold SHORT = new Hold(0, 1_500);
+
+  /** The default: from what nobody notices to what all must have noticed. */
+  public static Hold of(Workload workload, int hosts) {
+    return new Hold(1_000, workload.holdMillis(hosts));
+  }
 
   /** The first round holds for the longest time, so that even a run of one has seen that. */
   long draw(int round, RandomGenerator random) {

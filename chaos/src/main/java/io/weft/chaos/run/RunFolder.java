@@ -9,6 +9,7 @@ import io.weft.simulator.history.HistoryCodec;
 import io.weft.simulator.history.MalformedHistoryException;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a run is kept, written round by round, so that what ends it early loses one round at most:
@@ -36,7 +38,7 @@ public final class RunFolder {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final String PLAN = "run.json";
   private static final String ROUNDS = "rounds.jsonl";
-  private static final String PAGE = "report.html";
+  private static final String LOCK = ".lock";
   private static final String PART = "part-";
   private static final String HISTORY = "history.jsonl";
 
@@ -84,6 +86,21 @@ public final class RunFolder {
   /** Where it is. */
   public Path path() {
     return path;
+  }
+
+  /**
+   * Takes it for this process, until what is returned is closed or the process ends.
+   *
+   * @return null while another process has it
+   */
+  public @Nullable Closeable claim() throws IOException {
+    FileChannel channel =
+        FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (channel.tryLock() == null) {
+      channel.close();
+      return null;
+    }
+    return channel;
   }
 
   /** Has so many rounds done in the end. */
@@ -186,6 +203,6 @@ public final class RunFolder {
 
   /** Draws the page that shows the run so far. */
   public void draw() throws IOException {
-    Files.writeString(path.resolve(PAGE), RunPage.of(summary(), rounds()));
+    Page.REPORT.write(path, RunPage.of(this));
   }
 }

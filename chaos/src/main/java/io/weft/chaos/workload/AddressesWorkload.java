@@ -5,26 +5,27 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Namespace;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.simulator.checker.AddressChecker;
 import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.FenceChecker;
+import io.weft.simulator.checker.SetFullChecker;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,10 +46,10 @@ final class AddressesWorkload implements Workload {
   /** Out of so many questions one is a write to the registry that changes nothing. */
   private static final int IDLE_WRITES = 4;
 
-  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+  /** Of the others one in so many is a read, and of the reads one in so many is of the leases. */
+  private static final int READS = 4;
 
-  /** By cluster and host: all endpoints of a host live in one namespace. */
-  private final Map<LiveCluster, Map<String, Namespace>> namespaces = new ConcurrentHashMap<>();
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   @Override
   public String name() {
@@ -67,21 +68,25 @@ final class AddressesWorkload implements Workload {
 
   @Override
   public List<Checker> checkers() {
-    return List.of(new AddressChecker());
+    return List.of(new AddressChecker(), new SetFullChecker(), new FenceChecker());
+  }
+
+  @Override
+  public SortedMap<String, Long> figures(List<Operation> history) {
+    SortedMap<String, Long> all = new TreeMap<>();
+    for (SetFullChecker.Fate fate : SetFullChecker.fates(history)) {
+      all.merge("endpointsRead", 1L, Long::sum);
+      all.merge("endpointsStale", fate.stale() ? 1L : 0L, Long::sum);
+      all.merge("endpointsLost", fate.lostAt().isEmpty() ? 0L : 1L, Long::sum);
+      all.merge("latencyToStableMillis", fate.unstableNanos() / 1_000_000, Math::max);
+    }
+    return all;
   }
 
   @Override
   public Workload.Round begin(LiveCluster cluster, HistoryRecorder recorder, int number) {
-    Map<String, Namespace> places =
-        namespaces.computeIfAbsent(
-            cluster,
-            _ -> {
-              Map<String, Namespace> made = new TreeMap<>();
-              cluster.hosts().forEach(host -> made.put(host, cluster.newNamespace(host)));
-              return made;
-            });
-    Round round = new Round(cluster, recorder, number, places);
-    round.open();
+    Round round = new Round(cluster, recorder, number);
+    round.network.make(round.reader, HOST_BLOCK);
     return round;
   }
 
@@ -89,9 +94,7 @@ final class AddressesWorkload implements Workload {
     private final LiveCluster cluster;
     private final NetworkCalls calls;
     private final Client reader;
-    private final String network;
-    private final String subnet;
-    private final Map<String, Namespace> places;
+    private final RoundNetwork network;
 
     /** Acknowledged and not to be detached yet: ids by host. */
     private final Map<String, Queue<String>> live = new TreeMap<>();
@@ -99,30 +102,21 @@ final class AddressesWorkload implements Workload {
     /** Acknowledged as detached. */
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
 
-    Round(
-        LiveCluster cluster, HistoryRecorder recorder, int number, Map<String, Namespace> places) {
+    Round(LiveCluster cluster, HistoryRecorder recorder, int number) {
       this.cluster = cluster;
       this.calls = new NetworkCalls(cluster);
       this.reader = new Client(recorder, new Acknowledged(), "reader-" + number);
-      this.network = "a" + number;
-      // Removed networks rest for a while: each round has a subnet of its own.
-      this.subnet = "10.%d.%d.0/24".formatted(64 + number / 256 % 128, number % 256);
-      this.places = places;
+      this.network = new RoundNetwork(cluster);
       cluster.hosts().forEach(host -> live.put(host, new ConcurrentLinkedQueue<>()));
-    }
-
-    void open() {
-      String first = cluster.hosts().getFirst();
-      Insistence.until(
-          "the network of the round is made",
-          () -> calls.create(reader, first, network, subnet, HOST_BLOCK) == OperationType.OK);
-      cluster.hosts().forEach(host -> calls.catchUp(reader, host));
     }
 
     @Override
     public OperationType ask(Client client, String host, RandomGenerator random) {
       if (random.nextInt(IDLE_WRITES) == 0) {
         return calls.writeNothing(client, host);
+      }
+      if (random.nextInt(READS) == 0) {
+        return random.nextInt(READS) == 0 ? calls.readLeases(client, host) : read(client, host);
       }
       Queue<String> endpoints = live.get(host);
       if (endpoints == null) {
@@ -132,22 +126,27 @@ final class AddressesWorkload implements Workload {
       return oldest == null ? attach(client, host, endpoints) : detach(client, host, oldest);
     }
 
+    /** Without a word to the registry, so that a host that is cut off answers, too. */
+    private OperationType read(Client client, String host) {
+      return client.ask(
+          AddressCalls.SHOWN,
+          JSON.objectNode(),
+          () -> {
+            ObjectNode value = JSON.objectNode().put("observer", host);
+            ArrayNode ids = value.putArray("ids");
+            cluster.client(host).local().endpoints().endpoints().forEach(one -> ids.add(one.id()));
+            return value;
+          });
+    }
+
     private OperationType attach(Client client, String host, Queue<String> endpoints) {
-      AttachRequest request =
-          new AttachRequest(
-              network,
-              Objects.requireNonNull(places.get(host)).there().toString(),
-              null,
-              null,
-              null,
-              null);
       List<String> made = new ArrayList<>();
       OperationType told =
           client.ask(
               AddressCalls.ATTACH,
-              JSON.objectNode().put("network", network).put("host", host),
+              JSON.objectNode().put("network", network.name()).put("host", host),
               () -> {
-                EndpointView endpoint = cluster.client(host).attach(request);
+                EndpointView endpoint = network.attach(host);
                 made.add(endpoint.id());
                 return json(endpoint);
               });
@@ -183,10 +182,13 @@ final class AddressesWorkload implements Workload {
       for (String host : cluster.hosts()) {
         reader.ask(
             AddressCalls.READ,
-            JSON.objectNode().put("network", network),
+            JSON.objectNode().put("network", network.name()),
             () -> view(host, cluster.client(host)));
+        Insistence.until(
+            host + " shows its endpoints", () -> read(reader, host) == OperationType.OK);
+        calls.insistOnLeases(reader, host);
       }
-      clean();
+      network.remove();
     }
 
     /** Endpoints travel by gossip. Where they do not arrive in time, the checker says which. */
@@ -196,7 +198,7 @@ final class AddressesWorkload implements Workload {
             "all hosts show the same endpoints",
             () -> {
               Set<Set<String>> views = new HashSet<>();
-              cluster.hosts().forEach(host -> views.add(shown(cluster.client(host))));
+              cluster.hosts().forEach(host -> views.add(shown(host)));
               Set<String> view = views.iterator().next();
               return views.size() == 1
                   && live.values().stream().allMatch(view::containsAll)
@@ -207,29 +209,23 @@ final class AddressesWorkload implements Workload {
       }
     }
 
-    private Set<String> shown(ApiClient agent) {
+    private Set<String> shown(String host) {
       Set<String> ids = new HashSet<>();
       try {
-        of(agent).forEach(endpoint -> ids.add(endpoint.id()));
+        network.shownBy(host).forEach(endpoint -> ids.add(endpoint.id()));
       } catch (ApiException e) {
         ids.add(e.line()); // not now: like no other's
       }
       return ids;
     }
 
-    private List<EndpointView> of(ApiClient agent) {
-      return agent.endpoints().endpoints().stream()
-          .filter(endpoint -> endpoint.network().equals(network))
-          .toList();
-    }
-
     private JsonNode view(String host, ApiClient agent) {
-      ObjectNode view = JSON.objectNode().put("network", network).put("observer", host);
+      ObjectNode view = JSON.objectNode().put("network", network.name()).put("observer", host);
       ArrayNode endpoints = view.putArray("endpoints");
-      of(agent).forEach(endpoint -> endpoints.add(json(endpoint)));
+      network.shownBy(host).forEach(endpoint -> endpoints.add(json(endpoint)));
       ArrayNode leases = view.putArray("leases");
       for (LeaseView lease : agent.leases().leases()) {
-        if (lease.network().equals(network)) {
+        if (lease.network().equals(network.name())) {
           leases
               .addObject()
               .put("block", lease.block())
@@ -238,27 +234,6 @@ final class AddressesWorkload implements Workload {
         }
       }
       return view;
-    }
-
-    /** What it does is no longer judged, and so not written down. */
-    private void clean() {
-      for (String host : cluster.hosts()) {
-        ApiClient agent = cluster.client(host);
-        String self = agent.status().node();
-        of(agent).stream()
-            .filter(endpoint -> endpoint.host().equals(self))
-            .forEach(endpoint -> agent.detach(endpoint.id()));
-      }
-      Insistence.until("the network of the round is removed", this::removed);
-    }
-
-    private boolean removed() {
-      try {
-        cluster.client(cluster.hosts().getFirst()).removeNetwork(network);
-        return true;
-      } catch (ApiException e) {
-        return e.line().startsWith("there is no network");
-      }
     }
   }
 }

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * defended: then only the end is judged.
  */
 final class MembersChecker implements Checker {
-  /** How long beliefs may lag: twice the longest suspicion with the default settings, and more. */
-  static final long BOUND_NANOS = 25_000_000_000L;
+  /** So long after the last act, who is reached must not be held failed: two longest suspicions. */
+  static final long ACCURATE_NANOS = 25_000_000_000L;
 
   private static final long READ_EVERY_NANOS = 4_000_000_000L;
   private static final Set<String> KNOWN = Set.of("crash", "pause", "partition");
@@ -28,7 +28,7 @@ final class MembersChecker implements Checker {
 
   /** Alone these leave gossip a way. */
   private static final Set<String> BYPASSED =
-      Set.of("partition-udp", "partition-tcp", "mtu-narrow");
+      Set.of("partition-udp", "partition-tcp", "mtu-narrow", "reorder");
 
   @Override
   public String name() {
@@ -40,10 +40,7 @@ final class MembersChecker implements Checker {
     Verdict during = during(history);
     Verdict healed = new HealedChecker().check(history);
     Set<String> said = new HashSet<>();
-    // A suspicion of a moment is no failure to heal: of that only the reads at the end tell.
-    Stream<Verdict.Violation> beliefs =
-        during.violations().stream()
-            .filter(v -> !v.invariant().equals("INV-MEM-5") && said.add(v.detail()));
+Stream<Verdict.Violation> beliefs = during.violations().stream().filter(v -> said.add(v.detail()));
     return Verdict.of(
         name(),
         Stream.concat(beliefs, healed.violations().stream()).toList(),
@@ -51,9 +48,31 @@ final class MembersChecker implements Checker {
         during.judged() + healed.judged());
   }
 
-  /** Completeness and accuracy alone. */
+  /**
+   * Within this time who is gone must be found. With the default settings a host that hears nobody
+   * takes 5 s for a probe; one of m others has its turn within 2m - 1 probes (SWIM, section 4.3);
+   * and a suspicion that nobody confirms lasts 12 s. That is 3 s short of ten for each host.
+   */
+  static long completeNanos(int hosts) {
+    return hosts * 10_000_000_000L;
+  }
+
+  /**
+   * Completeness and accuracy alone. A suspicion of a moment is no failure to heal: of that only
+   * the reads at the end tell.
+   */
   static Verdict during(List<Operation> history) {
-    return new MembershipChecker(BOUND_NANOS, READ_EVERY_NANOS).check(retold(history));
+    List<Operation> retold = retold(history);
+    Verdict accurate = new MembershipChecker(ACCURATE_NANOS, READ_EVERY_NANOS).check(retold);
+    Verdict complete = new MembershipChecker(completeNanos(RoundMark.hosts(history)), READ_EVERY_NANOS).check(retold);
+    return Verdict.of(accurate.checker(),
+        Stream.concat(only("INV-MEM-2", accurate), only("INV-MEM-1", complete)).toList(),
+        Stream.concat(accurate.gaps().stream(), complete.gaps().stream()).distinct().toList(),
+        accurate.judged());
+  }
+
+  private static Stream<Verdict.Violation> only(String invariant, Verdict verdict) {
+    return verdict.violations().stream().filter(v -> v.invariant().equals(invariant));
   }
 
   private static List<Operation> retold(List<Operation> history) {

@@ -38,6 +38,12 @@ final class MembersWorkload implements Workload {
     return "ask all hosts whom they hold alive; who is gone is found, and nobody else";
   }
 
+  /** Some reads beyond the bound. */
+  @Override
+  public long holdMillis(int hosts) {
+    return MembersChecker.completeNanos(hosts) / 1_000_000 + 5_000;
+  }
+
   @Override
   public List<Checker> checkers() {
     return List.of(new MembersChecker());

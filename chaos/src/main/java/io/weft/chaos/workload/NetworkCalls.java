@@ -1,13 +1,18 @@
 package io.weft.chaos.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.LeaseView;
+import io.weft.node.api.view.LeasesView;
 import io.weft.simulator.checker.linear.NetworkNames;
+import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.OperationType;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +64,35 @@ final class NetworkCalls {
             throw e;
           }
         });
+  }
+
+  /** An answer that says it is stale counts as none. */
+  OperationType readLeases(Client client, String host) {
+    return client.ask(
+        AddressCalls.LEASES,
+        JsonNodeFactory.instance.objectNode(),
+        () -> {
+          LeasesView read = cluster.client(host).leases();
+          if (read.stale()) {
+            throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the answer is marked stale");
+          }
+          ObjectNode value = JsonNodeFactory.instance.objectNode().put("observer", host);
+          ArrayNode all = value.putArray("leases");
+          for (LeaseView lease : read.leases()) {
+            all.addObject()
+                .put("network", lease.network())
+                .put("block", lease.block())
+                .put("holder", lease.holder())
+                .put("fence", lease.fence())
+                .put("state", lease.state());
+          }
+          return value;
+        });
+  }
+
+  void insistOnLeases(Client client, String host) {
+    Insistence.until(
+        host + " reads the leases", () -> readLeases(client, host) == OperationType.OK);
   }
 
   /** A write that changes nothing: it goes through the registry's log as any other does. */

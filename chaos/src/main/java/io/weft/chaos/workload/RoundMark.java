@@ -1,5 +1,6 @@
 package io.weft.chaos.workload;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.history.Fault;
@@ -31,7 +32,16 @@ public final class RoundMark {
 
   /** Which round a history is of; 0 where it does not say. */
   public static int number(List<Operation> history) {
+    return value(history).path(ROUND).asInt();
+  }
+
+  /** Of how many hosts it is. */
+  static int hosts(List<Operation> history) {
+    return value(history).path("hosts").size();
+  }
+
+  private static JsonNode value(List<Operation> history) {
     JsonNode value = history.isEmpty() ? null : history.getFirst().value();
-    return value == null ? 0 : value.path(ROUND).asInt();
+    return value == null ? JsonNodeFactory.instance.objectNode() : value;
   }
 }

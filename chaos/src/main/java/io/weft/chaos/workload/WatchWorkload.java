@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.FenceChecker;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.OperationType;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
  * by {@link NamesWorkload}: all see the same changes in the same order, and nobody misses one.
  */
 final class WatchWorkload implements Workload {
+  /** One question in so many of who follows is for the leases: a fault may take a block away. */
+  private static final int LEASE_READS = 5;
+
   private final NamesWorkload names = new NamesWorkload();
 
   @Override
@@ -37,7 +41,9 @@ final class WatchWorkload implements Workload {
 
   @Override
   public List<Checker> checkers() {
-    return Stream.concat(names.checkers().stream(), Stream.of(new WatchChecker())).toList();
+    return Stream.concat(
+            names.checkers().stream(), Stream.of(new WatchChecker(), new FenceChecker()))
+        .toList();
   }
 
   @Override
@@ -70,6 +76,9 @@ final class WatchWorkload implements Workload {
       if (writer == null || writer == client) {
         return writing.ask(client, host, random);
       }
+      if (random.nextInt(LEASE_READS) == 0) {
+        return new NetworkCalls(cluster).readLeases(client, host);
+      }
       List<String> hosts = cluster.hosts();
       return follow(client, hosts.get(random.nextInt(hosts.size())), seen.getOrDefault(client, 0L));
     }
@@ -92,6 +101,7 @@ final class WatchWorkload implements Workload {
       writing.settle();
       long after = seen.values().stream().mapToLong(Long::longValue).min().orElse(0);
       cluster.hosts().forEach(host -> follow(last, host, after));
+      new NetworkCalls(cluster).insistOnLeases(last, cluster.hosts().getFirst());
     }
   }
 }

@@ -27,6 +27,11 @@ public interface Workload {
     return false;
   }
 
+  /** The longest hold unless another is asked for: enough for failures to be declared. */
+  default long holdMillis(int hosts) {
+    return 30_000;
+  }
+
   /** Judge the history of a round of this workload. */
   List<Checker> checkers();
 

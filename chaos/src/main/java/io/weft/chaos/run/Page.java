@@ -1,0 +1,45 @@
+package io.weft.chaos.run;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** An HTML file that needs no network and no other file: a template, and its data as JSON. */
+public enum Page {
+  /** Of a run. */
+  REPORT("report.html"),
+  /** Of a matrix. */
+  INDEX("index.html");
+
+  private final String file;
+
+  Page(String file) {
+    this.file = file;
+  }
+
+  /** What it is called in its folder. */
+  public String file() {
+    return file;
+  }
+
+  /** Writes it into a folder, in the place of the one before. */
+  public void write(Path folder, Object data) throws IOException {
+    // No text in it may end the script, whatever it says.
+    String json = new JsonMapper().writeValueAsString(data).replace("<", "\\u003c");
+    Files.writeString(
+        folder.resolve(file),
+        template("page.html").replace("<!--BODY-->", template(file)).replace("/*DATA*/null", json));
+  }
+
+  private static String template(String name) throws IOException {
+    try (InputStream in = Page.class.getResourceAsStream(name)) {
+      if (in == null) {
+        throw new IllegalStateException(name + " is missing");
+      }
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}

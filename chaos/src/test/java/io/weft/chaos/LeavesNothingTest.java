@@ -1,0 +1,142 @@
+package io.weft.chaos;
+
+import org.junit.jupiter.api.AfterEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Pause;
+import io.weft.node.cli.WeftMain;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A run in a lab ends in the midst of a round, with endpoints talking and an agent frozen: no
+ * process, namespace or folder is left. SIGKILL always; all with {@code -Dweft.leftovers=true}.
+ */
+@Tag("chaos")
+@Tag("netns")
+final class LeavesNothingTest {
+  @TempDir Path directory;
+  private @Nullable Process started;
+  private List<ProcessHandle> its = List.of();
+
+  @BeforeAll
+  static void needsNamespaces() {
+    Needs.netns();
+  }
+
+  @AfterEach
+  void end() throws InterruptedException {
+    Process run = started;
+    if (run != null) {
+      run.destroy();
+      run.waitFor();
+    }
+  }
+
+  static List<String> endings() {
+    return Boolean.getBoolean("weft.leftovers") ? List.of("KILL", "INT", "stuck") : List.of("KILL");
+  }
+
+  @ParameterizedTest
+  @MethodSource("endings")
+  void nothingIsLeftAfter(String ending) throws IOException, InterruptedException {
+    boolean stuck = ending.equals("stuck");
+    Process run = start(stuck ? "5s" : "1h");
+    String lab = "chaos-" + Long.toString(run.pid(), Character.MAX_RADIX);
+    // The run's own bounds end it if it never comes so far.
+    while (its.stream().noneMatch(process -> state(process) == 'T')) {
+      assertThat(run.isAlive()).as(log()).isTrue();
+      Pause.millis(500);
+      its = run.descendants().toList();
+    }
+    assertThat(named(lab)).isNotEmpty();
+
+    // A cut that no nemesis lifts; or a signal to the whole group, as a terminal sends it.
+    String blow =
+        stuck
+            ? "ip -n weft-" + lab + "-wire rule add blackhole"
+            : "kill -" + ending + " -- -" + run.pid();
+    assertThat(new ProcessBuilder("bash", "-c", blow).start().waitFor()).isZero();
+    int code = run.waitFor();
+
+    Insistence.until(
+        "all is gone",
+        () ->
+            named(lab).isEmpty()
+                && its.stream().allMatch(process -> "XZ".indexOf(state(process)) >= 0));
+    if (stuck) {
+      assertThat(code).as(log()).isEqualTo(1);
+      assertThat(directory.resolve("run/part-1/history.jsonl")).content().contains("tunnelPackets");
+      assertThat(directory.resolve("run/report.html")).content().contains("liveness", "host1.log");
+    }
+  }
+
+  private Process start(String hold) throws IOException {
+    // Who was started in the background has inherited that SIGINT is ignored.
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "setsid",
+                "env",
+                "--default-signal=INT",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                System.getProperty("java.class.path"),
+                WeftMain.class.getName()));
+    command.addAll(
+        List.of(
+            "chaos",
+            "run",
+            "--workload=traffic",
+            "--nemesis=pause:one",
+            "--rate=5",
+            "--hold=" + hold,
+            "--dir=" + directory.resolve("run")));
+    Process run =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("log").toFile())
+            .start();
+    started = run;
+    return run;
+  }
+
+  private String log() throws IOException {
+    return Files.readString(directory.resolve("log"));
+  }
+
+  /** As proc(5) has it; X when it is gone. */
+  private static char state(ProcessHandle process) {
+    try {
+      String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
+      return process.isAlive() ? stat.charAt(stat.lastIndexOf(") ") + 2) : 'X';
+    } catch (IOException e) {
+      return 'X';
+    }
+  }
+
+  /** A lab's folder and namespaces. */
+  private static List<String> named(String lab) {
+    return Stream.of("/run/weft-lab", "/run/netns")
+        .flatMap(
+            folder -> Stream.of(Objects.requireNonNullElse(new File(folder).list(), new String[0])))
+        .filter(name -> (name + "-").contains(lab + "-"))
+        .toList();
+  }
+}

@@ -1,0 +1,142 @@
+package io.weft.chaos.run;
+
+import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.chaos.workload.RoundMark;
+import io.weft.node.cli.WeftMain;
+import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.MembersRead;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What is made of a folder that was written round by round. */
+class KeptRunTest {
+  private final AtomicLong clock = new AtomicLong();
+  private final HistoryRecorder recorder = new HistoryRecorder(() -> clock.addAndGet(100_000_000));
+  private final StringWriter out = new StringWriter();
+
+  @TempDir Path matrix;
+  private RunFolder run;
+
+  @BeforeEach
+  void begin() throws IOException {
+    run =
+        RunFolder.create(
+            matrix.resolve("members/kill-one"),
+            new RunPlan("lab", "members", "kill:one", 3, 2, 20, 7, Hold.SHORT));
+    Files.createDirectory(run.part(1));
+  }
+
+  /** A round at whose end a holds b to be so; null: it is never read. */
+  private void round(int number, @Nullable String state) throws IOException {
+    RoundMark.record(recorder, List.of("a", "b"), number);
+    if (state != null) {
+      ObjectNode value =
+          (ObjectNode) new MembersRead("a", new TreeMap<>(Map.of("b", state))).toJson();
+      value.putArray("hosts").add("b");
+      for (String f : List.of("members", "members-after-heal")) {
+        recorder.invoke("reader-" + number, f, null);
+        recorder.ok("reader-" + number, f, value);
+      }
+    }
+    run.add(1, recorder.drain());
+    assertThat(recorder.history()).isEmpty();
+  }
+
+  private void counts(int number, String... gaps) throws IOException {
+    run.add(
+        new RoundResult(
+            number,
+            1,
+            "kill-one+loss",
+            "",
+            2,
+            2,
+            0,
+            null,
+            1_800,
+            List.of(),
+            List.of(gaps),
+            null,
+            null,
+            null));
+  }
+
+  private int report(Path folder, String... more) {
+    String[] line =
+        Stream.concat(Stream.of("chaos", "report", folder.toString()), Stream.of(more))
+            .toArray(String[]::new);
+    return WeftMain.run(new PrintWriter(out, true), new PrintWriter(out, true), line);
+  }
+
+  @Test
+  void aRoundThatCouldNotBeJudgedIsNoPass() throws IOException {
+    round(1, "alive");
+    counts(1);
+    round(2, null);
+    assertThat(report(run.path(), "--check")).as("one that was cut short does not count").isZero();
+
+    counts(2, "nobody was read");
+    for (Path folder : List.of(run.path(), matrix)) {
+      assertThat(report(folder)).isEqualTo(5);
+      assertThat(report(folder, "--check")).isEqualTo(5);
+    }
+    assertThat(out.toString()).contains("UNJUDGED", "'membership' had nothing to judge");
+  }
+
+  @Test
+  void aRoundWhoseHistoryIsGoneIsNoPass() throws IOException {
+    round(1, "alive");
+    counts(1);
+    counts(2);
+    assertThat(report(run.path(), "--check")).isEqualTo(5);
+  }
+
+  @Test
+  void aMatrixIsSummedUpDrawnAndJudgedAgainFromItsHistories() throws IOException {
+    round(1, "alive");
+    counts(1);
+    round(2, "failed");
+    counts(2);
+
+    assertThat(report(matrix)).isZero();
+    assertThat(matrix.resolve("index.html")).content().contains("kill:one");
+    assertThat(report(matrix, "--check")).isEqualTo(1);
+    assertThat(out.toString())
+        .containsPattern("all +1 +2 +4 +4 +0 +0 +1.00")
+        .contains("kill-one  part 1", "INV-MEM-5");
+  }
+
+  @Test
+  void thePageHasBeliefsCallsAndLogsThatCannotEndItsScript() throws IOException {
+    round(1, "alive");
+    round(2, "failed");
+    Files.writeString(run.part(1).resolve("a.log"), "</script>said\n");
+    run.draw();
+
+    Timeline.View view = RunPage.of(run).timeline();
+    assertThat(view.beliefs())
+        .containsEntry(
+            "a of b",
+            List.of(new Timeline.Span(0.4, 1.0, "alive"), new Timeline.Span(1.0, 1.0, "failed")));
+    assertThat(view.rounds()).extracting(Timeline.Span::what).containsExactly("1", "2");
+    assertThat(view.steps().getFirst().longestMillis).isEqualTo(100);
+    assertThat(run.path().resolve("report.html"))
+        .content()
+        .contains("/script>said", "--hold 0s..1500ms")
+        .doesNotContain("</script>said");
+  }
+}

@@ -1,0 +1,63 @@
+package io.weft.chaos.workload;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.Operation;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A round's history on hosts a, b and c, written by hand; times are seconds. */
+final class Script {
+  static final long SECOND = 1_000_000_000L;
+
+  private final AtomicLong clock = new AtomicLong();
+  private final HistoryRecorder recorder = new HistoryRecorder(clock::get);
+
+  Script() {
+    RoundMark.record(recorder, List.of("a", "b", "c"), 1);
+  }
+
+  static ObjectNode json(String text) {
+    try {
+      return (ObjectNode) new JsonMapper().readTree(text.replace('\'', '"'));
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(text, e);
+    }
+  }
+
+  void strike(int at, String f, String value) {
+    done(at, Operation.NEMESIS, f, json(value).put(FaultSpan.STRIKES, f));
+  }
+
+  void lift(int at, String f, String value) {
+    done(at, Operation.NEMESIS, f, json(value).put(FaultSpan.LIFTS, f));
+  }
+
+  void told(int at, String f, JsonNode value) {
+    clock.set(at * SECOND);
+    recorder.invoke("client", f, null);
+    recorder.ok("client", f, value);
+  }
+
+  private void done(int at, String process, String f, JsonNode value) {
+    clock.set(at * SECOND);
+    recorder.invoke(process, f, value);
+    recorder.ok(process, f, value);
+  }
+
+  /** The outcome, and then each violation and gap. */
+  String judgedBy(Checker checker) {
+    Verdict verdict = checker.check(recorder.history());
+    StringBuilder text = new StringBuilder(verdict.outcome().name());
+    verdict
+        .violations()
+        .forEach(v -> text.append("; ").append(v.invariant()).append(' ').append(v.detail()));
+    verdict.gaps().forEach(gap -> text.append("; ").append(gap));
+    return text.toString();
+  }
+}

@@ -1,0 +1,125 @@
+package io.weft.chaos.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.chaos.traffic.Talk;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A talks to b for 90 s; all is ready at 2, a fault holds from 20 to 30, all is steady at 80. */
+class TrafficCheckerTest {
+  private static final int SLOTS = 180;
+  private static final String OF_B = "{'hosts':['b']}";
+
+  private final Script script = new Script();
+  private final List<Long> arrived = new ArrayList<>(Collections.nCopies(SLOTS, 10L));
+  private final List<Long> streamed = new ArrayList<>(arrived);
+  private final List<Talk.Break> breaks = new ArrayList<>();
+  private long duplicates;
+  private long wrong;
+  private @Nullable Long steadyNanos = 80 * Script.SECOND;
+  private Talked.@Nullable Capture capture;
+
+  private String under(String f, String value) {
+    script.strike(20, f, value);
+    script.lift(30, "over", value);
+    Talk talk =
+        new Talk(
+            "a",
+            "b",
+            0,
+            Collections.nCopies(SLOTS, 10L),
+            arrived,
+            streamed,
+            duplicates,
+            wrong,
+            breaks);
+    script.told(
+        90, Talked.F, new Talked(2 * Script.SECOND, steadyNanos, List.of(talk), capture).toJson());
+    return script.judgedBy(new TrafficChecker());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      1  | none           | {}                           | VALID
+      25 | none           | {}                           | INVALID; INV-NET-1 a to b: 1 datagrams were lost
+      25 | rotate-tunnels | {'hosts':['b']}              | INVALID; INV-SEC-3
+      10 | crash          | {'hosts':['b']}              | INVALID
+      19 | crash          | {'hosts':['b']}              | VALID
+      35 | crash          | {'hosts':['a']}              | VALID
+      81 | crash          | {'hosts':['b']}              | INVALID
+      25 | crash          | {'hosts':['c']}              | INVALID
+      25 | partition      | {'groups':[['a'],['b','c']]} | VALID
+      25 | partition      | {'groups':[['a','b'],['c']]} | INVALID
+      25 | unheard-of     | {}                           | VALID
+      """)
+  void oneLostDatagramNeedsAFaultBetweenThoseTwoAtThatTime(
+      int at, String f, String value, String verdict) {
+    arrived.set(2 * at, 9L);
+    assertThat(under(f, value)).startsWith(verdict);
+  }
+
+  @Test
+  void noFaultExplainsADuplicateOrOtherBytes() {
+    duplicates = 1;
+    wrong = 1;
+    assertThat(under("crash", OF_B)).contains("INV-SEC-2 a to b", "INV-NET-1 a to b: other bytes");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"crash, VALID", "rotate-tunnels, INVALID"})
+  void aBrokenStreamNeedsAFault(String f, String verdict) {
+    breaks.add(new Talk.Break(20 * Script.SECOND, 35 * Script.SECOND, "reset"));
+    assertThat(under(f, OF_B)).startsWith(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"59, 59, VALID", "61, 31, INVALID", "31, 61, INVALID", "90, 90, INVALID"})
+  void datagramsAndStreamPassAgainWithinTheBound(int datagramsAt, int streamAt, String verdict) {
+    Collections.fill(arrived.subList(40, 2 * datagramsAt), 0L);
+    Collections.fill(streamed.subList(40, 2 * streamAt), 0L);
+    assertThat(under("crash", OF_B)).startsWith(verdict);
+  }
+
+  @Test
+  void aRoundThatWasCutShortAndNotListenedToIsNoPass() {
+    steadyNanos = null;
+    assertThat(under("crash", OF_B)).startsWith("UNKNOWN");
+    assertThat(script.judgedBy(new CaptureChecker())).startsWith("UNKNOWN");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2000, 3, 3, VALID",
+    "2000, 4, 3, INVALID; INV-SEC-1 1 packets",
+    "2000, 2, 3, UNKNOWN",
+    "2000, 0, 0, UNKNOWN",
+    "100, 3, 3, UNKNOWN"
+  })
+  void aCaptureCountsIfItHeardTheTunnelsAndFoundItsControls(
+      long heard, long marked, long controls, String verdict) {
+    capture = new Talked.Capture(heard, marked, controls);
+    assertThat(under("none", "{}")).isEqualTo("VALID");
+    assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, VALID", "1, INVALID"})
+  void theSumsOfAnOlderRunAreStillJudged(int bad, String verdict) {
+    script.told(
+        9,
+        Talked.F,
+        Script.json("{'talks':[{'answered':5,'wrong':%d}],'inClear':%d}".formatted(bad, bad)));
+    assertThat(script.judgedBy(new TrafficChecker())).startsWith(verdict);
+    assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);
+  }
+}
