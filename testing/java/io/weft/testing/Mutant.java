@@ -77,7 +77,8 @@ public record Mutant(String name, List<Edit> edits) {
   public record RunsInstead(String type, String method, Class<?> owner) implements Edit {}
 
   /** Calls of this name in the method, all of them static, go to a method like it of this class. */
-  public record CallGoesTo(String type, String method, String call, Class<?> owner) implements Edit {}
+  public record CallGoesTo(String type, String method, String call, Class<?> owner)
+      implements Edit {}
 
   /**
    * Changes a class if it is one of those that are to be changed.
@@ -163,8 +164,10 @@ public record Mutant(String name, List<Edit> edits) {
       case CallGoesTo e -> {
         int changes = 0;
         for (var element : code) {
-          if (element instanceof InvokeInstruction call && call.name().stringValue().equals(e.call())) {
-            builder.invokestatic(e.owner().describeConstable().orElseThrow(), e.call(), call.typeSymbol());
+          if (element instanceof InvokeInstruction call
+              && call.name().stringValue().equals(e.call())) {
+            builder.invokestatic(
+                e.owner().describeConstable().orElseThrow(), e.call(), call.typeSymbol());
             changes++;
           } else {
             builder.with(element);

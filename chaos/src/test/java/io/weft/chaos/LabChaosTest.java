@@ -1,10 +1,10 @@
 package io.weft.chaos;
 
-import io.weft.chaos.cluster.Outfit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.node.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,8 +65,8 @@ final class LabChaosTest {
       Needs.clocks();
     }
     if (nemesis.contains("powercut")) {
-Needs.disks();
-}
+      Needs.disks();
+    }
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);
   }
 }

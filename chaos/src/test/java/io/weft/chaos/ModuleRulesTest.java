@@ -140,10 +140,15 @@ class ModuleRulesTest {
         "node.cli",
         "node.api",
         "node.lab",
-        "vxlan.netns", "vxlan.ffi", "vxlan.netlink");
-    noClasses().that(in("chaos").and(DescribedPredicate.not(in("chaos.underlay")))).should()
+        "vxlan.netns",
+        "vxlan.ffi",
+        "vxlan.netlink");
+    noClasses()
+        .that(in("chaos").and(DescribedPredicate.not(in("chaos.underlay"))))
+        .should()
         .dependOnClassesThat(in("vxlan.ffi").or(in("vxlan.netlink")))
-        .because("only the shim between a host and its wire speaks to the kernel itself").check(classes);
+        .because("only the shim between a host and its wire speaks to the kernel itself")
+        .check(classes);
     noClasses()
         .that(in("chaos").and(DescribedPredicate.not(in("chaos.containers"))))
         .should()
@@ -152,7 +157,10 @@ class ModuleRulesTest {
         .check(classes);
     noClasses()
         .that(
-            in("chaos").and(DescribedPredicate.not(in("chaos.containers").or(in("chaos.traffic")).or(in("chaos.underlay")))))
+            in("chaos")
+                .and(
+                    DescribedPredicate.not(
+                        in("chaos.containers").or(in("chaos.traffic")).or(in("chaos.underlay")))))
         .should()
         .dependOnClassesThat(in("vxlan"))
         .because("only taps, probes and endpoints' sockets are made in other namespaces")

@@ -45,7 +45,8 @@ final class Needs {
 
   /** Whether a lab's hosts can have disks of their own. */
   static boolean hasDisks() {
-    return Files.isWritable(Path.of("/dev/loop-control")) && Files.exists(Path.of("/sbin/mkfs.ext4"));
+    return Files.isWritable(Path.of("/dev/loop-control"))
+        && Files.exists(Path.of("/sbin/mkfs.ext4"));
   }
 
   /** Disks of their own for a lab's hosts. */

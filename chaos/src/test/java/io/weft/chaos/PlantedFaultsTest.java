@@ -1,32 +1,31 @@
 package io.weft.chaos;
 
-import java.util.ArrayList;
-import io.weft.chaos.cluster.Outfit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.nemesis.Nemeses;
 import io.weft.node.cli.WeftMain;
 import io.weft.testing.Mutant;
 import io.weft.testing.Mutant.CallAnswers;
 import io.weft.testing.Mutant.CallGoesTo;
-import io.weft.chaos.nemesis.Nemeses;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import io.weft.testing.Mutant.DoesNothing;
 import io.weft.testing.Mutant.RunsInstead;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -42,7 +41,8 @@ final class PlantedFaultsTest {
   private static final int LONGEST_MINUTES = 15;
 
   /** Where the kernel has ESP the agents would not choose it. */
-  private static final Mutant.Edit USER_DRIVER = new CallAnswers("io.weft.vxlan.driver.DriverProbe", "choose", "usable", false);
+  private static final Mutant.Edit USER_DRIVER =
+      new CallAnswers("io.weft.vxlan.driver.DriverProbe", "choose", "usable", false);
 
   /**
    * A fault, and the run that finds it.
@@ -50,7 +50,8 @@ final class PlantedFaultsTest {
    * @param options of the run, by spaces
    * @param found a pattern for what the run says is violated
    */
-  record Plant(String name, Mutant mutant, String workload, String nemesis, String options, String found) {
+  record Plant(
+      String name, Mutant mutant, String workload, String nemesis, String options, String found) {
     @Override
     public String toString() {
       return name + ": " + mutant;
@@ -67,34 +68,106 @@ final class PlantedFaultsTest {
     // Enough that a fault strikes while some calls are under way.
     String busy = "--rounds 20 --rate 300 --hold 0s..1500ms";
     return Stream.of(
-        new Plant("blocks", Mutant.of("a block is given though another host holds it",
-            new DoesNothing(OVERLAY + "ipam.TakenRanges", "take"), new DoesNothing(OVERLAY + "ipam.TakenRanges", "free")),
-            "addresses", "none", busy, "INV-IPAM"),
-        new Plant("fencing", Mutant.of("a host does not heed that its blocks were fenced",
-            new DoesNothing(OVERLAY + "agent.Comeback", "heedLeases")),
-            "names", "evict:one", once, "gives up .*INV-IPAM-1"),
-        new Plant("fsync", Mutant.of("the registry's log is not synced",
-            new DoesNothing("io.weft.raft.store.DirectoryDisk$Channel", "sync")),
-            "names", "powercut:all", once, "INV-RAFT-1|a write is acknowledged after all faults"),
-        new Plant("early-sa", Mutant.of("a tunnel's old association is deleted as soon as there is a new one",
-            new CallGoesTo(OVERLAY + "agent.TunnelDesk", "keys(", "copyOf", PlantedMethods.class)),
-            "rotation", "delay:all", once, "INV-SEC-3"),
-        new Plant("guard", Mutant.of("nothing keeps frames from going round the encryptor", USER_DRIVER,
-            new RunsInstead("io.weft.vxlan.driver.UserDataPlane", "createInside", PlantedMethods.class)),
-            "traffic", "none", once, "INV-SEC-1"),
-        new Plant("refutation", Mutant.of("who lives does not say so when others hold it dead",
-            new DoesNothing("io.weft.gossip.core.OwnMember", "refute")),
-            "members", "partition:one", "--rounds 1 --rate 10 --hold 20s", "INV-MEM-[25]"),
-        new Plant("addresses", Mutant.of("an address in use counts as free, and a restart forgets which was given last",
-            new DoesNothing(OVERLAY + "agent.EndpointDesk", "addTaken"), new DoesNothing(OVERLAY + "agent.AddressDesk", "lastGiven")),
-            "addresses", "kill:one", busy, "INV-IPAM-1"),
-        new Plant("encryption", Mutant.of("nothing is encrypted",
-            Stream.concat(Stream.of(USER_DRIVER), Stream.of("JdkAead", "OpenSslAead", "IpsecMbAead").flatMap(PlantedFaultsTest::copies)).toArray(Mutant.Edit[]::new)),
-            "traffic", "none", once, "INV-SEC-1"),
-new Plant("replay", Mutant.of("a packet that was seen before is taken again", USER_DRIVER, new Mutant.Answers("io.weft.vxlan.esp.ReplayWindow", "fresh", 1)), "traffic", "replay:all", once, "INV-SEC-2"),
-        new Plant("twice", Mutant.of("a command that is sent twice takes effect twice",
-            new DoesNothing(OVERLAY + "registry.RegistryData", "remember")),
-            "names", "kill:leader", busy, "INV-RAFT-1"));
+        new Plant(
+            "blocks",
+            Mutant.of(
+                "a block is given though another host holds it",
+                new DoesNothing(OVERLAY + "ipam.TakenRanges", "take"),
+                new DoesNothing(OVERLAY + "ipam.TakenRanges", "free")),
+            "addresses",
+            "none",
+            busy,
+            "INV-IPAM"),
+        new Plant(
+            "fencing",
+            Mutant.of(
+                "a host does not heed that its blocks were fenced",
+                new DoesNothing(OVERLAY + "agent.Comeback", "heedLeases")),
+            "names",
+            "evict:one",
+            once,
+            "gives up .*INV-IPAM-1"),
+        new Plant(
+            "fsync",
+            Mutant.of(
+                "the registry's log is not synced",
+                new DoesNothing("io.weft.raft.store.DirectoryDisk$Channel", "sync")),
+            "names",
+            "powercut:all",
+            once,
+            "INV-RAFT-1|a write is acknowledged after all faults"),
+        new Plant(
+            "early-sa",
+            Mutant.of(
+                "a tunnel's old association is deleted as soon as there is a new one",
+                new CallGoesTo(
+                    OVERLAY + "agent.TunnelDesk", "keys(", "copyOf", PlantedMethods.class)),
+            "rotation",
+            "delay:all",
+            once,
+            "INV-SEC-3"),
+        new Plant(
+            "guard",
+            Mutant.of(
+                "nothing keeps frames from going round the encryptor",
+                USER_DRIVER,
+                new RunsInstead(
+                    "io.weft.vxlan.driver.UserDataPlane", "createInside", PlantedMethods.class)),
+            "traffic",
+            "none",
+            once,
+            "INV-SEC-1"),
+        new Plant(
+            "refutation",
+            Mutant.of(
+                "who lives does not say so when others hold it dead",
+                new DoesNothing("io.weft.gossip.core.OwnMember", "refute")),
+            "members",
+            "partition:one",
+            "--rounds 1 --rate 10 --hold 20s",
+            "INV-MEM-[25]"),
+        new Plant(
+            "addresses",
+            Mutant.of(
+                "an address in use counts as free, and a restart forgets which was given last",
+                new DoesNothing(OVERLAY + "agent.EndpointDesk", "addTaken"),
+                new DoesNothing(OVERLAY + "agent.AddressDesk", "lastGiven")),
+            "addresses",
+            "kill:one",
+            busy,
+            "INV-IPAM-1"),
+        new Plant(
+            "encryption",
+            Mutant.of(
+                "nothing is encrypted",
+                Stream.concat(
+                        Stream.of(USER_DRIVER),
+                        Stream.of("JdkAead", "OpenSslAead", "IpsecMbAead")
+                            .flatMap(PlantedFaultsTest::copies))
+                    .toArray(Mutant.Edit[]::new)),
+            "traffic",
+            "none",
+            once,
+            "INV-SEC-1"),
+        new Plant(
+            "replay",
+            Mutant.of(
+                "a packet that was seen before is taken again",
+                USER_DRIVER,
+                new Mutant.Answers("io.weft.vxlan.esp.ReplayWindow", "fresh", 1)),
+            "traffic",
+            "replay:all",
+            once,
+            "INV-SEC-2"),
+        new Plant(
+            "twice",
+            Mutant.of(
+                "a command that is sent twice takes effect twice",
+                new DoesNothing(OVERLAY + "registry.RegistryData", "remember")),
+            "names",
+            "kill:leader",
+            busy,
+            "INV-RAFT-1"));
   }
 
   static Stream<Plant> chosen() {
@@ -118,7 +191,8 @@ new Plant("replay", Mutant.of("a packet that was seen before is taken again", US
 
   @ParameterizedTest
   @MethodSource("chosen")
-  void aRunFindsIt(Plant plant, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException, InterruptedException {
+  void aRunFindsIt(Plant plant, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+      throws IOException, InterruptedException {
     plant.mutant().writeTo(directory.resolve("planted"));
     Outcome outcome = run(plant, directory, 1);
     // With some of these faults a cluster does not always come up: that alone says nothing.
@@ -131,8 +205,13 @@ new Plant("replay", Mutant.of("a packet that was seen before is taken again", US
 
   @ParameterizedTest
   @MethodSource("chosen")
-  @EnabledIfSystemProperty(named = PROPERTY, matches = ".+", disabledReason = "on demand: -Dweft.planted=true")
-  void withoutItTheSameRunHolds(Plant plant, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException, InterruptedException {
+  @EnabledIfSystemProperty(
+      named = PROPERTY,
+      matches = ".+",
+      disabledReason = "on demand: -Dweft.planted=true")
+  void withoutItTheSameRunHolds(
+      Plant plant, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+      throws IOException, InterruptedException {
     Outcome outcome = run(plant, directory, 1);
 
     assertThat(outcome.exitCode()).as(outcome.told()).isZero();
@@ -145,28 +224,39 @@ new Plant("replay", Mutant.of("a packet that was seen before is taken again", US
   }
 
   /** With the classes in the directory's "planted", if there are any. */
-  private static Outcome run(Plant plant, Path directory, int seed) throws IOException, InterruptedException {
+  private static Outcome run(Plant plant, Path directory, int seed)
+      throws IOException, InterruptedException {
     if (Nemeses.needs(plant.nemesis()).parts().contains(Outfit.Part.DISKS)) {
       Needs.disks();
     }
     Path log = directory.resolve("run-" + seed + ".log");
     // The lab starts its agents with the class path of who builds it.
-    List<String> command = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
-        directory.resolve("planted") + File.pathSeparator + System.getProperty("java.class.path"),
-        WeftMain.class.getName(), "chaos", "run", "--workload=" + plant.workload(), "--nemesis=" + plant.nemesis(), "--seed=" + seed, "--dir=" + directory.resolve("run-" + seed)));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                directory.resolve("planted")
+                    + File.pathSeparator
+                    + System.getProperty("java.class.path"),
+                WeftMain.class.getName(),
+                "chaos",
+                "run",
+                "--workload=" + plant.workload(),
+                "--nemesis=" + plant.nemesis(),
+                "--seed=" + seed,
+                "--dir=" + directory.resolve("run-" + seed)));
     command.addAll(List.of(plant.options().split(" ", -1)));
-    Process run = new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+    Process run =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       boolean ended = run.waitFor(LONGEST_MINUTES, TimeUnit.MINUTES);
       String told = Files.readString(log);
-System.out.println(plant + "\n" + told);
-return new Outcome(ended ? run.exitValue() : -1, told);
+      System.out.println(plant + "\n" + told);
+      return new Outcome(ended ? run.exitValue() : -1, told);
     } finally {
       run.destroy();
       run.waitFor(); // it takes its lab down

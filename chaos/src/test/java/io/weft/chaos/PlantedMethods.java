@@ -1,9 +1,9 @@
 package io.weft.chaos;
 
-import java.util.List;
-import java.util.Collection;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.VxlanSpec;
+import java.util.Collection;
+import java.util.List;
 
 /** What agents with a planted fault run in place of their own methods. */
 public final class PlantedMethods {

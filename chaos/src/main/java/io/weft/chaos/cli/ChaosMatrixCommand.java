@@ -1,7 +1,6 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.cluster.Outfit;
-import java.util.Objects;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Nemesis;
@@ -20,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -230,7 +230,15 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     String nemesis = cell.aim().name();
     // Each draws for itself, and the same in each part.
     long own = seed + Integer.toUnsignedLong((workload + " " + nemesis).hashCode());
-    return new RunPlan(backend.name(), workload, nemesis, hosts, rounds, rate, own, Objects.requireNonNullElse(hold, Hold.of(cell.workload(), hosts)));
+    return new RunPlan(
+        backend.name(),
+        workload,
+        nemesis,
+        hosts,
+        rounds,
+        rate,
+        own,
+        Objects.requireNonNullElse(hold, Hold.of(cell.workload(), hosts)));
   }
 
   private void show(RunSummary run) {

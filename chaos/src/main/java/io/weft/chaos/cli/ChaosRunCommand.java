@@ -140,8 +140,8 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   private RunFolder begin() throws IOException {
     long drawn = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000_000) : seed;
-Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
-int many = Objects.requireNonNullElse(hosts, HOSTS);
+    Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
+    int many = Objects.requireNonNullElse(hosts, HOSTS);
     RunPlan plan =
         new RunPlan(
             Objects.requireNonNullElse(backend, Backend.lab).name(),

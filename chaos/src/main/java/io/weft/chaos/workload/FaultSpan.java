@@ -38,7 +38,8 @@ public record FaultSpan(List<Operation> lines) {
 
   /** Acts that end no agent and keep no packet from arriving. */
   private static final Set<String> HARMLESS =
-      Set.of("none", "rotate-gossip", "rotate-tunnels", "clock-wrong", "delay", "duplicate", "replay");
+      Set.of(
+          "none", "rotate-gossip", "rotate-tunnels", "clock-wrong", "delay", "duplicate", "replay");
 
   private static final int ALL_LINES = 4;
 

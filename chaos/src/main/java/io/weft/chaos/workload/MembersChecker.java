@@ -40,7 +40,8 @@ final class MembersChecker implements Checker {
     Verdict during = during(history);
     Verdict healed = new HealedChecker().check(history);
     Set<String> said = new HashSet<>();
-Stream<Verdict.Violation> beliefs = during.violations().stream().filter(v -> said.add(v.detail()));
+    Stream<Verdict.Violation> beliefs =
+        during.violations().stream().filter(v -> said.add(v.detail()));
     return Verdict.of(
         name(),
         Stream.concat(beliefs, healed.violations().stream()).toList(),
@@ -64,8 +65,11 @@ Stream<Verdict.Violation> beliefs = during.violations().stream().filter(v -> sai
   static Verdict during(List<Operation> history) {
     List<Operation> retold = retold(history);
     Verdict accurate = new MembershipChecker(ACCURATE_NANOS, READ_EVERY_NANOS).check(retold);
-    Verdict complete = new MembershipChecker(completeNanos(RoundMark.hosts(history)), READ_EVERY_NANOS).check(retold);
-    return Verdict.of(accurate.checker(),
+    Verdict complete =
+        new MembershipChecker(completeNanos(RoundMark.hosts(history)), READ_EVERY_NANOS)
+            .check(retold);
+    return Verdict.of(
+        accurate.checker(),
         Stream.concat(only("INV-MEM-2", accurate), only("INV-MEM-1", complete)).toList(),
         Stream.concat(accurate.gaps().stream(), complete.gaps().stream()).distinct().toList(),
         accurate.judged());

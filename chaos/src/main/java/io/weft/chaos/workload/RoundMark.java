@@ -1,7 +1,7 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.history.Fault;
 import io.weft.simulator.history.HistoryRecorder;

@@ -1,13 +1,14 @@
 package io.weft.chaos.nemesis;
 
-import java.util.SplittableRandom;
-import java.util.Arrays;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import io.weft.chaos.cluster.Outfit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weft.chaos.cluster.Outfit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,26 +17,34 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NemesesTest {
   @Test
   void whatNeedsAWholeClusterStrikesFirst() {
-    assertThat(Nemeses.named("pause+evict+kill+replay").getFirst()).extracting(Aim::name).containsExactly("replay", "evict", "pause", "kill");
+    assertThat(Nemeses.named("pause+evict+kill+replay").getFirst())
+        .extracting(Aim::name)
+        .containsExactly("replay", "evict", "pause", "kill");
   }
 
   @Test
   void wrongUseSaysHowToMendIt() {
-    assertThatThrownBy(() -> Nemeses.named("partition:one+partition")).hasMessageContaining("put a comma");
-    assertThatThrownBy(() -> Nemeses.named("upgrade")).hasMessageContaining("give the 'weft' of another build");
-    assertThatThrownBy(() -> Nemeses.needs("upgrade:/bin/sh,upgrade:/bin/ls")).hasMessageContaining("name only one");
+    assertThatThrownBy(() -> Nemeses.named("partition:one+partition"))
+        .hasMessageContaining("put a comma");
+    assertThatThrownBy(() -> Nemeses.named("upgrade"))
+        .hasMessageContaining("give the 'weft' of another build");
+    assertThatThrownBy(() -> Nemeses.needs("upgrade:/bin/sh,upgrade:/bin/ls"))
+        .hasMessageContaining("name only one");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"clock", "powercut", "slow", "evict", "sas", "policies", "upgrade:/bin/sh"})
+  @ValueSource(
+      strings = {"clock", "powercut", "slow", "evict", "sas", "policies", "upgrade:/bin/sh"})
   void whatContainersCannotHaveIsRefused(String nemesis) {
     Outfit needed = Nemeses.needs("kill," + nemesis);
 
-    assertThatThrownBy(needed::checkContainers).hasMessageContainingAll("in containers", "take the lab");
+    assertThatThrownBy(needed::checkContainers)
+        .hasMessageContainingAll("in containers", "take the lab");
   }
 
   @Test
-  void damageStrikesWhatWasWrittenAndNotTheRoomBehindIt(@TempDir Path directory) throws IOException {
+  void damageStrikesWhatWasWrittenAndNotTheRoomBehindIt(@TempDir Path directory)
+      throws IOException {
     byte[] whole = Arrays.copyOf(new byte[] {1, 2, 3}, 1_000);
     for (FileDamage damage : FileDamage.values()) {
       Path file = Files.write(directory.resolve("log"), whole);
