@@ -2,6 +2,7 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.node.cli.WeftMain;
@@ -55,8 +56,15 @@ class ChaosCommandTest {
         .anySatisfy(line -> assertThat(line).contains("'sabotage' needs endpoints"))
         .anySatisfy(
             line -> assertThat(line).contains("aimed at 'nobody'; its targets are one, leader"))
-        .anySatisfy(line -> assertThat(line).contains("'flood': take kill, stop, storm, pause"));
+        .anySatisfy(line -> assertThat(line).contains("'flood': take kill, stop, storm, "));
     assertThat(dir).isEmptyDirectory();
+  }
+
+  @Test
+  void aHoldIsATimeOrARangeWithTheShorterFirst() {
+    assertThat(weft("chaos", "run", "--hold", "9s..2s")).isEqualTo(2);
+    assertThat(weft("chaos", "run", "--hold", "1s..")).isEqualTo(2);
+    assertThat(err.toString()).contains("write the shorter time first", "is not a duration");
   }
 
   @Test
@@ -77,7 +85,8 @@ class ChaosCommandTest {
                 "chaos", "matrix", "--dir", matrix, "--workload", "names", "--nemesis", "kill:one"))
         .isEqualTo(2);
     assertThat(err.toString())
-        .contains("was begun with --backend lab --nodes 5 --rounds 9 and another --seed");
+        .contains(
+            "was begun with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --rounds 9 and another --seed");
   }
 
   /** A network that was made, acknowledged, and is gone after the heal, in the second part. */
@@ -112,7 +121,8 @@ class ChaosCommandTest {
   @Test
   void aRunThatWasStuckDoesNotHoldWhenItIsJudgedAgain() throws IOException {
     RunFolder run =
-        RunFolder.create(dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7));
+        RunFolder.create(
+            dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT));
     Files.writeString(
         dir.resolve("stuck/rounds.jsonl"),
         """

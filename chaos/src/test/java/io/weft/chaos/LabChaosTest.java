@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.node.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,9 @@ final class LabChaosTest {
   @BeforeAll
   static void build() {
     Needs.netns();
-    cluster = LabCluster.up(NAME, HOSTS, Lab.canHaveClocks());
+    Outfit clocks = Lab.canHaveClocks() ? Outfit.of(Outfit.Part.CLOCKS) : Outfit.PLAIN;
+    Outfit disks = Needs.hasDisks() ? Outfit.of(Outfit.Part.DISKS) : Outfit.PLAIN;
+    cluster = LabCluster.up(NAME, HOSTS, clocks.and(disks));
   }
 
   @AfterAll
@@ -45,11 +48,14 @@ final class LabChaosTest {
 
   @ParameterizedTest
   @CsvSource({
+    "rotation, none, 1",
     "names, 'kill,partition', 3",
     "addresses, pause+kill, 1",
     "members, rotate+full, 1",
     "watch, roll, 1",
     "names, replace, 1",
+    "names, slow:one+powercut:one, 1",
+    "traffic, delay:one+reorder:one+duplicate:one+replay:one+fdb+neighbours, 1",
     "addresses, clock, 1",
     "traffic, 'sabotage,renumber,loss,bitrot,stop', 2"
   })
@@ -57,6 +63,9 @@ final class LabChaosTest {
       throws IOException {
     if (nemesis.equals("clock")) {
       Needs.clocks();
+    }
+    if (nemesis.contains("powercut")) {
+      Needs.disks();
     }
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);
   }

@@ -1,8 +1,10 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Nemesis;
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
@@ -12,10 +14,12 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputFormat;
 import io.weft.node.cli.OutputOption;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +33,8 @@ import picocli.CommandLine.Option;
       "Do some rounds of each workload with each nemesis, aimed at each of its targets.",
       "What the folder holds already is not done again: call it until nothing is left. Where a round"
           + " did not hold, no more are done: remove that folder to have it tried again.",
-      "Exit code 0: all held so far; 1: something did not; 5: something could not be done."
+      "Several of the same command may run at once: each takes what no other has.",
+      "Exit code 0: all held so far; 1: something did not; 5: something could not be done or judged."
     },
     footer = {
       "",
@@ -38,7 +43,6 @@ import picocli.CommandLine.Option;
       "  weft chaos matrix --dir matrix --workload names --nemesis kill,partition"
     })
 final class ChaosMatrixCommand implements Callable<Integer> {
-  private static final double RATE = 40;
   private static final int FEWEST_HOSTS = 3;
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -54,7 +58,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       names = "--workload",
       split = ",",
       paramLabel = "W",
-      description = "Only these, by comma.")
+      description = "Only these, by comma; all but 'flood' else.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -74,6 +78,20 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       description = "How many of each; default: 3.")
   private int rounds;
 
+  @Option(
+      names = "--hold",
+      paramLabel = "T[..T]",
+      converter = HoldConverter.class,
+      description = HoldConverter.HELP)
+  private @Nullable Hold hold;
+
+  @Option(
+      names = "--rate",
+      defaultValue = "20",
+      paramLabel = "N",
+      description = "About how many calls a second clients make, 1 to 10000; default: 20.")
+  private double rate;
+
   @Option(names = "--seed", defaultValue = "1", paramLabel = "N", description = "Default: 1.")
   private long seed;
 
@@ -90,44 +108,54 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes is at least " + FEWEST_HOSTS + ", and --rounds at least 1");
     }
+    ChaosRunCommand.checkRate(rate);
     List<Cell> cells = cells();
-    backend.check(hosts, needClocks());
+    backend.check(hosts, outfit());
     MatrixFolder matrix = new MatrixFolder(directory);
-    matrix.check();
-    List<RunFolder> folders = new ArrayList<>();
-    for (Cell cell : cells) {
-      folders.add(matrix.run(plan(cell)));
-    }
+    List<RunFolder> folders = matrix.begin(cells.stream().map(this::plan).toList());
     MatrixView before = MatrixView.of(folders, List.of());
     if (output.format() == OutputFormat.table) {
       output.out().printf("%d combinations, %d rounds left%n", cells.size(), before.left());
       output.out().flush();
     }
     List<String> errors = new ArrayList<>();
+    boolean shared = false;
     try (Stages stages = new Stages()) {
       for (RunFolder folder : folders) {
-        RunSummary sofar = folder.summary();
-        if (sofar.ok() && sofar.rounds() < rounds && untilNanos - System.nanoTime() > 0) {
-          try {
-            stages.now().run(folder, untilNanos, _ -> {});
-            show(folder.summary());
-          } catch (RuntimeException | IOException e) {
-            errors.add(folder.path() + ": " + e.getMessage());
-            output.err().println("weft: " + errors.getLast());
-            stages.end();
-          }
-          if (!folder.summary().ok()) {
-            stages.end(); // what is broken there may stay so
+        try (Closeable claim = folder.claim()) {
+          if (claim == null) {
+            shared = true;
+          } else if (untilNanos - System.nanoTime() > 0) {
+            goOn(folder, stages, errors);
           }
         }
       }
     }
+    matrix.draw();
     MatrixView all = MatrixView.of(folders, errors);
-    if (errors.isEmpty() && all.done() == before.done() && all.left() > 0) {
+    if (!shared && errors.isEmpty() && all.done() == before.done() && all.left() > 0) {
       throw new ApiException(ErrorKind.REFUSED, TimeLimitOption.TOO_SHORT);
     }
     output.print(all, all::text);
     return all.exitCode();
+  }
+
+  private void goOn(RunFolder folder, Stages stages, List<String> errors) throws IOException {
+    RunSummary sofar = folder.summary();
+    if (!sofar.ok() || sofar.rounds() >= rounds) {
+      return;
+    }
+    try {
+      stages.now().run(folder, timeLimit.untilNanos(), _ -> {});
+      show(folder.summary());
+    } catch (RuntimeException | IOException e) {
+      errors.add(folder.path() + ": " + e.getMessage());
+      output.err().println("weft: " + errors.getLast());
+      stages.end();
+    }
+    if (!folder.summary().ok()) {
+      stages.end(); // what is broken there may stay so
+    }
   }
 
   /** One cluster after the other, each made when it is asked for. */
@@ -137,7 +165,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     Stage now() {
       Stage present = stage;
       if (present == null) {
-        present = new Stage(backend, hosts, needClocks());
+        present = new Stage(backend, hosts, outfit());
         stage = present;
       }
       return present;
@@ -157,17 +185,19 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
   }
 
-  private boolean needClocks() {
-    return nemeses.stream().anyMatch(name -> alone(name).nemesis().needsClocks());
+  private Outfit outfit() {
+    return nemeses.stream().map(Nemeses::needs).reduce(Outfit.PLAIN, Outfit::and);
   }
 
   private List<Cell> cells() {
     List<Workload> chosen =
-        workloads.isEmpty() ? Workloads.all() : workloads.stream().map(Workloads::named).toList();
+        workloads.isEmpty()
+            ? Workloads.all().stream().filter(one -> !one.takesTheMachine()).toList()
+            : workloads.stream().map(Workloads::named).toList();
     List<Aim> aims =
         nemeses.isEmpty()
             ? Nemeses.all().stream()
-                .filter(nemesis -> !nemesis.name().equals("none") && !nemesis.needsClocks())
+                .filter(nemesis -> !nemesis.name().equals("none") && nemesis.worksAnywhere())
                 .map(nemesis -> new Aim(nemesis, null))
                 .toList()
             : nemeses.stream().map(ChaosMatrixCommand::alone).toList();
@@ -200,7 +230,15 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     String nemesis = cell.aim().name();
     // Each draws for itself, and the same in each part.
     long own = seed + Integer.toUnsignedLong((workload + " " + nemesis).hashCode());
-    return new RunPlan(backend.name(), workload, nemesis, hosts, rounds, RATE, own);
+    return new RunPlan(
+        backend.name(),
+        workload,
+        nemesis,
+        hosts,
+        rounds,
+        rate,
+        own,
+        Objects.requireNonNullElse(hold, Hold.of(cell.workload(), hosts)));
   }
 
   private void show(RunSummary run) {

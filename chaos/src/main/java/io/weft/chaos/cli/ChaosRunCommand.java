@@ -2,6 +2,7 @@ package io.weft.chaos.cli;
 
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
@@ -12,6 +13,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputFormat;
 import io.weft.node.cli.OutputOption;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,12 +32,12 @@ import picocli.CommandLine.Option;
     description = {
       "Disturb a cluster for many rounds, or go on with a run that was cut short.",
       "Exit code 0: all held; 1: something did not, and the folder has history and logs; 2: wrong use;"
-          + " 4: the lab may not be built; 5: it could not be, or a fault did not take hold."
+          + " 4: the lab may not be built; 5: it could not be, a fault did not take hold, or a round could not be judged."
     },
     footer = {
       "",
       "Examples:",
-      "  weft chaos run --workload names --nemesis kill --rounds 1000 --time-limit 20m --dir kills",
+      "  weft chaos run --workload names --nemesis kill --hold 0s..2s --rounds 1000 --time-limit 20m --dir kills",
       "  weft chaos run --resume kills --time-limit 20m",
       "  weft chaos run --nemesis kill,pause,kill+partition --nodes 5"
     })
@@ -83,6 +85,13 @@ final class ChaosRunCommand implements Callable<Integer> {
       description = "About how many calls a second clients make, 1 to 10000; default: 40.")
   private @Nullable Double rate;
 
+  @Option(
+      names = "--hold",
+      paramLabel = "T[..T]",
+      converter = HoldConverter.class,
+      description = HoldConverter.HELP)
+  private @Nullable Hold hold;
+
   @Option(names = "--seed", paramLabel = "N", description = "Of all that is drawn; default: any.")
   private @Nullable Long seed;
 
@@ -101,13 +110,24 @@ final class ChaosRunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     RunFolder folder = resumed == null ? begin() : resume(resumed);
+    try (Closeable claim = folder.claim()) {
+      if (claim == null) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "another process goes on with " + folder.path() + ": wait for its end");
+      }
+      return run(folder);
+    }
+  }
+
+  private int run(RunFolder folder) throws IOException {
     RunPlan plan = folder.plan();
     Backend where = Backend.valueOf(plan.backend());
     tell(
         "%s %s: %d hosts come up; report: %s%n"
             .formatted(where, Stage.name(), plan.hosts(), folder.path()));
     int before = folder.summary().rounds();
-    try (Stage stage = new Stage(where, plan.hosts(), needsClocks(plan))) {
+    try (Stage stage = new Stage(where, plan.hosts(), Nemeses.needs(plan.nemesis()))) {
       stage.run(folder, timeLimit.untilNanos(), this::show);
     }
     RunSummary summary = folder.summary();
@@ -115,21 +135,23 @@ final class ChaosRunCommand implements Callable<Integer> {
       throw new ApiException(ErrorKind.REFUSED, TimeLimitOption.TOO_SHORT);
     }
     output.print(summary, () -> RunText.of(summary));
-    return summary.ok() ? Exit.HOLDS : Exit.VIOLATED;
+    return Exit.of(List.of(summary.outcome()));
   }
 
   private RunFolder begin() throws IOException {
     long drawn = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000_000) : seed;
+    Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
+    int many = Objects.requireNonNullElse(hosts, HOSTS);
     RunPlan plan =
         new RunPlan(
             Objects.requireNonNullElse(backend, Backend.lab).name(),
-            Objects.requireNonNullElse(workload, "names"),
+            clients.name(),
             Objects.requireNonNullElse(nemesis, "kill"),
-            Objects.requireNonNullElse(hosts, HOSTS),
+            many,
             Objects.requireNonNullElse(rounds, ROUNDS),
             Objects.requireNonNullElse(rate, RATE),
-            drawn);
-    Workload clients = Workloads.named(plan.workload());
+            drawn,
+            Objects.requireNonNullElse(hold, Hold.of(clients, many)));
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
       round.forEach(aim -> aim.check(plan.hosts()));
@@ -137,21 +159,19 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (plan.rounds() < 1 || plan.rounds() > MAX_ROUNDS) {
       throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + MAX_ROUNDS);
     }
-    if (!(plan.rate() >= 1 && plan.rate() <= MAX_RATE)) {
-      throw new ApiException(ErrorKind.USAGE, "--rate is 1 to " + MAX_RATE + " calls a second");
-    }
+    checkRate(plan.rate());
     if (plan.hosts() < HOSTS) {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes is at least 3: fewer have no majority to lose");
     }
-    Backend.valueOf(plan.backend()).check(plan.hosts(), needsClocks(plan));
+    Backend.valueOf(plan.backend()).check(plan.hosts(), Nemeses.needs(plan.nemesis()));
     return RunFolder.create(directory == null ? Path.of("chaos-" + drawn) : directory, plan);
   }
 
-  private static boolean needsClocks(RunPlan plan) {
-    return Nemeses.named(plan.nemesis()).stream()
-        .flatMap(List::stream)
-        .anyMatch(aim -> aim.nemesis().needsClocks());
+  static void checkRate(double rate) {
+    if (!(rate >= 1 && rate <= MAX_RATE)) {
+      throw new ApiException(ErrorKind.USAGE, "--rate is 1 to " + MAX_RATE + " calls a second");
+    }
   }
 
   /** Refuses a nemesis that would have nothing to disturb. */
@@ -171,7 +191,7 @@ final class ChaosRunCommand implements Callable<Integer> {
   }
 
   private RunFolder resume(Path path) throws IOException {
-    if (Stream.of(backend, workload, nemesis, hosts, rate, seed, directory)
+    if (Stream.of(backend, workload, nemesis, hosts, rate, hold, seed, directory)
         .anyMatch(Objects::nonNull)) {
       throw new ApiException(
           ErrorKind.USAGE,
