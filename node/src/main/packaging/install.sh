@@ -75,11 +75,22 @@ do_install() {
   printf 'weft: installed in %s\n' "$prefix"
 }
 
+# An agent with the kernel driver leaves a process that keeps a port open, named after its command's place.
+end_port_holders() {
+  place=$(cd "$prefix/bin" 2>/dev/null && pwd -P) || return 0
+  for found in $(grep -lsF /weft-esp-port/ /proc/[0-9]*/cmdline); do
+    [ "$(tr '\0' '\n' 2>/dev/null <"$found" | head -n 1)" = "$place/weft-esp-port/sleep" ] || continue
+    found=${found#/proc/}
+    kill "${found%/cmdline}" 2>/dev/null || true
+  done
+}
+
 do_uninstall() {
   marker=$prefix/lib/weft/installed
   [ -f "$marker" ] || fail 1 "there is no installation of 'weft install' in $prefix"
   made=$(cat "$marker")
   [ -w "$prefix/lib/weft" ] || not_there
+  end_port_holders
   for file in $installed_files; do
     rm -f "$prefix/$file" 2>/dev/null || not_there
   done

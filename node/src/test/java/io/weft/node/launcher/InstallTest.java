@@ -138,6 +138,29 @@ final class InstallTest {
   }
 
   @Test
+  void removalEndsWhatThisInstallationLeftToHoldAPort() throws Exception {
+    assertThat(checkout("install", "--prefix", prefix.toString()).code()).isZero();
+    Process own = holder(prefix.toRealPath() + "/bin");
+    Process another = holder("/another" + prefix.toRealPath() + "/bin");
+    try {
+      assertThat(checkout("uninstall", "--prefix", prefix.toString()).code()).isZero();
+    } finally {
+      own.getOutputStream().close();
+      another.getOutputStream().close();
+    }
+    assertThat(own.waitFor()).as("by SIGTERM").isEqualTo(143);
+    assertThat(another.waitFor()).isZero();
+  }
+
+  /** One of that name, which ends with its input. */
+  private static Process holder(String home) throws IOException {
+    String script = "exec -a $0/weft-esp-port/sleep sh -c 'echo; read line; exit 0'";
+    Process process = new ProcessBuilder("bash", "-c", script, home).start();
+    assertThat(process.getInputStream().read()).isPositive();
+    return process;
+  }
+
+  @Test
   void anInstalledWeftRemovesItself() throws Exception {
     assertThat(checkout("install", "--prefix", prefix.toString()).code()).isZero();
     Path weft = prefix.resolve("bin/weft");

@@ -40,7 +40,8 @@ final class ClearDataPlane implements DataPlane {
           "NO ENCRYPTION: overlay frames of this host travel in clear on UDP port {}; whoever is on"
               + " the underlay can read and forge them",
           config.vxlanPort());
-      NetworkApplier.deleteXfrm(config);
+      SocketHolder.endAll();
+      NetworkApplier.deleteGuards(config);
       return new ClearDataPlane(config, why, host);
     } catch (RuntimeException | Error e) {
       host.close();

@@ -1,5 +1,8 @@
 package io.weft.vxlan.driver;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
@@ -10,26 +13,74 @@ import java.net.InetAddress;
 
 /**
  * The UDP socket through which the kernel takes ESP in UDP (linux/udp.h, UDP_ENCAP). Datagrams that
- * are ESP never reach its reader; it only has to be open.
+ * are ESP never reach its reader; it only has to be open, in whichever process. So a {@link SocketHolder} has it too, and frames arrive while the agent is down (INV-NET-4).
  */
 final class EncapsulationSocket implements AutoCloseable {
   private static final int SOL_UDP = 17;
   private static final int UDP_ENCAP = 100;
   private static final int UDP_ENCAP_ESPINUDP = 2;
+  private static final int NONE = -1;
 
-  private final int fd;
+  private final InetAddress local;
+  private final int port;
+  private int own = NONE;
+  private @Nullable SocketHolder holder;
 
-  private EncapsulationSocket(int fd) {
-    this.fd = fd;
+  /** Adopts the one that a former run left in the calling thread's namespace, or else binds one. */
+  EncapsulationSocket(InetAddress local, int port) {
+    this.local = local;
+    this.port = port;
+    for (SocketHolder former : SocketHolder.all()) {
+      if (former.socket().port() == port && former.socket().isOn(local)) {
+        holder = former;
+      } else {
+        former.end();
+      }
+    }
+    if (holder == null) {
+      own = bind(local, port);
+    }
   }
 
-  static EncapsulationSocket open(InetAddress local, int port) {
+  /** Sees to it that it is open, and stays so when this process ends. */
+  ApplyReport keep(NetworkNamespace host) {
+    if (holder != null && holder.holds()) {
+      return new ApplyReport(List.of(), List.of());
+    }
+    List<String> damage =
+        holder == null ? List.of() : List.of("the process that holds UDP port " + port + " was gone");
+    try {
+      if (own == NONE) {
+        own = host.call(() -> bind(local, port));
+      }
+      holder = host.call(() -> SocketHolder.start(own));
+      return new ApplyReport(damage, damage, List.of());
+    } catch (LibcException | PortTakenException e) {
+      String text =
+          own == NONE
+              ? "ESP in UDP does not arrive: " + e.getMessage()
+              : "ESP in UDP will not arrive while the agent is down: " + e.getMessage() + "; let it run sleep(1) from its PATH";
+      return new ApplyReport(List.of(), List.of(new ApplyFailure(null, text)));
+    }
+  }
+
+  /** Undoes {@link #keep}: a socket that is held goes, with its holder. */
+  void release(NetworkNamespace host) {
+    SocketHolder ending = holder;
+    if (ending != null) {
+      close();
+      host.run(ending::end);
+      holder = null;
+    }
+  }
+
+  private static int bind(InetAddress local, int port) {
     int fd =
         Sockets.socket(SocketAddresses.family(local), Sockets.SOCK_DGRAM | Sockets.SOCK_CLOEXEC, 0);
     try (Arena arena = Arena.ofConfined()) {
       Sockets.bind(fd, SocketAddresses.encode(arena, local, port));
       Sockets.setsockopt(fd, SOL_UDP, UDP_ENCAP, UDP_ENCAP_ESPINUDP);
-      return new EncapsulationSocket(fd);
+      return fd;
     } catch (LibcException e) {
       Descriptors.close(fd);
       if (e.errno() == Errno.EADDRINUSE) {
@@ -39,8 +90,12 @@ final class EncapsulationSocket implements AutoCloseable {
     }
   }
 
+  /** Leaves it to its holder, if it has one. */
   @Override
   public void close() {
-    Descriptors.close(fd);
+    if (own != NONE) {
+      Descriptors.close(own);
+      own = NONE;
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@code kernel} driver: VXLAN devices in place, behind XFRM policies that let only ESP
- * through. The policies block clear frames before the first device comes up, and go after the last
+ * through and a {@link GuardTable} that does the same. Both block clear frames before the first device comes up, and go after the last
  * has gone (INV-SEC-1).
  */
 final class KernelDataPlane implements DataPlane {
@@ -41,6 +42,8 @@ final class KernelDataPlane implements DataPlane {
   private final NetworkApplier networks;
   private final ProbeNetwork probes;
   private final EncapsulationSocket encapsulation;
+  private final NetworkNamespace namespace = NetworkNamespace.current();
+  private final GuardTable table;
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
 
@@ -66,13 +69,14 @@ final class KernelDataPlane implements DataPlane {
     probes = new ProbeNetwork(config, host);
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
+    table = new GuardTable(namespace, config.vxlanPort());
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
   }
 
   /**
    * Others flush all policies, as some IPsec daemons do when they start: until they are back,
-   * frames would go out in clear (INV-SEC-1). What else is missing waits for the next apply, which
+   * only the table keeps frames from going out in clear (INV-SEC-1). What else is missing waits for the next apply, which
    * tells.
    */
   private synchronized void guardAgain() {
@@ -96,7 +100,7 @@ final class KernelDataPlane implements DataPlane {
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
       PortCheck.vxlanPort(host, config.vxlanPort(), Setting.VXLAN_PORT);
       EncapsulationSocket encapsulation =
-          EncapsulationSocket.open(config.local(), config.espUdpPort());
+          new EncapsulationSocket(config.local(), config.espUdpPort());
       try {
         return adopt(new KernelDataPlane(config, why, host, LinuxXfrm.open(), encapsulation), host);
       } catch (RuntimeException | Error e) {
@@ -109,17 +113,19 @@ final class KernelDataPlane implements DataPlane {
     }
   }
 
-  /** Devices of a former run stay up: they are behind the policies before anything else is done. */
+  /** Devices of a former run stay up: they are behind both guards before anything else is done. */
   private static KernelDataPlane adopt(KernelDataPlane made, Kernel host) {
     try {
       made.xfrm.takeOverFormerPolicies();
       if (host.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
         made.associations.guard();
+        made.table.guard();
       }
       return made;
     } catch (RuntimeException | Error e) {
       made.policies.close();
       made.xfrm.close();
+      made.namespace.close();
       throw e;
     }
   }
@@ -152,6 +158,7 @@ final class KernelDataPlane implements DataPlane {
     List<String> found = new ArrayList<>(guarded);
     guarded.clear();
     found.addAll(associations.guard());
+    found.addAll(table.guard());
     List<String> damage = new ArrayList<>(wasGuarded ? found : List.of());
     remember();
     // Devices before keys: what a key opens for a port without a socket, the kernel sends back in
@@ -159,8 +166,11 @@ final class KernelDataPlane implements DataPlane {
     List<ApplyFailure> unprobed =
         desired.tunnels().isEmpty() ? List.of() : probes.apply(desired.tunnels());
     ApplyReport devices = networks.apply(desired).and(unprobed);
+    if (desired.tunnels().stream().anyMatch(t -> t.encapsulation() == Encapsulation.ESP_IN_UDP)) {
+      devices = devices.and(encapsulation.keep(namespace));
+    }
     XfrmReport keys = associations.reconcile(desired.tunnels(), desired::isSettled);
-    List<ApplyFailure> failures = new ArrayList<>();
+    List<ApplyFailure> failures = new ArrayList<>(table.failures());
     keys.failures().forEach(text -> failures.add(new ApplyFailure(null, text)));
     xfrm.rivals(config.vxlanPort()).forEach(text -> failures.add(new ApplyFailure(null, text)));
     lastError = failures.isEmpty() ? null : failures.getLast().text();
@@ -175,9 +185,11 @@ final class KernelDataPlane implements DataPlane {
   /** Keys go before devices, as they come after them; what blocks clear frames goes last. */
   private ApplyReport removeAll(DesiredState nothing) {
     associations.removeKeys();
+    encapsulation.release(namespace);
     ApplyReport gone = networks.apply(nothing).and(probes.apply(nothing.tunnels()));
     if (gone.complete()) {
       associations.removeAll();
+      namespace.run(GuardTable::remove);
     }
     return gone;
   }
@@ -233,7 +245,9 @@ final class KernelDataPlane implements DataPlane {
 
   @Override
   public SortedMap<String, Long> drops() {
-    return XfrmDrops.read();
+    SortedMap<String, Long> drops = XfrmDrops.read();
+    drops.putAll(table.drops());
+    return drops;
   }
 
   @Override
@@ -252,5 +266,6 @@ final class KernelDataPlane implements DataPlane {
     encapsulation.close();
     xfrm.close();
     networks.close();
+    namespace.close();
   }
 }

@@ -79,8 +79,9 @@ final class NetworkApplier implements AutoCloseable {
    * Takes away what the {@code kernel} driver of a former run left to protect its devices: it would
    * block those of another driver. After those devices are gone, or where none are to be protected.
    */
-  static void deleteXfrm(DataPlaneConfig config) {
+  static void deleteGuards(DataPlaneConfig config) {
     cleanXfrm(config, XfrmReconciler::removeAll);
+    GuardTable.remove();
   }
 
   /**

@@ -31,33 +31,18 @@ public final class PortCheck {
    */
   private static final long DYING_NAMESPACE_NANOS = 2_000_000_000L;
 
-  private static final Pattern COLUMNS = Pattern.compile("\\s+");
-
-  /** One line of /proc/net/udp (Documentation/networking/proc_net_tcp.rst has the columns). */
-  private record Socket(String address, int port, long inode) {
-    boolean wildcard() {
-      return address.chars().allMatch(c -> c == '0');
-    }
-
-    /** New kernels show none for sockets of their own, as VXLAN devices have; older ones do. */
-    boolean hasNoInode() {
-      return inode == 0;
-    }
-  }
-
   private PortCheck() {}
 
   /**
-   * For a socket of our own on this address: nobody on it or on the wildcard.
+   * For a socket of our own on this address: nobody on it or on the wildcard, but for what a former run left to hold it.
    *
    * @param setting what the port is for
    * @throws PortTakenException when somebody is
    */
   public static void socketPort(Kernel host, InetAddress local, int port, String setting) {
     refuseVxlanDevices(host.links(), port, false, setting);
-    String own = hex(local);
-    for (Socket socket : sockets()) {
-      if (socket.port() == port && (socket.wildcard() || socket.address().equals(own))) {
+    for (UdpSocket socket : UdpSocket.all()) {
+      if (socket.port() == port && (socket.wildcard() || socket.isOn(local)) && SocketHolder.all().stream().noneMatch(held -> held.socket().equals(socket))) {
         throw new PortTakenException(port, holder(socket), setting);
       }
     }
@@ -75,8 +60,8 @@ public final class PortCheck {
     boolean own = links.stream().anyMatch(link -> isVxlanOn(link, port));
     long since = System.nanoTime();
     while (true) {
-      Optional<Socket> taken =
-          sockets().stream()
+      Optional<UdpSocket> taken =
+          UdpSocket.all().stream()
               .filter(socket -> socket.port() == port && !(own && isKernels(socket)))
               .findFirst();
       if (taken.isEmpty()) {
@@ -90,8 +75,8 @@ public final class PortCheck {
   }
 
   /** Whether it may be that of our own devices, which take the wildcard and are no process's. */
-  private static boolean isKernels(Socket socket) {
-    return socket.hasNoInode() || (socket.wildcard() && owner(socket.inode()).isEmpty());
+  private static boolean isKernels(UdpSocket socket) {
+    return socket.hasNoInode() || (socket.wildcard() && owner(socket).isEmpty());
   }
 
   private static boolean isVxlanOn(LinkState link, int port) {
@@ -109,56 +94,19 @@ public final class PortCheck {
     }
   }
 
-  private static List<Socket> sockets() {
-    List<Socket> found = new ArrayList<>();
-    for (String file : List.of("udp", "udp6")) {
-      Path path = PROC.resolve("thread-self/net").resolve(file);
-      if (!Files.exists(path)) {
-        continue; // A kernel without IPv6.
-      }
-      try (var lines = Files.lines(path)) {
-        lines.skip(1).map(PortCheck::parse).forEach(found::add);
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot read " + path, e);
-      }
-    }
-    return found;
-  }
-
-  private static Socket parse(String line) {
-    String[] columns = COLUMNS.split(line.strip(), -1);
-    int colon = columns[1].indexOf(':');
-    return new Socket(
-        columns[1].substring(0, colon),
-        Integer.parseInt(columns[1].substring(colon + 1), 16),
-        Long.parseLong(columns[9]));
-  }
-
-  /** An address as the kernel prints it there: 32-bit words in the host's order. */
-  private static String hex(InetAddress address) {
-    byte[] bytes = address.getAddress();
-    StringBuilder text = new StringBuilder();
-    for (int word = 0; word < bytes.length; word += 4) {
-      for (int i = 3; i >= 0; i--) {
-        text.append(String.format(Locale.ROOT, "%02X", bytes[word + i]));
-      }
-    }
-    return text.toString();
-  }
-
-  private static String holder(Socket socket) {
+  private static String holder(UdpSocket socket) {
     String where = socket.wildcard() ? "every address" : "this host's address";
     if (socket.hasNoInode()) {
       return "a tunnel device whose socket is on " + where + " (perhaps moved to a container)";
     }
-    return owner(socket.inode())
+    return owner(socket)
         .map(process -> process + " (a UDP socket on " + where + ")")
         .orElse("a UDP socket on " + where);
   }
 
   /** The process that has the socket, as far as this one may see. */
-  private static Optional<String> owner(long inode) {
-    String link = "socket:[" + inode + "]";
+  private static Optional<String> owner(UdpSocket socket) {
+    String link = socket.link();
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
       for (Path process : processes) {
         if (holds(process, link)) {

@@ -59,13 +59,14 @@ final class UserDataPlane implements DataPlane {
     Kernel host = LinuxKernel.open();
     try {
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
+      SocketHolder.endAll();
       UserEncryptor encryptor = encryptor(config);
       try {
         UserDataPlane made = new UserDataPlane(config, why, encryptor, host);
         NetworkApplier.deleteKeys(config);
         // They were made elsewhere, perhaps with a socket in the host's namespace: never adopted.
         made.networks.deleteVxlanDevices();
-        NetworkApplier.deleteXfrm(config);
+        NetworkApplier.deleteGuards(config);
         return made;
       } catch (RuntimeException | Error e) {
         encryptor.close();

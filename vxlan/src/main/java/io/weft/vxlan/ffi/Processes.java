@@ -142,21 +142,23 @@ public final class Processes {
                   int _ =
                       (int)
                           PTHREAD_SIGMASK.invokeExact(state, SIG_SETMASK, none, MemorySegment.NULL);
-                  List<String> variables =
-                      environment.entrySet().stream()
-                          .map(variable -> variable.getKey() + "=" + variable.getValue())
-                          .toList();
                   return (int)
                       EXECVPE.invokeExact(
                           state,
                           memory.allocateFrom(command.getFirst()),
                           strings(memory, command),
-                          strings(memory, variables));
+                          variables(memory, environment));
                 }));
   }
 
+  /** An environment as C has it. */
+  static MemorySegment variables(Arena memory, Map<String, String> environment) {
+    return strings(
+        memory, environment.entrySet().stream().map(v -> v.getKey() + "=" + v.getValue()).toList());
+  }
+
   /** A list of strings as C has it: pointers, and a null behind them. */
-  private static MemorySegment strings(Arena memory, List<String> list) {
+  static MemorySegment strings(Arena memory, List<String> list) {
     MemorySegment pointers = memory.allocate(ADDRESS, list.size() + 1L);
     for (int i = 0; i < list.size(); i++) {
       pointers.setAtIndex(ADDRESS, i, memory.allocateFrom(list.get(i)));

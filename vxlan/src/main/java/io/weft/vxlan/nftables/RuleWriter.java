@@ -39,6 +39,13 @@ public final class RuleWriter {
   private static final int CMP_GTE = 5;
   private static final int NG_RANDOM = 1;
   private static final int BYTEORDER_HTON = 1;
+  private static final int XFRM_KEY_REQID = 5;
+  private static final int XFRM_IN = 0;
+  private static final int XFRM_OUT = 1;
+  private static final int ICMP = 1;
+  private static final int UDP = 17;
+  private static final int ICMPV6 = 58;
+  private static final int ICMP_HEADER_BYTES = 8;
   private static final int DROP = 0;
   private static final int ACCEPT = 1;
   private static final int JUMP = -3;
@@ -98,6 +105,29 @@ public final class RuleWriter {
     return numbers("payload", REG, TRANSPORT_HEADER, 0, 1).compare(CMP_EQ, octet(type));
   }
 
+  /**
+   * It is a "destination unreachable" (RFC 792, RFC 4443) about UDP to this port, which had no IP
+   * options or extension headers.
+   */
+  public RuleWriter unreachableUdp(boolean ipv6, int port) {
+    return protocol(ipv6 ? ICMPV6 : ICMP)
+        .icmpType(ipv6 ? 1 : 3)
+        .numbers("payload", REG, TRANSPORT_HEADER, ICMP_HEADER_BYTES + (ipv6 ? 6 : 9), 1)
+        .compare(CMP_EQ, octet(UDP))
+        .numbers("payload", REG, TRANSPORT_HEADER, ICMP_HEADER_BYTES + (ipv6 ? 40 : 20) + 2, 2)
+        .compare(CMP_EQ, port(port));
+  }
+
+  /** It came out of an IPsec association with this request id. */
+  public RuleWriter openedBy(int requestId) {
+    return association(XFRM_IN, requestId);
+  }
+
+  /** Its route leads into an IPsec association with this request id. */
+  public RuleWriter toBeSealedBy(int requestId) {
+    return association(XFRM_OUT, requestId);
+  }
+
   /** Its source lies in this prefix. */
   public RuleWriter from(IpPrefix prefix) {
     byte[] first = prefix.address().getAddress();
@@ -135,6 +165,13 @@ public final class RuleWriter {
         .compare(CMP_LT, ByteBuffer.allocate(Integer.BYTES).putInt(share).array());
   }
 
+  /** Adds it to a {@link TableChange#counter}, if the conditions so far hold. */
+  public RuleWriter count(String counter) {
+    return expression(
+        "objref",
+        () -> rule.attributeBe32(1, TableChange.OBJECT_COUNTER).attributeString(2, counter));
+  }
+
   /** Lets it pass this table. */
   public void accept() {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
@@ -156,6 +193,13 @@ public final class RuleWriter {
     byte[] text = comment.getBytes(StandardCharsets.US_ASCII);
     int mark = rule.begin(USERDATA);
     rule.u8(0).u8(text.length + 1).bytes(text).u8(0).end(mark);
+  }
+
+  private RuleWriter association(int direction, int requestId) {
+    return expression(
+            "xfrm",
+            () -> rule.attributeBe32(1, REG).attributeBe32(2, XFRM_KEY_REQID).attributeU8(3, direction))
+        .compare(CMP_EQ, hostOrder(requestId));
   }
 
   private RuleWriter source(boolean ipv6) {

@@ -13,9 +13,16 @@ public final class TableChange {
   /** The hook that sees all that comes in (NF_INET_PRE_ROUTING). */
   public static final int PREROUTING = 0;
 
+  /** The hook that sees what is for this host (NF_INET_LOCAL_IN). */
+  public static final int INPUT = 1;
+
   /** The hook that sees what is routed on (NF_INET_FORWARD). */
   public static final int FORWARD = 2;
 
+  /** The hook that sees what this host sends (NF_INET_LOCAL_OUT). */
+  public static final int OUTPUT = 3;
+
+  static final int OBJECT_COUNTER = 1;
   static final int NESTED = 0x8000;
 
   /** The kernel puts a number of its own into it. */
@@ -34,6 +41,7 @@ public final class TableChange {
   private static final int DELRULE = 8;
   private static final int NEWSET = 9;
   private static final int NEWSETELEM = 12;
+  private static final int NEWOBJ = 18;
   private static final int SET_ANONYMOUS_CONSTANT = 3;
 
   private final String table;
@@ -79,6 +87,13 @@ public final class TableChange {
     MessageWriter chain = add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
     int mark = chain.begin(4 | NESTED);
     chain.attributeBe32(1, hook).attributeBe32(2, priority).end(mark).attributeString(7, "filter");
+  }
+
+  /** Makes a counter, if there is none. What it counts changes no {@link TableState}. */
+  public void counter(String name) {
+    MessageWriter counter =
+        add(NEWOBJ, Netlink.CREATE).attributeString(2, name).attributeBe32(3, OBJECT_COUNTER);
+    counter.end(counter.begin(4 | NESTED));
   }
 
   /** Begins a rule, which its verdict appends to the chain. */

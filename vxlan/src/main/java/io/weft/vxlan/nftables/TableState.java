@@ -38,7 +38,7 @@ public record TableState(String digest, List<String> comments) {
   /**
    * Of {@code struct nfgenmsg}, which counts the changes of all tables and is left out for that.
    */
-  private static final int FIXED_BYTES = 4;
+  static final int FIXED_BYTES = 4;
 
   /** Copies the list. */
   public TableState {

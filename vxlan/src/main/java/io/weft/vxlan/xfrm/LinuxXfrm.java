@@ -73,7 +73,7 @@ public final class LinuxXfrm implements Xfrm {
         .stream()
         .map(
             words ->
-                "frames may pass in clear: "
+                "frames may miss their tunnel: "
                     + words
                     + ", is somebody else's and may come before Weft's; give it a priority above "
                     + BLOCK_PRIORITY

@@ -1,0 +1,143 @@
+package io.weft.vxlan.driver;
+
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableCounters;
+import io.weft.vxlan.nftables.TableState;
+import io.weft.vxlan.xfrm.Xfrm;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@code kernel} driver's second guard against clear frames, which needs none of the IPsec
+ * policies (INV-SEC-1, decision 0040). It stays when this process ends. Only {@link #drops} is for
+ * several threads at once.
+ *
+ * <pre>
+ * chain input  { udp dport P ipsec in reqid WEFT accept;  udp dport P drop }
+ * chain output { udp dport P ipsec out reqid WEFT accept; udp dport P drop;
+ *                oif lo accept; "unreachable" that quotes udp dport P drop }
+ * </pre>
+ */
+final class GuardTable {
+  static final String NAME = "weft-guard";
+  static final String CLEAR_IN = "clear_in";
+  static final String CLEAR_OUT = "clear_out";
+  static final String CLEAR_QUOTED = "clear_quoted";
+
+  private static final Logger LOG = LoggerFactory.getLogger(GuardTable.class);
+  private static final List<String> COUNTERS = List.of(CLEAR_IN, CLEAR_OUT, CLEAR_QUOTED);
+  private static final String INPUT = "input";
+  private static final String OUTPUT = "output";
+  private static final int UDP = 17;
+  private static final int LOOPBACK_INDEX = 1;
+
+  /** After the usual places of rules that give a packet another route or port. */
+  private static final int PRIORITY = 500;
+
+  /** A kernel that lacks a module runs modprobe at each try. */
+  private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final NetworkNamespace host;
+  private final int vxlanPort;
+  private TableState written = TableState.NONE;
+  private List<ApplyFailure> failures = List.of();
+  private boolean everSet;
+  private long failedNanos;
+
+  GuardTable(NetworkNamespace host, int vxlanPort) {
+    this.host = host;
+    this.vxlanPort = vxlanPort;
+  }
+
+  /** Sees to it that the table stands, and says if it did not. See {@link #failures} afterwards. */
+  List<String> guard() {
+    if (!everSet && !failures.isEmpty() && System.nanoTime() - failedNanos < TRY_AGAIN_NANOS) {
+      return List.of();
+    }
+    try {
+      failures = List.of();
+      return host.call(this::reconcile);
+    } catch (LibcException | NetlinkException e) {
+      failedNanos = System.nanoTime();
+      String text =
+          "only IPsec policies keep frames from passing in clear, as the table %s cannot be set: %s; take a kernel with nf_tables (inet, xfrm, objref), or the user driver"
+              .formatted(NAME, e.getMessage());
+      failures = List.of(new ApplyFailure(null, text));
+      return List.of();
+    }
+  }
+
+  /** Why the table does not stand; empty when it does. */
+  List<ApplyFailure> failures() {
+    return failures;
+  }
+
+  private List<String> reconcile() {
+    if (!written.equals(TableState.NONE) && written.equals(TableState.read(NAME))) {
+      return List.of();
+    }
+    try {
+      // Chains stay, so that no packet passes between an old and a new one; counters stay too.
+      fill(new TableChange(NAME).flush());
+    } catch (LibcException e) {
+      // It was dormant, or somebody made chains of our names and of another kind.
+      new TableChange(NAME).delete().commit();
+      fill(new TableChange(NAME));
+    }
+    everSet = true;
+    written = TableState.read(NAME);
+    return List.of("the table " + NAME + ", which drops clear frames, was changed or gone");
+  }
+
+  private void fill(TableChange change) {
+    COUNTERS.forEach(change::counter);
+    change.chain(INPUT, TableChange.INPUT, PRIORITY);
+    change.chain(OUTPUT, TableChange.OUTPUT, PRIORITY);
+    frame(change, INPUT).openedBy(Xfrm.REQUEST_ID).accept();
+    frame(change, INPUT).count(CLEAR_IN).drop();
+    frame(change, OUTPUT).toBeSealedBy(Xfrm.REQUEST_ID).accept();
+    frame(change, OUTPUT).count(CLEAR_OUT).drop();
+    // The kernel tells itself by ICMP that a packet is too long.
+    change.rule(OUTPUT).outBy(LOOPBACK_INDEX).accept();
+    // An opened frame that finds no device, or that a firewall rejects, goes back inside an error.
+    change.rule(OUTPUT).unreachableUdp(false, vxlanPort).count(CLEAR_QUOTED).drop();
+    change.rule(OUTPUT).unreachableUdp(true, vxlanPort).count(CLEAR_QUOTED).drop();
+    change.commit();
+  }
+
+  private RuleWriter frame(TableChange change, String chain) {
+    return change.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort);
+  }
+
+  /** Packets dropped since the table was made, by cause; always the same causes. */
+  SortedMap<String, Long> drops() {
+    SortedMap<String, Long> drops = new TreeMap<>();
+    COUNTERS.forEach(cause -> drops.put(cause, 0L));
+    try {
+      host.call(() -> TableCounters.read(NAME)).forEach(drops::replace);
+    } catch (LibcException | NetlinkException e) {
+      LOG.debug("No counters of nf_tables: {}", e.getMessage());
+    }
+    return drops;
+  }
+
+  /** Takes it from the calling thread's network namespace; after the last VXLAN device is gone. */
+  static void remove() {
+    try {
+      // Looked at first: a transaction takes the kernel's time, and wakes all who watch the rules.
+      if (!TableCounters.read(NAME).isEmpty()) {
+        new TableChange(NAME).delete().commit();
+      }
+    } catch (LibcException | NetlinkException e) {
+      LOG.debug("No nf_tables to clean up: {}", e.getMessage());
+    }
+  }
+}

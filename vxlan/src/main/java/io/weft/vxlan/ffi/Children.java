@@ -1,0 +1,107 @@
+package io.weft.vxlan.ffi;
+
+import static io.weft.vxlan.ffi.Downcall.handle;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import java.io.File;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/** Child processes that get a descriptor of this one, which {@link ProcessBuilder} cannot give. */
+public final class Children {
+  private static final MethodHandle SPAWN =
+      handle(
+          "posix_spawnp",
+          FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS));
+  private static final MethodHandle ACTIONS_INIT =
+      handle("posix_spawn_file_actions_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+  private static final MethodHandle ACTIONS_DESTROY =
+      handle("posix_spawn_file_actions_destroy", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+  private static final MethodHandle ADD_DUP2 =
+      handle(
+          "posix_spawn_file_actions_adddup2",
+          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+  private static final MethodHandle ADD_CLOSE =
+      handle(
+          "posix_spawn_file_actions_addclose", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+  private static final MethodHandle ATTRIBUTES_INIT =
+      handle("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+  private static final MethodHandle SET_FLAGS =
+      handle("posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
+  private static final MethodHandle WAITPID =
+      handle("waitpid", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+
+  private static final short POSIX_SPAWN_SETSID = 0x80;
+
+  /** More than posix_spawnattr_t (336) and posix_spawn_file_actions_t (80) take. */
+  private static final int OPAQUE_BYTES = 512;
+
+  /** Other threads may open so many descriptors between the look at them and the start. */
+  private static final int SPARE_DESCRIPTORS = 1024;
+
+  private Children() {}
+
+  /**
+   * posix_spawnp(3): starts a program of the PATH in a session of its own, with this environment.
+   * It has that descriptor as its standard input, and no other. Says its process id.
+   *
+   * @param arguments the first is the name that it shows
+   * @throws LibcException when there is no such program, or it cannot be run
+   */
+  public static int spawn(String program, List<String> arguments, int input) {
+    // The JDK's descriptors are not closed on exec, and only new C libraries close "all from".
+    int last = highestDescriptor() + SPARE_DESCRIPTORS;
+    int[] child = new int[1];
+    int errno =
+        Downcall.call(
+            (state, memory) -> {
+              MemorySegment attributes = memory.allocate(OPAQUE_BYTES, Long.BYTES);
+              int _ = (int) ATTRIBUTES_INIT.invokeExact(state, attributes);
+              int _ = (int) SET_FLAGS.invokeExact(state, attributes, POSIX_SPAWN_SETSID);
+              MemorySegment actions = memory.allocate(OPAQUE_BYTES, Long.BYTES);
+              int _ = (int) ACTIONS_INIT.invokeExact(state, actions);
+              int _ = (int) ADD_DUP2.invokeExact(state, actions, input, 0);
+              for (int fd = 1; fd <= last; fd++) {
+                int _ = (int) ADD_CLOSE.invokeExact(state, actions, fd);
+              }
+              MemorySegment pid = memory.allocate(JAVA_INT);
+              int result =
+                  (int)
+                      SPAWN.invokeExact(
+                          state,
+                          pid,
+                          memory.allocateFrom(program),
+                          actions,
+                          attributes,
+                          Processes.strings(memory, arguments),
+                          Processes.variables(memory, System.getenv()));
+              int _ = (int) ACTIONS_DESTROY.invokeExact(state, actions);
+              child[0] = pid.get(JAVA_INT, 0);
+              return result;
+            });
+    if (errno != 0) {
+      throw new LibcException("start " + program, errno);
+    }
+    Thread.ofPlatform().name("weft-reaper").daemon(true).start(() -> reap(child[0]));
+    return child[0];
+  }
+
+  /** A child that has ended stays in the kernel's table until its parent takes note. */
+  private static void reap(int pid) {
+    Downcall.Body wait = (state, _) -> (int) WAITPID.invokeExact(state, pid, MemorySegment.NULL, 0);
+    while (Downcall.call(wait) == -Errno.EINTR) {
+      // Once more.
+    }
+  }
+
+  private static int highestDescriptor() {
+    String[] open = Objects.requireNonNull(new File("/proc/self/fd").list(), "/proc is needed");
+    return Arrays.stream(open).mapToInt(Integer::parseInt).max().orElse(0);
+  }
+}
