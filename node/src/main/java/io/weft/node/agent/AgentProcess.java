@@ -129,7 +129,8 @@ final class AgentProcess implements AutoCloseable {
                             + " taken apart: stop that one first, or start this one in a namespace"
                             + " of its own")));
     Seeds seeds = Seeds.of(settings, files);
-    InetAddress local = Underlay.local(settings.advertise(), seeds.addresses());
+    Underlay underlay = Underlay.of(settings, seeds.addresses());
+InetAddress local = underlay.local();
     PeerAddress address = new PeerAddress(local, settings.gossip().port());
 
     DataPlane plane =
@@ -139,7 +140,7 @@ final class AgentProcess implements AutoCloseable {
                     DriverChoice.valueOf(settings.driver().toUpperCase(Locale.ROOT)),
                     local,
                     settings.esp().port(),
-                    settings.vxlan().port())));
+                    settings.vxlan().port()).knownAs(underlay.advertised())));
     int underlayMtu =
         settings.underlayMtu() > 0 ? settings.underlayMtu() : DataPlane.underlayMtu(local);
     Inbox inbox = new Inbox(this::engineFailed);
@@ -154,7 +155,7 @@ final class AgentProcess implements AutoCloseable {
     Kernel kernel = opened(LinuxKernel.open());
     PortWiring wiring = new PortWiring(kernel);
     HostOptions options =
-        start.options(address, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));
+        start.options(underlay, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));
     HostCore core = AgentStart.core(options);
 
     EventLog events = new EventLog();
@@ -193,7 +194,7 @@ final class AgentProcess implements AutoCloseable {
             inbox::put,
             () -> finish(End.LEFT),
             peer -> shutOut(peer, identity.id()));
-    kernelCleaner = () -> clear(worker, wiring, ports, plane, local, files);
+    kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
     AgentApi api =
         new AgentApi(
@@ -222,7 +223,7 @@ final class AgentProcess implements AutoCloseable {
         identity.id().shortForm(),
         identity.name(),
         identity.cluster(),
-        address,
+        options.address(),
         plane.kind().label(),
         plane.why(),
         options.innerMtu());
@@ -233,12 +234,12 @@ final class AgentProcess implements AutoCloseable {
       PortWiring wiring,
       PortWirer ports,
       DataPlane plane,
-      InetAddress local,
+      InetAddress advertised,
       HostFiles files) {
     worker.close();
     try {
       wiring.attached().forEach(ports::detach);
-      plane.apply(DesiredState.empty(local));
+      plane.apply(DesiredState.empty(advertised));
       files.saveLocal(LocalState.NONE);
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=not-all-removed cause=\"{}\"", e.getMessage());

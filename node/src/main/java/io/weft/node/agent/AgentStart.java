@@ -82,7 +82,7 @@ final class AgentStart {
    *     underlay's MTU is too small
    */
   HostOptions options(
-      PeerAddress address,
+      Underlay underlay,
       DataPlane plane,
       int underlayMtu,
       ConsensusEngine engine,
@@ -106,13 +106,14 @@ final class AgentStart {
     }
     return new HostOptions(
         identity,
-        address,
+        new PeerAddress(underlay.advertised(), settings.gossip().port()),
         settings.labels(),
         files.nextGeneration(System.currentTimeMillis()),
         settings.gossip().tuning(),
         files.loadGossipKeys(),
         DriverKind.of(plane.kind().label()).orElseThrow(),
-        settings.esp().alwaysUdp(),
+        // Few NATs pass IP protocol 50, which has no ports.
+        settings.esp().alwaysUdp() || underlay.behindNat(),
         settings.esp().port(),
         innerMtu,
         wrappedCaKey == null

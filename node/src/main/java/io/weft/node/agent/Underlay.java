@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.overlay.config.WeftConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.PeerLookup;
 import io.weft.node.api.ApiException;
@@ -9,25 +10,59 @@ import java.net.UnknownHostException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which address this host has towards its peers, with errors as the command line tells them. */
-public final class Underlay {
-  private Underlay() {}
+/**
+ * Which address this host has towards its peers, with errors as the command line tells them.
+ *
+ * @param local the one that it has itself
+ * @param advertised the one that peers reach it at: another behind a NAT (decision 0042)
+ */
+public record Underlay(InetAddress local, InetAddress advertised) {
 
   /**
-   * The configured address, or that of the route to the first peer that has one, or that of the
+   * The configured addresses, or that of the route to the first peer that has one, or that of the
    * default route.
    *
-   * @throws ApiException of kind USAGE when there is none
+   * @throws ApiException of kind USAGE when there is none, or the two do not go together
    */
-  public static InetAddress local(@Nullable String configured, List<PeerAddress> peers) {
-    if (configured != null && !configured.isEmpty()) {
-      try {
-        return InetAddress.ofLiteral(configured);
-      } catch (IllegalArgumentException e) {
+  public static Underlay of(WeftConfig settings, List<PeerAddress> peers) {
+    if (settings.advertise().isEmpty()) {
+      if (!settings.bind().isEmpty()) {
         throw new ApiException(
-            ErrorKind.USAGE, "advertise: '" + configured + "' is no IP address", e);
+            ErrorKind.USAGE,
+            "bind: is for a host behind a NAT: set advertise: to the NAT's address, or leave bind out");
       }
+      InetAddress found = routed(peers);
+      return new Underlay(found, found);
     }
+    InetAddress advertised = literal("advertise", settings.advertise());
+    InetAddress local = settings.bind().isEmpty() ? advertised : literal("bind", settings.bind());
+    if (local.getAddress().length != advertised.getAddress().length) {
+      throw new ApiException(
+          ErrorKind.USAGE, "bind: and advertise: must both be IPv4, or both IPv6");
+    }
+    return new Underlay(local, advertised);
+  }
+
+  /** Whether something on the way makes the one address of the other. */
+  public boolean behindNat() {
+    return !local.equals(advertised);
+  }
+
+  private static InetAddress literal(String key, String text) {
+    InetAddress address;
+    try {
+      address = InetAddress.ofLiteral(text);
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, key + ": '" + text + "' is no IP address", e);
+    }
+    if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
+      throw new ApiException(
+          ErrorKind.USAGE, key + ": '" + text + "' is not one host's address: name one, or leave it out");
+    }
+    return address;
+  }
+
+  private static InetAddress routed(List<PeerAddress> peers) {
     return PeerLookup.localAddress(peers)
         .orElseThrow(
             () ->

@@ -24,7 +24,7 @@ public final class Doctor {
     List<Check> checks = new ArrayList<>(List.of(permissions.capabilities()));
     Optional<DriverKind> kind = Optional.empty();
     try {
-      InetAddress local = Underlay.local(config.advertise(), List.of());
+      InetAddress local = Underlay.of(config, List.of()).local();
       checks.addAll(new Wire(config, local).examine());
       if (permissions.allowDevices()) {
         Devices devices = new Devices(config, local);

@@ -34,6 +34,7 @@ final class Wire {
   }
 
   List<Check> examine() {
+    String nat = config.bind().isEmpty() ? "" : config.advertise() + ", which must lead to ";
     int outer;
     try {
       outer = DataPlane.underlayMtu(local);
@@ -42,10 +43,10 @@ final class Wire {
           Check.bad(
               "underlay",
               String.valueOf(e.getMessage()),
-              "set advertise: to the address at which peers reach this host"));
+              "set advertise: to the address at which peers reach this host, and behind a NAT bind: to its own"));
     }
     return List.of(
-        Check.good("underlay", "peers reach this host at " + local.getHostAddress()),
+        Check.good("underlay", "peers reach this host at " + nat + local.getHostAddress()),
         mtu(config.underlayMtu() > 0 ? config.underlayMtu() : outer),
         reversePath());
   }

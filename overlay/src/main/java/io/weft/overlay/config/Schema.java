@@ -69,6 +69,12 @@ final class Schema {
               "The address that peers reach this host at, where its tunnels end. Empty: found from"
                   + " the route to the seeds, and anew when the host has another."),
           key(
+              "bind",
+              address(),
+              "",
+              "Behind a NAT: this host's own address, to which the NAT passes on what comes for"
+                  + " advertise. ESP then goes in UDP. Empty: the same as advertise."),
+          key(
               "driver",
               new Choice(List.of("auto", "kernel", "user", "clear")),
               "auto",

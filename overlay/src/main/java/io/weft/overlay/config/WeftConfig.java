@@ -12,6 +12,7 @@ import java.util.TreeMap;
  *
  * @param name empty: the host's own name
  * @param advertise the literal of an IP address; empty: found from the route to the seeds
+ * @param bind the literal of this host's own address, where a NAT makes {@code advertise} of it; else empty
  * @param driver auto, kernel, user or clear
  * @param underlayMtu bytes; 0: the link's own
  * @param seeds an address or host name each, with or without a port
@@ -22,6 +23,7 @@ public record WeftConfig(
     Path dataDir,
     Path socket,
     String advertise,
+    String bind,
     String driver,
     int underlayMtu,
     List<String> seeds,

@@ -65,8 +65,8 @@ final class ClearDataPlane implements DataPlane {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired) {
-    Setting.checkLocal(config, desired);
+  public ApplyReport apply(DesiredState planned) {
+    DesiredState desired = Setting.local(config, planned);
     last = desired;
     mtu = innerMtu(networks.underlayMtu(config.local()));
     return networks.apply(desired).and(probes.apply(desired.tunnels()));

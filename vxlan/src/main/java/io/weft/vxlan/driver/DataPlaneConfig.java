@@ -12,9 +12,10 @@ import java.util.Objects;
  * @param vxlanPort UDP port of the VXLAN devices, 1..65535
  * @param superFrames whether the {@code user} driver may let several packets of a flow pass the
  *     kernel as one, where it can do so
+ * @param advertised the address by which peers and desired states know this host: {@code local}, but behind a NAT
  */
 public record DataPlaneConfig(
-    DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort, boolean superFrames) {
+    DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort, boolean superFrames, InetAddress advertised) {
   /** Weft's own port for ESP in UDP. */
   public static final int DEFAULT_ESP_UDP_PORT = 7942;
 
@@ -37,7 +38,7 @@ public record DataPlaneConfig(
 
   /** With super-frames. */
   public DataPlaneConfig(DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort) {
-    this(driver, local, espUdpPort, vxlanPort, true);
+    this(driver, local, espUdpPort, vxlanPort, true, local);
   }
 
   /** With Weft's own ports. */
@@ -47,7 +48,12 @@ public record DataPlaneConfig(
 
   /** As on a kernel that has no segmentation inside of tunnels. */
   public DataPlaneConfig withoutSuperFrames() {
-    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, false);
+    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, false, advertised);
+  }
+
+  /** For a host that peers reach at this address. */
+  public DataPlaneConfig knownAs(InetAddress address) {
+    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, superFrames, address);
   }
 
   private static void checkPort(String name, int port) {

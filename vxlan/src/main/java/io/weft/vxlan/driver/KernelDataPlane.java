@@ -146,8 +146,8 @@ final class KernelDataPlane implements DataPlane {
   }
 
   @Override
-  public synchronized ApplyReport apply(DesiredState desired) {
-    Setting.checkLocal(config, desired);
+  public synchronized ApplyReport apply(DesiredState planned) {
+    DesiredState desired = Setting.local(config, planned);
     mtu = innerMtu(networks.underlayMtu(config.local()));
     boolean wasGuarded = last != null && !isNothing(last);
     last = desired;

@@ -43,6 +43,7 @@ final class ProbeNetwork implements AutoCloseable {
   private static final long FROM_IPV6 = 0x06L << 40;
 
   private final InetAddress local;
+  private final MacAddress own;
   private final Kernel sockets;
   private final NetworkNamespace space;
   private final Kernel kernel;
@@ -57,6 +58,7 @@ final class ProbeNetwork implements AutoCloseable {
    */
   ProbeNetwork(DataPlaneConfig config, Kernel sockets) {
     local = config.local();
+    own = mac(config.advertised());
     this.sockets = sockets;
     reconciler = new Reconciler(config.vxlanPort(), NetworkApplier.DONT_FRAGMENT);
     space = NetworkNamespace.createPrivate();
@@ -64,7 +66,7 @@ final class ProbeNetwork implements AutoCloseable {
     try {
       opened = LinuxKernel.open(space);
       kernel = opened;
-      link = ProbeLink.open(space, mac(local));
+      link = ProbeLink.open(space, own);
     } catch (RuntimeException | Error e) {
       if (opened != null) {
         opened.close();
@@ -147,8 +149,8 @@ final class ProbeNetwork implements AutoCloseable {
     if (bridge == null) {
       return 0;
     }
-    if (!mac(local).equals(bridge.mac())) {
-      kernel.change(new KernelChange.SetMac(name, mac(local)));
+    if (!own.equals(bridge.mac())) {
+      kernel.change(new KernelChange.SetMac(name, own));
     }
     return bridge.index();
   }

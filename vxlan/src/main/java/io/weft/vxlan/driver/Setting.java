@@ -9,14 +9,15 @@ final class Setting {
 
   private Setting() {}
 
-  /** The sockets are bound to one address: another needs the data plane to be opened anew. */
-  static void checkLocal(DataPlaneConfig config, DesiredState desired) {
-    if (!desired.localVtep().equals(config.local())) {
+  /** The state with the address that this host has itself, which a NAT hides from the planner. The sockets are bound to one address: another needs the data plane to be opened anew. */
+  static DesiredState local(DataPlaneConfig config, DesiredState desired) {
+    if (!desired.localVtep().equals(config.advertised())) {
       throw new IllegalArgumentException(
           "the desired state is for the underlay address "
               + desired.localVtep().getHostAddress()
               + ", but the data plane was opened on "
-              + config.local().getHostAddress());
+              + config.advertised().getHostAddress());
     }
+ return new DesiredState(config.local(), desired.networks(), desired.tunnels(), desired.settled(), desired.filters());
   }
 }

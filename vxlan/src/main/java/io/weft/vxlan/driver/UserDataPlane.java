@@ -124,8 +124,8 @@ final class UserDataPlane implements DataPlane {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired) {
-    Setting.checkLocal(config, desired);
+  public ApplyReport apply(DesiredState planned) {
+    DesiredState desired = Setting.local(config, planned);
     // Keys first: when a device comes up, its peers can be heard and answered at once.
     encryptor.publish(desired.tunnels());
     last = desired;
