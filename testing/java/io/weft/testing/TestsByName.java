@@ -1,5 +1,6 @@
 package io.weft.testing;
 
+import java.util.concurrent.TimeUnit;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -52,12 +53,20 @@ final class TestsByName {
   }
 
   private static final class Progress implements TestExecutionListener {
+    private long startedNanos;
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+      startedNanos = System.nanoTime();
+    }
+
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
       boolean bad = result.getStatus() != TestExecutionResult.Status.SUCCESSFUL;
       if (test.isTest() || bad) {
         String cause = result.getThrowable().map(e -> ": " + e).orElse("");
-        System.out.println(result.getStatus() + " " + test.getLegacyReportingName() + cause);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
+System.out.printf("%s %s (%d s)%s%n", result.getStatus(), test.getLegacyReportingName(), seconds, cause);
       }
     }
   }

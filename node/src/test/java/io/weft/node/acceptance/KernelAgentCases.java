@@ -1,5 +1,6 @@
 package io.weft.node.acceptance;
 
+import io.weft.vxlan.nftables.TableCounters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
@@ -59,16 +60,10 @@ final class KernelAgentCases {
                 .anyMatch(t -> t.state().equals("up") && t.driver().equals(driver)));
   }
 
-  /** What the kernel of host 1 counted under that name (Documentation/networking/xfrm_proc.rst). */
-  private static long counted(String cause) {
+  /** Clear frames that the kernel of host 1 did not let in. */
+  private static long counted() {
     try (NetworkNamespace host = lab.hostNamespace(1)) {
-      return host.call(
-          () ->
-              Files.readAllLines(Path.of("/proc/thread-self/net/xfrm_stat")).stream()
-                  .map(line -> line.strip().split("\\s+", -1))
-                  .filter(columns -> columns[0].equals(cause))
-                  .mapToLong(columns -> Long.parseLong(columns[1]))
-                  .sum());
+      return host.call(() -> TableCounters.read("weft-guard")).getOrDefault("clear_in", 0L);
     }
   }
 
@@ -104,7 +99,7 @@ final class KernelAgentCases {
             first.address(),
             Echo.PORT,
             secret);
-    long before = counted("XfrmInPolBlock");
+    long before = counted();
     try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
         WireTap inside = new WireTap(endpoint);
         NetworkNamespace wire = lab.wire();
@@ -115,7 +110,7 @@ final class KernelAgentCases {
       AcceptanceLab.until("a true ping arrives", () -> lab.pings(second, first));
       assertThat(inside.received(secret)).isZero();
     }
-    assertThat(counted("XfrmInPolBlock") - before).isEqualTo(FORGED);
+    assertThat(counted() - before).isEqualTo(FORGED);
   }
 
   @Test

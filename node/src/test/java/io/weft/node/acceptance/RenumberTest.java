@@ -1,5 +1,9 @@
 package io.weft.node.acceptance;
 
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
@@ -14,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("netns")
 final class RenumberTest {
   private static final int HOSTS = 3;
+  private static final String NAT = "198.51.100.3";
 
   @Test
   void aHostThatGetsAnotherAddressGoesOnThere() throws Exception {
@@ -42,7 +47,41 @@ final class RenumberTest {
           "the registry takes another network",
           () -> !lab.createNetwork(2, "green", "10.33.0.0/16").name().isEmpty());
       System.out.printf("all endpoints reached each other %s ms after a new address%n", millis);
+
+      moveBehindNat(lab, HOSTS);
+      for (int observer = 1; observer <= HOSTS; observer++) {
+        untilAlive(lab, observer, HOSTS, NAT);
+      }
+      lab.untilAllPing(endpoints);
+      AcceptanceLab.until(
+          "probes pass the NAT",
+          () -> lab.client(HOSTS).tunnels().tunnels().stream().filter(t -> t.state().equals("up")).count() == HOSTS - 1);
     }
+  }
+
+  /** The router hides the host's address, forwards its ports, and gives what leaves any port. */
+  private static void moveBehindNat(AcceptanceLab lab, int host) throws Exception {
+    String own = lab.lab().status().hosts().get(host - 1).address();
+    lab.lab().kill(host);
+    String rules =
+        """
+        table ip nat {
+          chain hide { type filter hook prerouting priority -300; ip daddr %1$s drop; }
+          chain in {
+            type nat hook prerouting priority -100
+            ip daddr %2$s udp dport { 7940, 7942 } dnat to %1$s
+            ip daddr %2$s tcp dport 7940 dnat to %1$s
+          }
+          chain out { type nat hook postrouting priority 100; ip saddr %1$s snat to %2$s fully-random; }
+        }
+        """.formatted(own, NAT);
+    try (NetworkNamespace wire = lab.wire()) {
+      Process nft = wire.call(new ProcessBuilder("nft", rules).redirectErrorStream(true)::start);
+      String said = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(nft.waitFor()).as(said).isZero();
+    }
+    Files.writeString(lab.config(host), "advertise: " + NAT + "\nbind: " + own + "\n", StandardOpenOption.APPEND);
+    lab.lab().start(host);
   }
 
   private static void untilAlive(AcceptanceLab lab, int observer, int host, String address)

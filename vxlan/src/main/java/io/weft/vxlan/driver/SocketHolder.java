@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import java.util.function.BooleanSupplier;
 import io.weft.vxlan.ffi.Children;
 import io.weft.vxlan.ffi.Processes;
 import java.io.IOException;
@@ -24,7 +25,7 @@ record SocketHolder(int pid, UdpSocket socket) {
 
   private static final Path PROC = Path.of("/proc");
   private static final int SIGKILL = 9;
-  private static final long END_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /**
@@ -39,7 +40,10 @@ record SocketHolder(int pid, UdpSocket socket) {
     // By the installation in its name, uninstalling finds its own and no other's.
     String name = System.getProperty("weft.home", "") + NAME;
     List<String> arguments = List.of(name, Integer.toString(Integer.MAX_VALUE));
-    return new SocketHolder(Children.spawn("sleep", arguments, fd), socket);
+    SocketHolder holder = new SocketHolder(Children.spawn("sleep", arguments, fd), socket);
+    // Its name shows a moment after its start, and without that nobody finds it.
+    waitWhile(() -> holder.holds() && !hasTheName(PROC.resolve(Integer.toString(holder.pid))));
+    return holder;
   }
 
   /** Those whose socket is in the calling thread's network namespace. */
@@ -81,8 +85,12 @@ record SocketHolder(int pid, UdpSocket socket) {
     if (holds()) {
       int _ = Processes.tryKill(pid, SIGKILL);
     }
+    waitWhile(() -> UdpSocket.all().contains(socket));
+  }
+
+  private static void waitWhile(BooleanSupplier condition) {
     long since = System.nanoTime();
-    while (UdpSocket.all().contains(socket) && System.nanoTime() - since < END_NANOS) {
+    while (condition.getAsBoolean() && System.nanoTime() - since < PATIENCE_NANOS) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }

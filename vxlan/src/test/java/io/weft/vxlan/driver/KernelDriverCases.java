@@ -100,13 +100,6 @@ class KernelDriverCases {
   }
 
   @Test
-  void twoKernelHostsCanUseEspInUdp() throws Exception {
-    try (TwoHosts hosts = new TwoHosts(false)) {
-      echoes(hosts, up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP_IN_UDP));
-    }
-  }
-
-  @Test
   void aClearFrameForgedFromTheUnderlayReachesNobodyAndIsCounted() throws IOException {
     // INV-SEC-1
     try (TwoHosts hosts = new TwoHosts(false)) {
@@ -117,6 +110,12 @@ class KernelDriverCases {
       try (LinuxXfrm sender = LinuxXfrm.open(hosts.one.namespace)) {
         sender.policies().forEach(sender::remove);
       }
+      hosts.one.namespace.run(GuardTable::remove);
+      assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
+      assertThat(hosts.two.plane().drops().getOrDefault(GuardTable.CLEAR_IN, 0L))
+          .isGreaterThanOrEqualTo(UserDriverTest.FORGED);
+      // The table comes first; without it the policies do the same.
+      hosts.two.namespace.run(GuardTable::remove);
       long before = drops(hosts.two, CLEAR_FROM_A_PEER);
       assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
       // Its endpoint's own multicast comes in clear now, too.

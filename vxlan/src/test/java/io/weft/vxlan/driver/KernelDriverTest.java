@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The {@code kernel} driver, on a kernel that has ESP, wherever there is one. */
 class KernelDriverTest {
-  private static final int MINUTES = 10;
+  private static final int MINUTES = KernelHosts.MATRIX ? 30 : 10;
 
   @Test
   void allCasesHoldOnAKernelWithEsp() throws IOException, InterruptedException {
@@ -18,7 +18,7 @@ class KernelDriverTest {
         thisKernelHasEsp(),
         MINUTES,
         KernelDriverCases.class,
-        KernelLifeCases.class,
+        KernelLifeCases.class, KernelSabotageCases.class, KernelPeerCases.class,
         LinuxXfrmCases.class);
   }
 

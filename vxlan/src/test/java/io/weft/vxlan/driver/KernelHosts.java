@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.desired.DesiredState;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** {@link TwoHosts} with keys in any generation, as the {@code kernel} driver needs them. */
 final class KernelHosts {
+  /** Whether every combination is run, which takes an emulated machine minutes. */
+  static final boolean MATRIX = System.getenv().getOrDefault("WEFT_REQUIRE", "").contains("qemu-matrix");
+
   private static final int ATTEMPTS = 25;
 
   private KernelHosts() {}
@@ -53,6 +57,28 @@ final class KernelHosts {
       apply(host, state(hosts, host, mtu, encapsulation, List.of(1), 1));
     }
     return mtu;
+  }
+
+  /** The encapsulation that the planner chooses between a {@code kernel} host and such a one. */
+  static Encapsulation towards(DriverChoice peer) {
+    return peer == DriverChoice.KERNEL ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
+  }
+
+  /** Both hosts have keys of this generation, and no others. */
+  static void rekey(TwoHosts hosts, int mtu, Encapsulation encapsulation, int generation) {
+    for (TwoHosts.Host host : List.of(hosts.one, hosts.two)) {
+      apply(host, state(hosts, host, mtu, encapsulation, List.of(generation), generation));
+    }
+  }
+
+  /** How many frames since the last look show what an endpoint sent. */
+  static long inClear(RawLink wire) {
+    return wire.drain().stream().filter(f -> UserDriverTest.contains(f, "INNER-CONTENT")).count();
+  }
+
+  static void awaitClear(RawLink wire) throws Exception {
+    AtomicLong seen = new AtomicLong();
+    UserDriverTest.await(() -> seen.addAndGet(inClear(wire)) > 0);
   }
 
   static void echoes(TwoHosts hosts, int mtu) throws IOException {

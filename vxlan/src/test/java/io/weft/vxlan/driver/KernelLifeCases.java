@@ -1,5 +1,8 @@
 package io.weft.vxlan.driver;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import static io.weft.vxlan.driver.KernelHosts.apply;
 import static io.weft.vxlan.driver.KernelHosts.echoes;
 import static io.weft.vxlan.driver.KernelHosts.state;
@@ -27,22 +30,25 @@ import org.junit.jupiter.api.Test;
 class KernelLifeCases {
   private static final Encapsulation ESP = Encapsulation.ESP;
 
-  @Test
-  void threeRotationsUnderPingLoseNothing() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"KERNEL", "USER"})
+  void threeRotationsUnderPingLoseNothing(DriverChoice peer) throws Exception {
+    Encapsulation how = KernelHosts.towards(peer);
     try (TwoHosts hosts = new TwoHosts(false)) {
-      int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, ESP);
+      int mtu = up(hosts, peer, DriverChoice.KERNEL, how);
       echoes(hosts, mtu);
-      try (EchoStream pings = new EchoStream(hosts)) {
+      try (PingFlood pings = PingFlood.full(hosts)) {
+        pings.awaitAnswers();
         // New inbound first, then the sender switches, then the old one goes.
         for (int old = 1; old <= 3; old++) {
           int next = old + 1;
-          apply(hosts.two, state(hosts, hosts.two, mtu, ESP, List.of(old, next), old));
-          apply(hosts.one, state(hosts, hosts.one, mtu, ESP, List.of(old, next), next));
-          apply(hosts.two, state(hosts, hosts.two, mtu, ESP, List.of(old, next), next));
-          apply(hosts.one, state(hosts, hosts.one, mtu, ESP, List.of(next), next));
-          apply(hosts.two, state(hosts, hosts.two, mtu, ESP, List.of(next), next));
+          apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(old, next), old));
+          apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(old, next), next));
+          apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(old, next), next));
+          pings.drain();
+          KernelHosts.rekey(hosts, mtu, how, next);
         }
-        assertThat(pings.lost()).isEmpty();
+        pings.assertNoneLost();
       }
       assertThat(hosts.two.stats().spiIn()).isEqualTo(TwoHosts.key(1, 2, 4).spi());
       assertThat(associations(hosts.two)).isEqualTo(2);
@@ -54,29 +60,35 @@ class KernelLifeCases {
     try (TwoHosts hosts = new TwoHosts(false)) {
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, ESP);
       echoes(hosts, mtu);
-      try (EchoStream pings = new EchoStream(hosts)) {
+      try (PingFlood pings = PingFlood.full(hosts)) {
+pings.awaitAnswers();
         hosts.one.plane().close();
-        takeOver(hosts, mtu);
-        assertThat(pings.lost()).isEmpty();
+        takeOver(hosts, mtu, ESP);
+        pings.assertNoneLost();
       }
     }
   }
 
-  @Test
-  void aKillUnderPingLosesNothingNorDoesANewRun() throws Exception { // INV-NET-4
+  /** In UDP there is one thing more to lose: the socket. */
+static List<Encapsulation> killed() { return KernelHosts.MATRIX ? List.of(Encapsulation.values()) : List.of(Encapsulation.ESP_IN_UDP); }
+
+@ParameterizedTest @MethodSource("killed")
+  void aKillUnderPingLosesNothingNorDoesANewRun(Encapsulation how) throws Exception { // INV-NET-4
     try (TwoHosts hosts = new TwoHosts(false)) {
       int mtu = hosts.two.open(DriverChoice.KERNEL).innerMtu(1500);
       hosts.one.attach(mtu);
       hosts.two.attach(mtu);
-      apply(hosts.two, state(hosts, hosts.two, mtu, ESP, List.of(1), 1));
-      Process process = HostProcess.start(hosts, mtu, DriverChoice.KERNEL, ESP);
+      apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(1), 1));
+      Process process = HostProcess.start(hosts, mtu, DriverChoice.KERNEL, how);
       try {
         assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
         assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).isTrue();
-        try (EchoStream pings = new EchoStream(hosts)) {
+        try (PingFlood pings = PingFlood.full(hosts)) {
+pings.awaitAnswers();
           process.destroyForcibly().waitFor();
-          takeOver(hosts, mtu);
-          assertThat(pings.lost()).isEmpty();
+          pings.awaitAnswers();
+takeOver(hosts, mtu, how);
+          pings.assertNoneLost();
         }
       } finally {
         process.destroyForcibly().waitFor();
@@ -85,7 +97,7 @@ class KernelLifeCases {
   }
 
   /** A new run on the first host, up to where it and its peer have only keys of its own time. */
-  private static void takeOver(TwoHosts hosts, int mtu) throws Exception {
+  private static void takeOver(TwoHosts hosts, int mtu, Encapsulation how) throws Exception {
     hosts.one.open(DriverChoice.KERNEL);
     // It knows its networks first, then where endpoints are, then its peers, then keys. The probes'
     // device of a killed run may stand in the way a moment longer.
@@ -94,14 +106,36 @@ class KernelLifeCases {
     UserDriverTest.await(() -> hosts.one.plane().apply(alone).complete());
     assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).as("not heard of yet").isTrue();
     UserDriverTest.await(() -> hosts.one.plane().apply(keyless).complete());
-    apply(hosts.one, state(hosts, hosts.one, mtu, ESP, List.of(), null));
-    apply(hosts.one, state(hosts, hosts.one, mtu, ESP, List.of(2), null));
-    apply(hosts.two, state(hosts, hosts.two, mtu, ESP, List.of(1, 2), 1));
-    apply(hosts.one, state(hosts, hosts.one, mtu, ESP, List.of(2), 2));
-    apply(hosts.two, state(hosts, hosts.two, mtu, ESP, List.of(2), 2));
+    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(), null));
+    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(2), null));
+    apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(1, 2), 1));
+    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(2), 2));
+    apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(2), 2));
     assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).as("under new keys").isTrue();
-    apply(hosts.one, state(hosts, hosts.one, mtu, ESP, List.of(2), 2));
+    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(2), 2));
     assertThat(associations(hosts.one)).as("the former run's are gone").isEqualTo(2);
+  }
+
+  @Test
+  void toTheUserDriverAndBackUnderTrafficNothingIsInClear() throws Exception { // INV-SEC-1
+    try (TwoHosts hosts = new TwoHosts(false);
+        RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
+      int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP_IN_UDP);
+      echoes(hosts, mtu);
+      try (PingFlood out = PingFlood.paced(hosts.one, hosts.two);
+          PingFlood in = PingFlood.paced(hosts.two, hosts.one)) {
+        out.awaitAnswers();
+        int generation = 1;
+        for (DriverChoice next : List.of(DriverChoice.USER, DriverChoice.KERNEL)) {
+          hosts.one.plane().close();
+          in.awaitRequests();
+          hosts.one.open(next);
+          KernelHosts.rekey(hosts, mtu, KernelHosts.towards(next), ++generation);
+          out.awaitAnswers();
+          assertThat(KernelHosts.inClear(wire)).as("on the way to %s", next).isZero();
+        }
+      }
+    }
   }
 
   /** What a host plans before it has heard of anybody. */

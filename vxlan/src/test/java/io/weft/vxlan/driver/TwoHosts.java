@@ -127,6 +127,7 @@ final class TwoHosts implements AutoCloseable {
       if (plane != null) {
         plane.close();
       }
+      namespace.run(SocketHolder::endAll);
       kernel.close();
       endpoint.close();
       namespace.close();

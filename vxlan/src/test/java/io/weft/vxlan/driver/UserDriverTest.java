@@ -216,10 +216,14 @@ class UserDriverTest {
   }
 
   static boolean forgedArrives(TwoHosts hosts) throws IOException {
+ return forgedArrives(hosts, hosts.one);
+}
+
+ static boolean forgedArrives(TwoHosts hosts, TwoHosts.Host from) throws IOException {
     byte[] packet = vxlan(hosts, content(40));
     InetAddress target = hosts.two.inner(false);
     try (DatagramSocket listener = hosts.two.endpoint.call(() -> new DatagramSocket(7001, target));
-        DatagramSocket attacker = hosts.one.namespace.call(() -> new DatagramSocket())) {
+        DatagramSocket attacker = from.namespace.call(() -> new DatagramSocket())) {
       listener.setSoTimeout(300);
       for (int i = 0; i < FORGED; i++) {
         attacker.send(new DatagramPacket(packet, packet.length, hosts.two.vtep(), 7943));

@@ -32,12 +32,22 @@ public final class Namespaces {
   /** Runs {@code ip} in there, as somebody else on the host would. */
   public static void ip(NetworkNamespace namespace, String arguments)
       throws IOException, InterruptedException {
-    ProcessBuilder command =
-        new ProcessBuilder(("ip " + arguments).split(" ", -1)).redirectErrorStream(true);
-    Process ip = namespace.call(command::start);
-    String said = new String(ip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (ip.waitFor() != 0) {
-      throw new IOException("ip " + arguments + ": " + said);
+    run(namespace, ("ip " + arguments).split(" ", -1));
+  }
+
+  /** The same for a script of the shell, of which every line must succeed; says what it wrote. */
+  public static String sh(NetworkNamespace namespace, String script)
+      throws IOException, InterruptedException {
+    return run(namespace, "sh", "-ec", script);
+  }
+
+  private static String run(NetworkNamespace namespace, String... command)
+      throws IOException, InterruptedException {
+    Process process = namespace.call(new ProcessBuilder(command).redirectErrorStream(true)::start);
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(String.join(" ", command) + ": " + said);
     }
+    return said;
   }
 }

@@ -1,0 +1,158 @@
+package io.weft.vxlan.driver;
+
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.DesiredState;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.weft.vxlan.kernel.Namespaces.sh;
+import static io.weft.vxlan.driver.KernelHosts.apply;
+import static io.weft.vxlan.driver.KernelHosts.state;
+
+/** What the {@code kernel} driver does before it has keys, for which a kernel needs no ESP. */
+class KernelGuardTest {
+  private static final int MTU = 1380;
+
+  /** Past the probe, which would refuse such a kernel. */
+  private static void open(TwoHosts.Host host, int espPort) {
+    DataPlaneConfig config = new DataPlaneConfig(DriverChoice.KERNEL, host.vtep(), espPort, 7943);
+    host.plane = host.namespace.call(() -> KernelDataPlane.open(config, "a test"));
+  }
+
+  private static DesiredState keyless(TwoHosts hosts) {
+    return state(hosts, hosts.two, MTU, Encapsulation.ESP_IN_UDP, List.of(), null);
+  }
+
+  private static TwoHosts.Host start(TwoHosts hosts) {
+    open(hosts.two, 7942);
+    hosts.two.attach(MTU);
+    apply(hosts.two, keyless(hosts));
+    return hosts.two;
+  }
+
+  private static List<SocketHolder> holders(TwoHosts.Host host) {
+    return host.namespace.call(SocketHolder::all);
+  }
+
+  @ParameterizedTest(name = "IPv6 underlay: {0}")
+  @ValueSource(booleans = {false, true})
+  void withoutPoliciesAndAgentNothingPassesInClear_INV_SEC_1(boolean six) throws Exception {
+    try (TwoHosts hosts = new TwoHosts(six);
+        RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
+      TwoHosts.Host host = start(hosts);
+      host.plane().close();
+      sh(host.namespace, "ip xfrm policy flush");
+      try (PingFlood pings = PingFlood.paced(host, hosts.one)) {
+        pings.awaitRequests();
+        assertThat(KernelHosts.inClear(wire)).isZero();
+        assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
+        // With the second guard gone too, they do: the checks above can fail.
+        sh(host.namespace, "nft flush ruleset");
+        wire.drain();
+        KernelHosts.awaitClear(wire);
+        assertThat(UserDriverTest.forgedArrives(hosts)).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void whatABypassOfOthersLetsThroughIsDroppedAndCounted_INV_SEC_1() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false);
+        RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
+      TwoHosts.Host host = start(hosts);
+      sh(host.namespace, "for way in in out; do ip xfrm policy add dst 10.0.0.0/8 dir $way; done");
+      try (PingFlood pings = PingFlood.paced(host, hosts.one)) {
+        pings.awaitRequests();
+      }
+      assertThat(KernelHosts.inClear(wire)).isZero();
+      assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
+      assertThat(host.plane().drops())
+          .containsEntry(GuardTable.CLEAR_IN, (long) UserDriverTest.FORGED)
+          .hasEntrySatisfying(GuardTable.CLEAR_OUT, count -> assertThat(count).isPositive());
+      assertThat(host.plane().apply(keyless(hosts)).found()).as("counting is no change").isEmpty();
+    }
+  }
+
+  /** The kernel asks no policy about what comes over loopback, and anybody may send there. */
+  @Test
+  void aProgramOnTheHostCannotForgeAFrame_INV_SEC_1() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      TwoHosts.Host host = start(hosts);
+      assertThatThrownBy(() -> UserDriverTest.forgedArrives(hosts, host))
+          .isInstanceOf(IOException.class);
+      sh(host.namespace, "nft flush ruleset");
+      assertThat(UserDriverTest.forgedArrives(hosts, host)).as("with policies alone").isTrue();
+    }
+  }
+
+  @Test
+  void whatOthersDoToTheTableIsMendedAndTheirOwnStay_INV_NET_3() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      TwoHosts.Host host = start(hosts);
+      String list = "nft --stateless list table inet weft-guard | sort";
+      String whole = sh(host.namespace, list);
+      for (String sabotage :
+          List.of(
+              "flush ruleset",
+              "flush chain inet weft-guard output",
+              "insert rule inet weft-guard input accept",
+              "add table inet weft-guard { flags dormant; }",
+              "flush ruleset; add table inet weft-guard; add chain inet weft-guard input")) {
+        sh(host.namespace, "nft '" + sabotage + "; add table inet others'");
+        ApplyReport report = host.plane().apply(keyless(hosts));
+        assertThat(report.failures()).as(sabotage).isEmpty();
+        assertThat(report.damage()).as(sabotage).singleElement().asString().contains("weft-guard");
+        assertThat(sh(host.namespace, list)).as(sabotage).isEqualTo(whole);
+      }
+      apply(host, DesiredState.empty(host.vtep()));
+      assertThat(sh(host.namespace, "nft list tables").strip()).isEqualTo("table inet others");
+    }
+  }
+
+  @Test
+  void thePortOutlivesARunIsAdoptedAndMendedAndGoesWithAllElse_INV_NET_4() {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      TwoHosts.Host host = start(hosts);
+      host.plane().close();
+      SocketHolder first = holders(host).getFirst();
+      assertThat(Path.of("/proc/" + first.pid() + "/fd").toFile().list()).contains("0").hasSizeLessThan(3);
+      open(host, 7942);
+      apply(host, keyless(hosts));
+      assertThat(holders(host)).containsExactly(first);
+
+      host.namespace.run(first::end);
+      assertThat(host.plane().apply(keyless(hosts)).damage()).singleElement().asString().contains("7942");
+      host.plane().close();
+      assertThat(holders(host)).hasSize(1);
+
+      open(host, 4500);
+      apply(host, keyless(hosts));
+      assertThat(ports(host)).containsOnly(4500, 7943);
+      apply(host, DesiredState.empty(host.vtep()));
+      assertThat(ports(host)).doesNotContain(4500);
+    }
+  }
+
+  private static List<Integer> ports(TwoHosts.Host host) {
+    return host.namespace.call(UdpSocket::all).stream().map(UdpSocket::port).toList();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"USER", "CLEAR"})
+  void anotherDriverTakesTableAndHolderAway(DriverChoice next) throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      TwoHosts.Host host = start(hosts);
+      host.plane().close();
+      assertThat(holders(host)).hasSize(1);
+      host.open(next);
+      assertThat(holders(host)).isEmpty();
+      assertThat(sh(host.namespace, "nft list tables")).isEmpty();
+    }
+  }
+}
