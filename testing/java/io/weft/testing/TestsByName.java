@@ -1,9 +1,9 @@
 package io.weft.testing;
 
-import java.util.concurrent.TimeUnit;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -66,7 +66,8 @@ final class TestsByName {
       if (test.isTest() || bad) {
         String cause = result.getThrowable().map(e -> ": " + e).orElse("");
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
-System.out.printf("%s %s (%d s)%s%n", result.getStatus(), test.getLegacyReportingName(), seconds, cause);
+        System.out.printf(
+            "%s %s (%d s)%s%n", result.getStatus(), test.getLegacyReportingName(), seconds, cause);
       }
     }
   }

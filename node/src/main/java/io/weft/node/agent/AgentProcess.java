@@ -130,19 +130,20 @@ final class AgentProcess implements AutoCloseable {
                             + " of its own")));
     Seeds seeds = Seeds.of(settings, files);
     Underlay underlay = Underlay.of(settings, seeds.addresses());
-InetAddress local = underlay.local();
+    InetAddress local = underlay.local();
     PeerAddress address = new PeerAddress(local, settings.gossip().port());
 
+    int linkMtu = underlay.linkMtu();
     DataPlane plane =
         opened(
             DataPlane.open(
                 new DataPlaneConfig(
-                    DriverChoice.valueOf(settings.driver().toUpperCase(Locale.ROOT)),
-                    local,
-                    settings.esp().port(),
-                    settings.vxlan().port()).knownAs(underlay.advertised())));
-    int underlayMtu =
-        settings.underlayMtu() > 0 ? settings.underlayMtu() : DataPlane.underlayMtu(local);
+                        DriverChoice.valueOf(settings.driver().toUpperCase(Locale.ROOT)),
+                        local,
+                        settings.esp().port(),
+                        settings.vxlan().port())
+                    .knownAs(underlay.advertised())));
+    int underlayMtu = settings.underlayMtu() > 0 ? settings.underlayMtu() : linkMtu;
     Inbox inbox = new Inbox(this::engineFailed);
     NettyTransport transport = opened(new NettyTransport(address, identity, revoked::contains));
     // The last port, taken before anything is written: a start that is refused changes no file.

@@ -1,14 +1,14 @@
 package io.weft.node.agent;
 
-import io.weft.overlay.config.WeftConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.PeerLookup;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.driver.DataPlane;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which address this host has towards its peers, with errors as the command line tells them.
@@ -48,6 +48,23 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     return !local.equals(advertised);
   }
 
+  /**
+   * The MTU in bytes of the link that has this host's own address.
+   *
+   * @throws ApiException of kind REFUSED when none has it
+   */
+  int linkMtu() {
+    try {
+      return DataPlane.underlayMtu(local);
+    } catch (IllegalArgumentException e) {
+      String mend =
+          behindNat()
+              ? "set bind: to one that it has"
+              : "mend advertise:, or if that is a NAT's address, set bind: to this host's own";
+      throw new ApiException(ErrorKind.REFUSED, e.getMessage() + ": " + mend, e);
+    }
+  }
+
   private static InetAddress literal(String key, String text) {
     InetAddress address;
     try {
@@ -57,7 +74,8 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     }
     if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
       throw new ApiException(
-          ErrorKind.USAGE, key + ": '" + text + "' is not one host's address: name one, or leave it out");
+          ErrorKind.USAGE,
+          key + ": '" + text + "' is not one host's address: name one, or leave it out");
     }
     return address;
   }

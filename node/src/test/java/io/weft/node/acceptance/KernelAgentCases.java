@@ -1,6 +1,5 @@
 package io.weft.node.acceptance;
 
-import io.weft.vxlan.nftables.TableCounters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
@@ -9,10 +8,10 @@ import io.weft.node.api.view.TunnelView;
 import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.TableCounters;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterAll;

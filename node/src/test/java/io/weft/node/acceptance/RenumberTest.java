@@ -1,13 +1,13 @@
 package io.weft.node.acceptance;
 
-import io.weft.vxlan.netns.NetworkNamespace;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
 import io.weft.node.lab.LabView;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +55,11 @@ final class RenumberTest {
       lab.untilAllPing(endpoints);
       AcceptanceLab.until(
           "probes pass the NAT",
-          () -> lab.client(HOSTS).tunnels().tunnels().stream().filter(t -> t.state().equals("up")).count() == HOSTS - 1);
+          () ->
+              lab.client(HOSTS).tunnels().tunnels().stream()
+                      .filter(t -> t.state().equals("up"))
+                      .count()
+                  == HOSTS - 1);
     }
   }
 
@@ -74,13 +78,15 @@ final class RenumberTest {
           }
           chain out { type nat hook postrouting priority 100; ip saddr %1$s snat to %2$s fully-random; }
         }
-        """.formatted(own, NAT);
+        """
+            .formatted(own, NAT);
     try (NetworkNamespace wire = lab.wire()) {
       Process nft = wire.call(new ProcessBuilder("nft", rules).redirectErrorStream(true)::start);
       String said = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(nft.waitFor()).as(said).isZero();
     }
-    Files.writeString(lab.config(host), "advertise: " + NAT + "\nbind: " + own + "\n", StandardOpenOption.APPEND);
+    Files.writeString(
+        lab.config(host), "advertise: " + NAT + "\nbind: " + own + "\n", StandardOpenOption.APPEND);
     lab.lab().start(host);
   }
 

@@ -7,9 +7,11 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.agent.LocalEndpoint;
 import io.weft.overlay.agent.LocalState;
 import io.weft.overlay.config.EffectiveConfig;
+import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.RegistryCodec;
@@ -156,6 +158,38 @@ class AgentStartTest {
     leavesOneInterface("aabbccddeeff0011");
     try (AgentProcess _ = started()) {
       assertThat(devices()).doesNotContain(DeviceNames.port("aabbccddeeff0011"));
+    }
+  }
+
+  @Test
+  void behindANatItAsksForEspInUdpByItself() throws Exception {
+    SortedMap<String, String> overrides = overrides();
+    overrides.put("bind", LOCAL.getHostAddress());
+    assertThat(options(overrides).alwaysUdp()).isFalse();
+    overrides.put("advertise", "198.51.100.3");
+    assertThat(options(overrides).alwaysUdp()).isTrue();
+    overrides.put("advertise", "fd00::1");
+    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("both be IPv4");
+    overrides.put("advertise", "0.0.0.0");
+    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("not one host's address");
+    overrides.remove("advertise");
+    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set advertise:");
+    overrides.remove("bind");
+    overrides.put("advertise", "198.51.100.3");
+    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set bind:");
+  }
+
+  private HostOptions options(SortedMap<String, String> overrides) throws IOException {
+    WeftConfig settings = Settings.load(null, overrides);
+    AgentStart start = new AgentStart(settings, files(), files().loadIdentity());
+    try (var engine = start.engine(new Inbox(_ -> {}))) {
+      return start.options(
+          Underlay.of(settings, List.of()),
+          new StillPlane(List.of()),
+          MTU,
+          engine,
+          Seeds.of(settings, files()),
+          LocalState.NONE);
     }
   }
 

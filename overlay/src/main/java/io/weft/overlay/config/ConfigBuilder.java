@@ -32,7 +32,7 @@ final class ConfigBuilder {
         Path.of(text("dataDir")),
         Path.of(text("socket")),
         text("advertise"),
-text("bind"),
+        text("bind"),
         text("driver"),
         whole("underlayMtu"),
         seeds,

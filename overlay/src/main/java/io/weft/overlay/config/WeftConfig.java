@@ -12,7 +12,8 @@ import java.util.TreeMap;
  *
  * @param name empty: the host's own name
  * @param advertise the literal of an IP address; empty: found from the route to the seeds
- * @param bind the literal of this host's own address, where a NAT makes {@code advertise} of it; else empty
+ * @param bind the literal of this host's own address, where a NAT makes {@code advertise} of it;
+ *     else empty
  * @param driver auto, kernel, user or clear
  * @param underlayMtu bytes; 0: the link's own
  * @param seeds an address or host name each, with or without a port

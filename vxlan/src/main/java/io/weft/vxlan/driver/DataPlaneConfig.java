@@ -12,10 +12,16 @@ import java.util.Objects;
  * @param vxlanPort UDP port of the VXLAN devices, 1..65535
  * @param superFrames whether the {@code user} driver may let several packets of a flow pass the
  *     kernel as one, where it can do so
- * @param advertised the address by which peers and desired states know this host: {@code local}, but behind a NAT
+ * @param advertised the address by which peers and desired states know this host: {@code local},
+ *     but behind a NAT
  */
 public record DataPlaneConfig(
-    DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort, boolean superFrames, InetAddress advertised) {
+    DriverChoice driver,
+    InetAddress local,
+    int espUdpPort,
+    int vxlanPort,
+    boolean superFrames,
+    InetAddress advertised) {
   /** Weft's own port for ESP in UDP. */
   public static final int DEFAULT_ESP_UDP_PORT = 7942;
 

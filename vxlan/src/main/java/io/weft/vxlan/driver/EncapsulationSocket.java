@@ -1,19 +1,20 @@
 package io.weft.vxlan.driver;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.ffi.Sockets;
+import io.weft.vxlan.netns.NetworkNamespace;
 import java.lang.foreign.Arena;
 import java.net.InetAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The UDP socket through which the kernel takes ESP in UDP (linux/udp.h, UDP_ENCAP). Datagrams that
- * are ESP never reach its reader; it only has to be open, in whichever process. So a {@link SocketHolder} has it too, and frames arrive while the agent is down (INV-NET-4).
+ * are ESP never reach its reader; it only has to be open, in whichever process. So a {@link
+ * SocketHolder} has it too, and frames arrive while the agent is down (INV-NET-4).
  */
 final class EncapsulationSocket implements AutoCloseable {
   private static final int SOL_UDP = 17;
@@ -48,7 +49,9 @@ final class EncapsulationSocket implements AutoCloseable {
       return new ApplyReport(List.of(), List.of());
     }
     List<String> damage =
-        holder == null ? List.of() : List.of("the process that holds UDP port " + port + " was gone");
+        holder == null
+            ? List.of()
+            : List.of("the process that holds UDP port " + port + " was gone");
     try {
       if (own == NONE) {
         own = host.call(() -> bind(local, port));
@@ -59,7 +62,9 @@ final class EncapsulationSocket implements AutoCloseable {
       String text =
           own == NONE
               ? "ESP in UDP does not arrive: " + e.getMessage()
-              : "ESP in UDP will not arrive while the agent is down: " + e.getMessage() + "; let it run sleep(1) from its PATH";
+              : "ESP in UDP will not arrive while the agent is down: "
+                  + e.getMessage()
+                  + "; let it run sleep(1) from its PATH";
       return new ApplyReport(List.of(), List.of(new ApplyFailure(null, text)));
     }
   }

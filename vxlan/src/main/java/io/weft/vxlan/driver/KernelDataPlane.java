@@ -1,6 +1,5 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -12,6 +11,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@code kernel} driver: VXLAN devices in place, behind XFRM policies that let only ESP
- * through and a {@link GuardTable} that does the same. Both block clear frames before the first device comes up, and go after the last
- * has gone (INV-SEC-1).
+ * The {@code kernel} driver: VXLAN devices in place, behind XFRM policies that let only ESP through
+ * and a {@link GuardTable} that does the same. Both block clear frames before the first device
+ * comes up, and go after the last has gone (INV-SEC-1).
  */
 final class KernelDataPlane implements DataPlane {
   private static final Logger LOG = LoggerFactory.getLogger(KernelDataPlane.class);
@@ -75,9 +75,9 @@ final class KernelDataPlane implements DataPlane {
   }
 
   /**
-   * Others flush all policies, as some IPsec daemons do when they start: until they are back,
-   * only the table keeps frames from going out in clear (INV-SEC-1). What else is missing waits for the next apply, which
-   * tells.
+   * Others flush all policies, as some IPsec daemons do when they start: until they are back, only
+   * the table keeps frames from going out in clear (INV-SEC-1). What else is missing waits for the
+   * next apply, which tells.
    */
   private synchronized void guardAgain() {
     DesiredState desired = last;

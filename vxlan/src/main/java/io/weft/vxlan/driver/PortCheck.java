@@ -5,18 +5,14 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanSettings;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 
 /**
  * Whether the data plane's ports are free in the calling thread's network namespace. Docker Swarm,
@@ -34,7 +30,8 @@ public final class PortCheck {
   private PortCheck() {}
 
   /**
-   * For a socket of our own on this address: nobody on it or on the wildcard, but for what a former run left to hold it.
+   * For a socket of our own on this address: nobody on it or on the wildcard, but for what a former
+   * run left to hold it.
    *
    * @param setting what the port is for
    * @throws PortTakenException when somebody is
@@ -42,7 +39,9 @@ public final class PortCheck {
   public static void socketPort(Kernel host, InetAddress local, int port, String setting) {
     refuseVxlanDevices(host.links(), port, false, setting);
     for (UdpSocket socket : UdpSocket.all()) {
-      if (socket.port() == port && (socket.wildcard() || socket.isOn(local)) && SocketHolder.all().stream().noneMatch(held -> held.socket().equals(socket))) {
+      if (socket.port() == port
+          && (socket.wildcard() || socket.isOn(local))
+          && SocketHolder.all().stream().noneMatch(held -> held.socket().equals(socket))) {
         throw new PortTakenException(port, holder(socket), setting);
       }
     }

@@ -9,7 +9,10 @@ final class Setting {
 
   private Setting() {}
 
-  /** The state with the address that this host has itself, which a NAT hides from the planner. The sockets are bound to one address: another needs the data plane to be opened anew. */
+  /**
+   * The state with the address that this host has itself, which a NAT hides from the planner. The
+   * sockets are bound to one address: another needs the data plane to be opened anew.
+   */
   static DesiredState local(DataPlaneConfig config, DesiredState desired) {
     if (!desired.localVtep().equals(config.advertised())) {
       throw new IllegalArgumentException(
@@ -18,6 +21,11 @@ final class Setting {
               + ", but the data plane was opened on "
               + config.advertised().getHostAddress());
     }
- return new DesiredState(config.local(), desired.networks(), desired.tunnels(), desired.settled(), desired.filters());
+    return new DesiredState(
+        config.local(),
+        desired.networks(),
+        desired.tunnels(),
+        desired.settled(),
+        desired.filters());
   }
 }

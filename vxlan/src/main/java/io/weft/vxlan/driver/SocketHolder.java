@@ -1,6 +1,5 @@
 package io.weft.vxlan.driver;
 
-import java.util.function.BooleanSupplier;
 import io.weft.vxlan.ffi.Children;
 import io.weft.vxlan.ffi.Processes;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * A process that does nothing but keep the {@link EncapsulationSocket} open: sleep(1), with the

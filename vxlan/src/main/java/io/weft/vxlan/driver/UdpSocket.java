@@ -33,7 +33,7 @@ record UdpSocket(String address, int port, int uid, long inode) {
   }
 
   /** Those of the calling thread's network namespace. */
- static List<UdpSocket> all() {
+  static List<UdpSocket> all() {
     List<UdpSocket> found = new ArrayList<>();
     for (String file : List.of("udp", "udp6")) {
       Path path = Path.of("/proc/thread-self/net", file);
@@ -55,7 +55,8 @@ record UdpSocket(String address, int port, int uid, long inode) {
     return new UdpSocket(
         columns[1].substring(0, colon),
         Integer.parseInt(columns[1].substring(colon + 1), 16),
-        Integer.parseUnsignedInt(columns[7]), Long.parseLong(columns[9]));
+        Integer.parseUnsignedInt(columns[7]),
+        Long.parseLong(columns[9]));
   }
 
   /** An address as the kernel prints it there: 32-bit words in the host's order. */
@@ -69,5 +70,4 @@ record UdpSocket(String address, int port, int uid, long inode) {
     }
     return text.toString();
   }
-
 }

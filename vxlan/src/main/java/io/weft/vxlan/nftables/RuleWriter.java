@@ -198,7 +198,10 @@ public final class RuleWriter {
   private RuleWriter association(int direction, int requestId) {
     return expression(
             "xfrm",
-            () -> rule.attributeBe32(1, REG).attributeBe32(2, XFRM_KEY_REQID).attributeU8(3, direction))
+            () ->
+                rule.attributeBe32(1, REG)
+                    .attributeBe32(2, XFRM_KEY_REQID)
+                    .attributeU8(3, direction))
         .compare(CMP_EQ, hostOrder(requestId));
   }
 

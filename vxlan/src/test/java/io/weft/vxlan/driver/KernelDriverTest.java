@@ -18,7 +18,9 @@ class KernelDriverTest {
         thisKernelHasEsp(),
         MINUTES,
         KernelDriverCases.class,
-        KernelLifeCases.class, KernelSabotageCases.class, KernelPeerCases.class,
+        KernelLifeCases.class,
+        KernelSabotageCases.class,
+        KernelPeerCases.class,
         LinuxXfrmCases.class);
   }
 

@@ -1,19 +1,20 @@
 package io.weft.vxlan.driver;
 
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.weft.vxlan.desired.Encapsulation;
-import io.weft.vxlan.desired.DesiredState;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.weft.vxlan.kernel.Namespaces.sh;
 import static io.weft.vxlan.driver.KernelHosts.apply;
 import static io.weft.vxlan.driver.KernelHosts.state;
+import static io.weft.vxlan.kernel.Namespaces.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.Encapsulation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the {@code kernel} driver does before it has keys, for which a kernel needs no ESP. */
 class KernelGuardTest {
@@ -121,13 +122,18 @@ class KernelGuardTest {
       TwoHosts.Host host = start(hosts);
       host.plane().close();
       SocketHolder first = holders(host).getFirst();
-      assertThat(Path.of("/proc/" + first.pid() + "/fd").toFile().list()).contains("0").hasSizeLessThan(3);
+      assertThat(Path.of("/proc/" + first.pid() + "/fd").toFile().list())
+          .contains("0")
+          .hasSizeLessThan(3);
       open(host, 7942);
       apply(host, keyless(hosts));
       assertThat(holders(host)).containsExactly(first);
 
       host.namespace.run(first::end);
-      assertThat(host.plane().apply(keyless(hosts)).damage()).singleElement().asString().contains("7942");
+      assertThat(host.plane().apply(keyless(hosts)).damage())
+          .singleElement()
+          .asString()
+          .contains("7942");
       host.plane().close();
       assertThat(holders(host)).hasSize(1);
 

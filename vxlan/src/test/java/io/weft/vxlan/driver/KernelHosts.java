@@ -1,6 +1,5 @@
 package io.weft.vxlan.driver;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.desired.DesiredState;
@@ -9,12 +8,14 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** {@link TwoHosts} with keys in any generation, as the {@code kernel} driver needs them. */
 final class KernelHosts {
   /** Whether every combination is run, which takes an emulated machine minutes. */
-  static final boolean MATRIX = System.getenv().getOrDefault("WEFT_REQUIRE", "").contains("qemu-matrix");
+  static final boolean MATRIX =
+      System.getenv().getOrDefault("WEFT_REQUIRE", "").contains("qemu-matrix");
 
   private static final int ATTEMPTS = 25;
 

@@ -1,8 +1,5 @@
 package io.weft.vxlan.driver;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import static io.weft.vxlan.driver.KernelHosts.apply;
 import static io.weft.vxlan.driver.KernelHosts.echoes;
 import static io.weft.vxlan.driver.KernelHosts.state;
@@ -22,6 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The {@code kernel} driver through rotations, ends and new starts: run by {@link
@@ -61,7 +61,7 @@ class KernelLifeCases {
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, ESP);
       echoes(hosts, mtu);
       try (PingFlood pings = PingFlood.full(hosts)) {
-pings.awaitAnswers();
+        pings.awaitAnswers();
         hosts.one.plane().close();
         takeOver(hosts, mtu, ESP);
         pings.assertNoneLost();
@@ -70,9 +70,12 @@ pings.awaitAnswers();
   }
 
   /** In UDP there is one thing more to lose: the socket. */
-static List<Encapsulation> killed() { return KernelHosts.MATRIX ? List.of(Encapsulation.values()) : List.of(Encapsulation.ESP_IN_UDP); }
+  static List<Encapsulation> killed() {
+    return KernelHosts.MATRIX ? List.of(Encapsulation.values()) : List.of(Encapsulation.ESP_IN_UDP);
+  }
 
-@ParameterizedTest @MethodSource("killed")
+  @ParameterizedTest
+  @MethodSource("killed")
   void aKillUnderPingLosesNothingNorDoesANewRun(Encapsulation how) throws Exception { // INV-NET-4
     try (TwoHosts hosts = new TwoHosts(false)) {
       int mtu = hosts.two.open(DriverChoice.KERNEL).innerMtu(1500);
@@ -84,10 +87,10 @@ static List<Encapsulation> killed() { return KernelHosts.MATRIX ? List.of(Encaps
         assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
         assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).isTrue();
         try (PingFlood pings = PingFlood.full(hosts)) {
-pings.awaitAnswers();
+          pings.awaitAnswers();
           process.destroyForcibly().waitFor();
           pings.awaitAnswers();
-takeOver(hosts, mtu, how);
+          takeOver(hosts, mtu, how);
           pings.assertNoneLost();
         }
       } finally {

@@ -1,23 +1,24 @@
 package io.weft.vxlan.driver;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.HexFormat;
-import java.nio.charset.StandardCharsets;
-import java.net.InetAddress;
-import java.security.MessageDigest;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.desired.Encapsulation;
-import io.weft.vxlan.desired.DesiredTunnel;
-import io.weft.vxlan.desired.SecurityAssociation;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.weft.vxlan.kernel.Namespaces.sh;
 import static io.weft.vxlan.driver.KernelHosts.apply;
 import static io.weft.vxlan.driver.KernelHosts.echoes;
+import static io.weft.vxlan.kernel.Namespaces.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.kernel.Namespaces;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The kernel's ESP with all kinds of peers and ways: run by {@link KernelDriverTest}. */
 class KernelPeerCases {
@@ -46,14 +47,24 @@ class KernelPeerCases {
       // No two octets alike, so that one in the wrong place shows.
       SecurityAssociation in = unevenKey(0x01020304, 1);
       SecurityAssociation out = unevenKey(0x8a0b0c0d, 101);
-      apply(hosts.one, hosts.desired(hosts.one, mtu, new DesiredTunnel(hosts.two.vtep(), 7942, Encapsulation.ESP_IN_UDP, List.of(in), out)));
+      apply(
+          hosts.one,
+          hosts.desired(
+              hosts.one,
+              mtu,
+              new DesiredTunnel(
+                  hosts.two.vtep(), 7942, Encapsulation.ESP_IN_UDP, List.of(in), out)));
       String here = hosts.two.vtep().getHostAddress();
       String there = hosts.one.vtep().getHostAddress();
-      batch(hosts.two.namespace,
-          byHand(here, there, in, "out") + byHand(there, here, out, "in")
-          + "link add name eth7 netns %s address %s mtu %d type vxlan id 77 dstport 7943 local %s remote %s udp6zerocsumrx\n"
-              .formatted(path(hosts.two.endpoint), hosts.two.mac(), mtu, here, there));
-      batch(hosts.two.endpoint, """
+      batch(
+          hosts.two.namespace,
+          byHand(here, there, in, "out")
+              + byHand(there, here, out, "in")
+              + "link add name eth7 netns %s address %s mtu %d type vxlan id 77 dstport 7943 local %s remote %s udp6zerocsumrx\n"
+                  .formatted(path(hosts.two.endpoint), hosts.two.mac(), mtu, here, there));
+      batch(
+          hosts.two.endpoint,
+          """
           link set eth7 up
           address add 10.77.0.2/24 dev eth7
           address add fd77::2/64 dev eth7 nodad
@@ -86,11 +97,14 @@ class KernelPeerCases {
         xfrm state add src %1$s dst %2$s proto esp spi 0x%3$x mode transport \
         aead rfc4106(gcm(aes)) 0x%4$s 128 flag esn replay-window 1024 encap espinudp 7942 7942 %1$s
         xfrm policy add src %1$s dst %2$s proto udp dport 7943 dir %5$s tmpl proto esp mode transport
-        """.formatted(from, to, keys.spi(), key, way);
+        """
+        .formatted(from, to, keys.spi(), key, way);
   }
 
   static List<DriverChoice> outside() {
-    return KernelHosts.MATRIX ? List.of(DriverChoice.KERNEL, DriverChoice.USER) : List.of(DriverChoice.KERNEL);
+    return KernelHosts.MATRIX
+        ? List.of(DriverChoice.KERNEL, DriverChoice.USER)
+        : List.of(DriverChoice.KERNEL);
   }
 
   /** The NAT forwards one port, and gives what leaves any other. */
@@ -100,19 +114,26 @@ class KernelPeerCases {
     try (TwoHosts hosts = new TwoHosts(false);
         NetworkNamespace nat = Namespaces.create();
         RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
-      batch(hosts.two.namespace, """
+      batch(
+          hosts.two.namespace,
+          """
           link set eth0 netns %1$s
           link add eth1 up type veth peer name eth1 netns %1$s
           address add 192.168.0.2/24 dev eth1
           route add default via 192.168.0.1
-          """.formatted(path(nat)));
-      batch(nat, """
+          """
+              .formatted(path(nat)));
+      batch(
+          nat,
+          """
           address add 10.98.0.2/24 dev eth0
           address add 192.168.0.1/24 dev eth1
           link set eth0 up
           link set eth1 up
           """);
-      sh(nat, """
+      sh(
+          nat,
+          """
           echo 1 >/proc/sys/net/ipv4/ip_forward
           nft 'table ip nat {
             chain in { type nat hook prerouting priority -100; iif eth0 udp dport 7942 dnat to 192.168.0.2; }
@@ -120,7 +141,8 @@ class KernelPeerCases {
           }'
           """);
       DataPlaneConfig hidden =
-          DataPlaneConfig.of(DriverChoice.KERNEL, InetAddress.ofLiteral("192.168.0.2")).knownAs(hosts.two.vtep());
+          DataPlaneConfig.of(DriverChoice.KERNEL, InetAddress.ofLiteral("192.168.0.2"))
+              .knownAs(hosts.two.vtep());
       hosts.two.plane = hosts.two.namespace.call(() -> DataPlane.open(hidden));
       int mtu = hosts.one.open(peer).innerMtu(1500);
       hosts.two.attach(mtu);
@@ -137,7 +159,10 @@ class KernelPeerCases {
     }
   }
 
-  /** One case of the matrix; an MTU of 1,280 is the network's, as none has less, others are the cable's. */
+  /**
+   * One case of the matrix; an MTU of 1,280 is the network's, as none has less, others are the
+   * cable's.
+   */
   record Way(DriverChoice sender, DriverChoice receiver, boolean ipv6Underlay, int mtu) {}
 
   static List<Way> ways() {
@@ -159,7 +184,10 @@ class KernelPeerCases {
   @MethodSource("ways")
   void filesArriveWholeAlsoUnderLossAndReordering(Way way) throws Exception {
     try (TwoHosts hosts = new TwoHosts(way.ipv6Underlay())) {
-      int cable = way.mtu() == 1280 ? EspOverhead.outerBytes(1280, hosts.one.vtep(), Encapsulation.ESP_IN_UDP) : way.mtu();
+      int cable =
+          way.mtu() == 1280
+              ? EspOverhead.outerBytes(1280, hosts.one.vtep(), Encapsulation.ESP_IN_UDP)
+              : way.mtu();
       int mtu = hosts.one.open(way.sender()).innerMtu(cable);
       hosts.two.open(way.receiver());
       List<TwoHosts.Host> both = List.of(hosts.one, hosts.two);
@@ -167,7 +195,11 @@ class KernelPeerCases {
         Namespaces.ip(host.namespace, "link set eth0 gso_max_segs 1 mtu " + cable);
         host.attach(mtu);
       }
-      KernelHosts.rekey(hosts, mtu, way.sender() == way.receiver() ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP, 1);
+      KernelHosts.rekey(
+          hosts,
+          mtu,
+          way.sender() == way.receiver() ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP,
+          1);
       echoes(hosts, mtu);
       transfers(hosts);
       for (TwoHosts.Host host : both) {

@@ -1,14 +1,15 @@
 package io.weft.vxlan.driver;
 
+import static io.weft.vxlan.driver.KernelHosts.state;
+import static io.weft.vxlan.driver.KernelHosts.up;
+import static io.weft.vxlan.kernel.Namespaces.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.vxlan.desired.Encapsulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import io.weft.vxlan.desired.Encapsulation;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.weft.vxlan.kernel.Namespaces.sh;
-import static io.weft.vxlan.driver.KernelHosts.state;
-import static io.weft.vxlan.driver.KernelHosts.up;
 
 /** What root may do to a host with the {@code kernel} driver: run by {@link KernelDriverTest}. */
 class KernelSabotageCases {
@@ -16,7 +17,8 @@ class KernelSabotageCases {
   private static final String OUT = "src $here dst $there proto udp dport 7943 dir out";
 
   /** An agent that runs hides what these would let out: by its watch, and by its probes' device. */
-  private static final List<String> WORST_WHEN_STOPPED = List.of("ip xfrm policy flush", "ip link del wfx77");
+  private static final List<String> WORST_WHEN_STOPPED =
+      List.of("ip xfrm policy flush", "ip link del wfx77");
 
   private static final List<String> ALL =
       List.of(
@@ -35,7 +37,11 @@ class KernelSabotageCases {
 
   static List<Round> rounds() {
     return KernelHosts.MATRIX
-        ? List.of(new Round(false, false, ALL), new Round(false, true, ALL), new Round(true, false, ALL), new Round(true, true, ALL))
+        ? List.of(
+            new Round(false, false, ALL),
+            new Round(false, true, ALL),
+            new Round(true, false, ALL),
+            new Round(true, true, ALL))
         : List.of(new Round(false, false, ALL), new Round(true, true, WORST_WHEN_STOPPED));
   }
 
@@ -46,7 +52,9 @@ class KernelSabotageCases {
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
       TwoHosts.Host host = hosts.one;
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, ESP);
-      String names = "here=%s there=%s; ".formatted(host.vtep().getHostAddress(), hosts.two.vtep().getHostAddress());
+      String names =
+          "here=%s there=%s; "
+              .formatted(host.vtep().getHostAddress(), hosts.two.vtep().getHostAddress());
       int keys = 1;
       try (PingFlood out = PingFlood.paced(host, hosts.two);
           PingFlood in = PingFlood.paced(hosts.two, host)) {
@@ -61,7 +69,8 @@ class KernelSabotageCases {
             host.open(DriverChoice.KERNEL);
             KernelHosts.rekey(hosts, mtu, ESP, ++keys);
           } else {
-            ApplyReport report = host.plane().apply(state(hosts, host, mtu, ESP, List.of(keys), keys));
+            ApplyReport report =
+                host.plane().apply(state(hosts, host, mtu, ESP, List.of(keys), keys));
             if (report.lostKeys().isEmpty()) {
               assertThat(report.damage()).as(sabotage).isNotEmpty();
             } else {
@@ -80,14 +89,17 @@ class KernelSabotageCases {
     try (TwoHosts hosts = new TwoHosts(false);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
       up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP_IN_UDP);
-      sh(hosts.one.namespace, """
+      sh(
+          hosts.one.namespace,
+          """
           echo 0 >/proc/sys/net/ipv4/icmp_ratemask
           nft 'table ip others { chain in { type filter hook input priority 0; udp dport 7943 reject; }; }'
           """);
       try (PingFlood in = PingFlood.paced(hosts.two, hosts.one)) {
         in.awaitRequests();
         assertThat(KernelHosts.inClear(wire)).isZero();
-        assertThat(hosts.one.plane().drops().getOrDefault(GuardTable.CLEAR_QUOTED, 0L)).isPositive();
+        assertThat(hosts.one.plane().drops().getOrDefault(GuardTable.CLEAR_QUOTED, 0L))
+            .isPositive();
         // The policies alone let it happen.
         hosts.one.namespace.run(GuardTable::remove);
         KernelHosts.awaitClear(wire);

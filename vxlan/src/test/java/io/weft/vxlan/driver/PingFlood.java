@@ -1,10 +1,10 @@
 package io.weft.vxlan.driver;
 
-import java.util.List;
-import java.util.HexFormat;
+import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.weft.vxlan.netns.NetworkNamespace;
+import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A real {@code ping -f} from one endpoint to another, while something happens to the hosts. The
@@ -20,7 +20,8 @@ final class PingFlood implements AutoCloseable {
     endpoint = from.endpoint;
     String pattern = HexFormat.of().formatHex(UserDriverTest.content(14));
     // Nice, or it takes half of an emulated machine's only processor.
-    String command = "nice ping -fqn%s -p %s %s".formatted(pace, pattern, to.inner(false).getHostAddress());
+    String command =
+        "nice ping -fqn%s -p %s %s".formatted(pace, pattern, to.inner(false).getHostAddress());
     ProcessBuilder builder =
         new ProcessBuilder(command.split(" ", -1))
             .redirectErrorStream(true)

@@ -216,10 +216,10 @@ class UserDriverTest {
   }
 
   static boolean forgedArrives(TwoHosts hosts) throws IOException {
- return forgedArrives(hosts, hosts.one);
-}
+    return forgedArrives(hosts, hosts.one);
+  }
 
- static boolean forgedArrives(TwoHosts hosts, TwoHosts.Host from) throws IOException {
+  static boolean forgedArrives(TwoHosts hosts, TwoHosts.Host from) throws IOException {
     byte[] packet = vxlan(hosts, content(40));
     InetAddress target = hosts.two.inner(false);
     try (DatagramSocket listener = hosts.two.endpoint.call(() -> new DatagramSocket(7001, target));
