@@ -34,8 +34,8 @@ public record Underlay(InetAddress local, InetAddress advertised) {
       InetAddress found = routed(peers);
       return new Underlay(found, found);
     }
-    InetAddress advertised = literal("advertise", settings.advertise());
-    InetAddress local = settings.bind().isEmpty() ? advertised : literal("bind", settings.bind());
+    InetAddress advertised = InetAddress.ofLiteral(settings.advertise());
+    InetAddress local = settings.bind().isEmpty() ? advertised : InetAddress.ofLiteral(settings.bind());
     if (local.getAddress().length != advertised.getAddress().length) {
       throw new ApiException(
           ErrorKind.USAGE, "bind: and advertise: must both be IPv4, or both IPv6");
@@ -63,21 +63,6 @@ public record Underlay(InetAddress local, InetAddress advertised) {
               : "mend advertise:, or if that is a NAT's address, set bind: to this host's own";
       throw new ApiException(ErrorKind.REFUSED, e.getMessage() + ": " + mend, e);
     }
-  }
-
-  private static InetAddress literal(String key, String text) {
-    InetAddress address;
-    try {
-      address = InetAddress.ofLiteral(text);
-    } catch (IllegalArgumentException e) {
-      throw new ApiException(ErrorKind.USAGE, key + ": '" + text + "' is no IP address", e);
-    }
-    if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
-      throw new ApiException(
-          ErrorKind.USAGE,
-          key + ": '" + text + "' is not one host's address: name one, or leave it out");
-    }
-    return address;
   }
 
   private static InetAddress routed(List<PeerAddress> peers) {

@@ -170,8 +170,6 @@ class AgentStartTest {
     assertThat(options(overrides).alwaysUdp()).isTrue();
     overrides.put("advertise", "fd00::1");
     assertThatThrownBy(() -> started(overrides)).hasMessageContaining("both be IPv4");
-    overrides.put("advertise", "0.0.0.0");
-    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("not one host's address");
     overrides.remove("advertise");
     assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set advertise:");
     overrides.remove("bind");

@@ -51,7 +51,7 @@ class KernelGuardTest {
       sh(host.namespace, "ip xfrm policy flush");
       try (PingFlood pings = PingFlood.paced(host, hosts.one)) {
         pings.awaitRequests();
-        assertThat(KernelHosts.inClear(wire)).isZero();
+        assertThat(KernelHosts.inClear(wire)).isEmpty();
         assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
         // With the second guard gone too, they do: the checks above can fail.
         sh(host.namespace, "nft flush ruleset");
@@ -71,7 +71,7 @@ class KernelGuardTest {
       try (PingFlood pings = PingFlood.paced(host, hosts.one)) {
         pings.awaitRequests();
       }
-      assertThat(KernelHosts.inClear(wire)).isZero();
+      assertThat(KernelHosts.inClear(wire)).isEmpty();
       assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
       assertThat(host.plane().drops())
           .containsEntry(GuardTable.CLEAR_IN, (long) UserDriverTest.FORGED)

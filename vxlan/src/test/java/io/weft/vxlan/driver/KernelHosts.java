@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.desired.DesiredState;
@@ -72,14 +73,20 @@ final class KernelHosts {
     }
   }
 
-  /** How many frames since the last look show what an endpoint sent. */
-  static long inClear(RawLink wire) {
-    return wire.drain().stream().filter(f -> UserDriverTest.contains(f, "INNER-CONTENT")).count();
+  /**
+   * The frames since the last look that show what an endpoint sent. From a {@code user} host, cut
+   * super-frames before the cable: the kernel opens one in pages that the capture shares.
+   */
+  static List<String> inClear(RawLink wire) {
+    return wire.drain().stream()
+        .filter(frame -> UserDriverTest.contains(frame, "INNER-CONTENT"))
+        .map(frame -> frame.length + " bytes: " + HexFormat.of().formatHex(frame, 0, 64))
+        .toList();
   }
 
   static void awaitClear(RawLink wire) throws Exception {
     AtomicLong seen = new AtomicLong();
-    UserDriverTest.await(() -> seen.addAndGet(inClear(wire)) > 0);
+    UserDriverTest.await(() -> seen.addAndGet(inClear(wire).size()) > 0);
   }
 
   static void echoes(TwoHosts hosts, int mtu) throws IOException {

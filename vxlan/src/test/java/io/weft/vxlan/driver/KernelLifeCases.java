@@ -123,6 +123,7 @@ class KernelLifeCases {
   void toTheUserDriverAndBackUnderTrafficNothingIsInClear() throws Exception { // INV-SEC-1
     try (TwoHosts hosts = new TwoHosts(false);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
+      hosts.cutSuperFramesBeforeTheCable();
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP_IN_UDP);
       echoes(hosts, mtu);
       try (PingFlood out = PingFlood.paced(hosts.one, hosts.two);
@@ -135,7 +136,7 @@ class KernelLifeCases {
           hosts.one.open(next);
           KernelHosts.rekey(hosts, mtu, KernelHosts.towards(next), ++generation);
           out.awaitAnswers();
-          assertThat(KernelHosts.inClear(wire)).as("on the way to %s", next).isZero();
+          assertThat(KernelHosts.inClear(wire)).as("on the way to %s", next).isEmpty();
         }
       }
     }

@@ -42,6 +42,7 @@ class KernelPeerCases {
   void theUserDriverSpeaksWithAKernelThatWasKeyedByHand(boolean six) throws Exception {
     try (TwoHosts hosts = new TwoHosts(six);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
+      hosts.cutSuperFramesBeforeTheCable();
       int mtu = hosts.one.open(DriverChoice.USER).innerMtu(1500);
       hosts.one.attach(mtu);
       // No two octets alike, so that one in the wrong place shows.
@@ -68,6 +69,9 @@ class KernelPeerCases {
           link set eth7 up
           address add 10.77.0.2/24 dev eth7
           address add fd77::2/64 dev eth7 nodad
+          # Weft's hosts know all neighbours, and answer nobody who asks.
+          neighbour add 10.77.0.1 lladdr 02:00:00:00:77:01 dev eth7
+          neighbour add fd77::1 lladdr 02:00:00:00:77:01 dev eth7
           """);
       ProcessBuilder perl = new ProcessBuilder("perl", "-e", SOCKET_BY_HAND, six ? "10" : "2");
       Process socket = hosts.two.namespace.call(perl.redirectErrorStream(true)::start);
@@ -78,7 +82,7 @@ class KernelPeerCases {
       } finally {
         socket.destroyForcibly();
       }
-      assertThat(KernelHosts.inClear(wire)).isZero();
+      assertThat(KernelHosts.inClear(wire)).isEmpty();
       assertThat(hosts.one.stats().authDrops() + hosts.one.stats().replayDrops()).isZero();
     }
   }
@@ -114,6 +118,7 @@ class KernelPeerCases {
     try (TwoHosts hosts = new TwoHosts(false);
         NetworkNamespace nat = Namespaces.create();
         RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
+      hosts.cutSuperFramesBeforeTheCable();
       batch(
           hosts.two.namespace,
           """
@@ -155,7 +160,7 @@ class KernelPeerCases {
       apply(hosts.one, hosts.desired(hosts.one, mtu));
       echoes(hosts, mtu);
       ProbeLinkTest.assertProbesGoTheWayOfFrames(hosts, mtu);
-      assertThat(KernelHosts.inClear(wire)).isZero();
+      assertThat(KernelHosts.inClear(wire)).isEmpty();
     }
   }
 

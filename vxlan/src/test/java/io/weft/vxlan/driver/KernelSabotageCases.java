@@ -78,7 +78,7 @@ class KernelSabotageCases {
             }
           }
           out.awaitAnswers();
-          assertThat(KernelHosts.inClear(wire)).as(sabotage).isZero();
+          assertThat(KernelHosts.inClear(wire)).as(sabotage).isEmpty();
         }
       }
     }
@@ -97,7 +97,7 @@ class KernelSabotageCases {
           """);
       try (PingFlood in = PingFlood.paced(hosts.two, hosts.one)) {
         in.awaitRequests();
-        assertThat(KernelHosts.inClear(wire)).isZero();
+        assertThat(KernelHosts.inClear(wire)).isEmpty();
         assertThat(hosts.one.plane().drops().getOrDefault(GuardTable.CLEAR_QUOTED, 0L))
             .isPositive();
         // The policies alone let it happen.

@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import java.io.IOException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,8 @@ final class PingFlood implements AutoCloseable {
   private PingFlood(TwoHosts.Host from, TwoHosts.Host to, String pace) {
     endpoint = from.endpoint;
     String pattern = HexFormat.of().formatHex(UserDriverTest.content(14));
-    // Nice, or it takes half of an emulated machine's only processor.
     String command =
-        "nice ping -fqn%s -p %s %s".formatted(pace, pattern, to.inner(false).getHostAddress());
+        "ping -fqn%s -p %s %s".formatted(pace, pattern, to.inner(false).getHostAddress());
     ProcessBuilder builder =
         new ProcessBuilder(command.split(" ", -1))
             .redirectErrorStream(true)
@@ -71,11 +71,20 @@ final class PingFlood implements AutoCloseable {
 
   private long counted(String name) {
     List<List<String>> icmp =
-        endpoint.call(() -> Files.readAllLines(Path.of("/proc/thread-self/net/snmp"))).stream()
+        statistics().stream()
             .filter(line -> line.startsWith("Icmp:"))
             .map(line -> List.of(line.split(" ", -1)))
             .toList();
     return Long.parseLong(icmp.get(1).get(icmp.get(0).indexOf(name)));
+  }
+
+  /** By ping's own process while there is one: a thread for each look would crowd it out. */
+  private List<String> statistics() {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + ping.pid() + "/net/snmp"));
+    } catch (IOException ended) {
+      return endpoint.call(() -> Files.readAllLines(Path.of("/proc/thread-self/net/snmp")));
+    }
   }
 
   @Override
