@@ -70,10 +70,10 @@ final class Schema {
                   + " the route to the seeds, and anew when the host has another."),
           key(
               "bind",
-              address(),
+              new ValueType.Address("the same as advertise"),
               "",
               "Behind a NAT: this host's own address, to which the NAT passes on what comes for"
-                  + " advertise. ESP then goes in UDP. Empty: the same as advertise."),
+                  + " advertise. ESP then goes in UDP."),
           key(
               "driver",
               new Choice(List.of("auto", "kernel", "user", "clear")),
