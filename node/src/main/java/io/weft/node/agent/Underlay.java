@@ -35,7 +35,8 @@ public record Underlay(InetAddress local, InetAddress advertised) {
       return new Underlay(found, found);
     }
     InetAddress advertised = InetAddress.ofLiteral(settings.advertise());
-    InetAddress local = settings.bind().isEmpty() ? advertised : InetAddress.ofLiteral(settings.bind());
+    InetAddress local =
+        settings.bind().isEmpty() ? advertised : InetAddress.ofLiteral(settings.bind());
     if (local.getAddress().length != advertised.getAddress().length) {
       throw new ApiException(
           ErrorKind.USAGE, "bind: and advertise: must both be IPv4, or both IPv6");

@@ -1,13 +1,14 @@
 package io.weft.vxlan.driver;
 
-import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.kernel.Namespaces;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +75,15 @@ final class KernelHosts {
   }
 
   /**
-   * The frames since the last look that show what an endpoint sent. From a {@code user} host, cut
-   * super-frames before the cable: the kernel opens one in pages that the capture shares.
+   * For a capture of what a {@code user} host sends. A veth hands its pages on as they are, and the
+   * receiving kernel decrypts in them, under the eyes of a capture that has yet to be read.
    */
+  static void copyOntoTheCable(TwoHosts hosts) throws Exception {
+    hosts.cutSuperFramesBeforeTheCable();
+    Namespaces.sh(hosts.one.namespace, "ethtool -K eth0 sg off");
+  }
+
+  /** The frames since the last look that show what an endpoint sent. */
   static List<String> inClear(RawLink wire) {
     return wire.drain().stream()
         .filter(frame -> UserDriverTest.contains(frame, "INNER-CONTENT"))

@@ -123,7 +123,7 @@ class KernelLifeCases {
   void toTheUserDriverAndBackUnderTrafficNothingIsInClear() throws Exception { // INV-SEC-1
     try (TwoHosts hosts = new TwoHosts(false);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
-      hosts.cutSuperFramesBeforeTheCable();
+      KernelHosts.copyOntoTheCable(hosts);
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP_IN_UDP);
       echoes(hosts, mtu);
       try (PingFlood out = PingFlood.paced(hosts.one, hosts.two);

@@ -42,7 +42,7 @@ class KernelPeerCases {
   void theUserDriverSpeaksWithAKernelThatWasKeyedByHand(boolean six) throws Exception {
     try (TwoHosts hosts = new TwoHosts(six);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
-      hosts.cutSuperFramesBeforeTheCable();
+      KernelHosts.copyOntoTheCable(hosts);
       int mtu = hosts.one.open(DriverChoice.USER).innerMtu(1500);
       hosts.one.attach(mtu);
       // No two octets alike, so that one in the wrong place shows.
@@ -118,7 +118,7 @@ class KernelPeerCases {
     try (TwoHosts hosts = new TwoHosts(false);
         NetworkNamespace nat = Namespaces.create();
         RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
-      hosts.cutSuperFramesBeforeTheCable();
+      KernelHosts.copyOntoTheCable(hosts);
       batch(
           hosts.two.namespace,
           """

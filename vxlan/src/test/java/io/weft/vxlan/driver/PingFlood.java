@@ -1,7 +1,7 @@
 package io.weft.vxlan.driver;
 
-import java.io.IOException;
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
