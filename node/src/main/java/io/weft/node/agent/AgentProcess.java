@@ -129,19 +129,21 @@ final class AgentProcess implements AutoCloseable {
                             + " taken apart: stop that one first, or start this one in a namespace"
                             + " of its own")));
     Seeds seeds = Seeds.of(settings, files);
-    InetAddress local = Underlay.local(settings.advertise(), seeds.addresses());
+    Underlay underlay = Underlay.of(settings, seeds.addresses());
+    InetAddress local = underlay.local();
     PeerAddress address = new PeerAddress(local, settings.gossip().port());
 
+    int linkMtu = underlay.linkMtu();
     DataPlane plane =
         opened(
             DataPlane.open(
                 new DataPlaneConfig(
-                    DriverChoice.valueOf(settings.driver().toUpperCase(Locale.ROOT)),
-                    local,
-                    settings.esp().port(),
-                    settings.vxlan().port())));
-    int underlayMtu =
-        settings.underlayMtu() > 0 ? settings.underlayMtu() : DataPlane.underlayMtu(local);
+                        DriverChoice.valueOf(settings.driver().toUpperCase(Locale.ROOT)),
+                        local,
+                        settings.esp().port(),
+                        settings.vxlan().port())
+                    .knownAs(underlay.advertised())));
+    int underlayMtu = settings.underlayMtu() > 0 ? settings.underlayMtu() : linkMtu;
     Inbox inbox = new Inbox(this::engineFailed);
     NettyTransport transport = opened(new NettyTransport(address, identity, revoked::contains));
     // The last port, taken before anything is written: a start that is refused changes no file.
@@ -154,7 +156,7 @@ final class AgentProcess implements AutoCloseable {
     Kernel kernel = opened(LinuxKernel.open());
     PortWiring wiring = new PortWiring(kernel);
     HostOptions options =
-        start.options(address, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));
+        start.options(underlay, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));
     HostCore core = AgentStart.core(options);
 
     EventLog events = new EventLog();
@@ -193,7 +195,7 @@ final class AgentProcess implements AutoCloseable {
             inbox::put,
             () -> finish(End.LEFT),
             peer -> shutOut(peer, identity.id()));
-    kernelCleaner = () -> clear(worker, wiring, ports, plane, local, files);
+    kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
     AgentApi api =
         new AgentApi(
@@ -222,7 +224,7 @@ final class AgentProcess implements AutoCloseable {
         identity.id().shortForm(),
         identity.name(),
         identity.cluster(),
-        address,
+        options.address(),
         plane.kind().label(),
         plane.why(),
         options.innerMtu());
@@ -233,12 +235,12 @@ final class AgentProcess implements AutoCloseable {
       PortWiring wiring,
       PortWirer ports,
       DataPlane plane,
-      InetAddress local,
+      InetAddress advertised,
       HostFiles files) {
     worker.close();
     try {
       wiring.attached().forEach(ports::detach);
-      plane.apply(DesiredState.empty(local));
+      plane.apply(DesiredState.empty(advertised));
       files.saveLocal(LocalState.NONE);
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=not-all-removed cause=\"{}\"", e.getMessage());

@@ -6,12 +6,19 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.kernel.Namespaces;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** {@link TwoHosts} with keys in any generation, as the {@code kernel} driver needs them. */
 final class KernelHosts {
+  /** Whether every combination is run, which takes an emulated machine minutes. */
+  static final boolean MATRIX =
+      System.getenv().getOrDefault("WEFT_REQUIRE", "").contains("qemu-matrix");
+
   private static final int ATTEMPTS = 25;
 
   private KernelHosts() {}
@@ -53,6 +60,40 @@ final class KernelHosts {
       apply(host, state(hosts, host, mtu, encapsulation, List.of(1), 1));
     }
     return mtu;
+  }
+
+  /** The encapsulation that the planner chooses between a {@code kernel} host and such a one. */
+  static Encapsulation towards(DriverChoice peer) {
+    return peer == DriverChoice.KERNEL ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
+  }
+
+  /** Both hosts have keys of this generation, and no others. */
+  static void rekey(TwoHosts hosts, int mtu, Encapsulation encapsulation, int generation) {
+    for (TwoHosts.Host host : List.of(hosts.one, hosts.two)) {
+      apply(host, state(hosts, host, mtu, encapsulation, List.of(generation), generation));
+    }
+  }
+
+  /**
+   * For a capture of what a {@code user} host sends. A veth hands its pages on as they are, and the
+   * receiving kernel decrypts in them, under the eyes of a capture that has yet to be read.
+   */
+  static void copyOntoTheCable(TwoHosts hosts) throws Exception {
+    hosts.cutSuperFramesBeforeTheCable();
+    Namespaces.sh(hosts.one.namespace, "ethtool -K eth0 sg off");
+  }
+
+  /** The frames since the last look that show what an endpoint sent. */
+  static List<String> inClear(RawLink wire) {
+    return wire.drain().stream()
+        .filter(frame -> UserDriverTest.contains(frame, "INNER-CONTENT"))
+        .map(frame -> frame.length + " bytes: " + HexFormat.of().formatHex(frame, 0, 64))
+        .toList();
+  }
+
+  static void awaitClear(RawLink wire) throws Exception {
+    AtomicLong seen = new AtomicLong();
+    UserDriverTest.await(() -> seen.addAndGet(inClear(wire).size()) > 0);
   }
 
   static void echoes(TwoHosts hosts, int mtu) throws IOException {
