@@ -74,6 +74,11 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
         "'" + text + "' is not an address (" + why + "): write 10.0.0.1:7940 or [fd00::1]:7940");
   }
 
+  /** Whether both are of IPv4, or both of IPv6. */
+  public boolean hasFamilyOf(InetAddress other) {
+    return ip.getClass().equals(other.getClass());
+  }
+
   /** For the socket APIs. */
   public InetSocketAddress socketAddress() {
     return new InetSocketAddress(ip, port);

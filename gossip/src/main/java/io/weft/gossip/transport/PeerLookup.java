@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /** Where peers are, and which of this host's addresses leads to them. Blocks for name servers. */
 public final class PeerLookup {
-  /** TEST-NET-1 (RFC 5737): nothing is sent there, only the route is looked up. */
-  private static final String ANYWHERE = "192.0.2.1";
+  /** For documentation (RFC 5737, RFC 3849): nothing is sent there, only the route is looked up. */
+  private static final List<String> ANYWHERE = List.of("192.0.2.1", "2001:db8::1");
 
   private PeerLookup() {}
 
@@ -53,13 +53,13 @@ public final class PeerLookup {
   }
 
   /**
-   * This host's address on the route to the first peer that has one, or on the default route; never
-   * a loopback address.
+   * This host's address on the route to the first peer that has one, or on the default route,
+   * IPv4's first; never a loopback address.
    */
   public static Optional<InetAddress> localAddress(List<PeerAddress> peers) {
     List<InetSocketAddress> targets = new ArrayList<>();
     peers.forEach(p -> targets.add(p.socketAddress()));
-    targets.add(new InetSocketAddress(InetAddress.ofLiteral(ANYWHERE), 9));
+    ANYWHERE.forEach(ip -> targets.add(new InetSocketAddress(InetAddress.ofLiteral(ip), 9)));
     for (InetSocketAddress target : targets) {
       try (DatagramSocket socket = new DatagramSocket()) {
         socket.connect(target);

@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.gossip.IpText;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.PeerLookup;
 import io.weft.vxlan.kernel.Kernel;
@@ -61,9 +62,7 @@ final class AddressWatch implements AutoCloseable {
                   .filter(a -> a.getClass().equals(local.getClass()) && !a.equals(local));
           if (next.isPresent()) {
             LOG.warn(
-                "event=address-changed from={} to={}",
-                local.getHostAddress(),
-                next.get().getHostAddress());
+                "event=address-changed from={} to={}", IpText.of(local), IpText.of(next.get()));
             moved.accept(next.get());
             return;
           }

@@ -33,6 +33,7 @@ import io.weft.security.token.InvalidTokenException;
 import io.weft.security.token.JoinToken;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
@@ -107,8 +108,7 @@ public final class HostBootstrap implements Bootstrap {
     } catch (InvalidTokenException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }
-    List<PeerAddress> addresses = new ArrayList<>();
-    seeds.forEach(seed -> addresses.addAll(Underlay.resolve(seed, settings.gossip().port())));
+    List<PeerAddress> addresses = addresses(seeds, settings);
     KeyPair keys = KeyPairs.generate();
     CertificateRequest request;
     try {
@@ -119,23 +119,48 @@ public final class HostBootstrap implements Bootstrap {
     // Before the token is used: a join that cannot be kept must not count.
     try (Staging staging = Staging.begin(settings)) {
       SslContext tls = TlsContexts.joiner(token.caFingerprint(), Settings.namedCluster(effective));
-      JoinReply reply = ask(addresses, tls, token, request, Settings.nodeName(settings));
+      Welcome welcome = ask(addresses, tls, token, request, Settings.nodeName(settings));
+      JoinReply reply = welcome.reply();
       NodeIdentity identity = identity(reply, keys, token, request.nodeId());
       GossipKeys keyring = keyring(reply);
       HostFiles staged = staging.staged();
       identity.save(staged.identity());
       staged.saveGossipKeys(keyring);
-      staged.savePeers(peers(addresses, reply));
+      staged.savePeers(peers(addresses, welcome));
       staging.keep();
       return view(identity, settings);
     }
   }
 
-  /** Those that were asked, and those that the answer names. */
-  private static List<KnownPeer> peers(List<PeerAddress> asked, JoinReply reply) {
+  /** The addresses of the seeds that this host's agent could speak to. */
+  private static List<PeerAddress> addresses(List<String> seeds, WeftConfig settings) {
+    List<PeerAddress> addresses = new ArrayList<>();
+    seeds.forEach(seed -> addresses.addAll(Underlay.resolve(seed, settings.gossip().port())));
+    String advertise = settings.advertise();
+    if (advertise != null && !advertise.isEmpty()) {
+      InetAddress local = Underlay.local(advertise, addresses);
+      addresses.removeIf(address -> !address.hasFamilyOf(local));
+      if (addresses.isEmpty()) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "advertise is "
+                + advertise
+                + ", and no seed has an address of that family: a cluster is all IPv4 or all"
+                + " IPv6; mend advertise, or leave it out");
+      }
+    }
+    return addresses;
+  }
+
+  private record Welcome(PeerAddress from, JoinReply reply) {}
+
+  /** Those that were asked, if of the cluster's family, and those that the answer names. */
+  private static List<KnownPeer> peers(List<PeerAddress> asked, Welcome welcome) {
     LinkedHashMap<PeerAddress, KnownPeer> peers = new LinkedHashMap<>();
-    asked.forEach(address -> peers.put(address, new KnownPeer(address, null)));
-    for (Seed seed : reply.getSeedList()) {
+    asked.stream()
+        .filter(address -> address.hasFamilyOf(welcome.from().ip()))
+        .forEach(address -> peers.put(address, new KnownPeer(address, null)));
+    for (Seed seed : welcome.reply().getSeedList()) {
       try {
         PeerAddress address = PeerAddress.of(seed.getIp().toByteArray(), seed.getPort());
         NodeId id = NodeId.ofBytes(seed.getNode().toByteArray());
@@ -147,7 +172,7 @@ public final class HostBootstrap implements Bootstrap {
     return List.copyOf(peers.values());
   }
 
-  private static JoinReply ask(
+  private static Welcome ask(
       List<PeerAddress> addresses,
       SslContext tls,
       JoinToken token,
@@ -169,7 +194,7 @@ public final class HostBootstrap implements Bootstrap {
         if (!reply.getError().isEmpty()) {
           throw new ApiException(ErrorKind.REFUSED, reply.getError());
         }
-        return reply;
+        return new Welcome(address, reply);
       } catch (InvalidProtocolBufferException e) {
         reached = true;
         failures.add("cannot join through " + address + ": its answer makes no sense");

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Where an agent that starts looks for the others.
  *
- * @param configured each seed of the configuration, at all its addresses
+ * @param configured each seed of the configuration, at all its addresses that are of use
  * @param former where the members were when this host last ran
  */
 record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
@@ -40,7 +40,12 @@ record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
         LOG.warn("event=seed-unknown seed={} cause=\"{}\"", seed, e.getMessage());
       }
     }
-    return new Seeds(configured, former);
+    // A name may have addresses of both families; a cluster lives in one.
+    List<PeerAddress> usual =
+        configured.stream()
+            .filter(seed -> former.stream().anyMatch(peer -> seed.hasFamilyOf(peer.address().ip())))
+            .toList();
+    return new Seeds(usual.isEmpty() ? configured : usual, former);
   }
 
   /** The configured ones first. */

@@ -1,5 +1,6 @@
 package io.weft.node.cli;
 
+import io.weft.node.lab.Families;
 import io.weft.node.lab.LabOptions;
 import picocli.CommandLine.Option;
 
@@ -36,11 +37,19 @@ final class LabShapeOptions {
   private int underlayMtu = 1500;
 
   @Option(
+      names = "--underlay",
+      paramLabel = "FAMILIES",
+      defaultValue = "dual",
+      description =
+          "What the wires carry: ipv4, ipv6, or dual, where agents take IPv4 (default: dual).")
+  private Families underlay = Families.DUAL;
+
+  @Option(
       names = "--clocks",
       description = "Give each agent a wall clock of its own, for 'lab clock'; needs libfaketime.")
   private boolean clocks;
 
   LabOptions options(String name) {
-    return new LabOptions(name, hosts, driver.name(), underlayMtu, clocks);
+    return new LabOptions(name, hosts, driver.name(), underlayMtu, clocks, underlay);
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.node.doctor;
 
+import io.weft.gossip.IpText;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.DataPlane;
@@ -45,7 +46,7 @@ final class Wire {
               "set advertise: to the address at which peers reach this host"));
     }
     return List.of(
-        Check.good("underlay", "peers reach this host at " + local.getHostAddress()),
+        Check.good("underlay", "peers reach this host at " + IpText.of(local)),
         mtu(config.underlayMtu() > 0 ? config.underlayMtu() : outer),
         reversePath());
   }

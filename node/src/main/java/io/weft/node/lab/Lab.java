@@ -1,5 +1,6 @@
 package io.weft.node.lab;
 
+import io.weft.gossip.IpText;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.vxlan.ffi.LibcException;
@@ -339,7 +340,7 @@ public final class Lab {
               try (NetworkNamespace namespace = open(host.namespace())) {
                 LabNetwork.renumber(router, namespace, number, from, to);
               }
-              next = next.with(host.withAddress(to.getHostAddress()));
+              next = next.with(host.withAddress(IpText.of(to)));
               folder.write(next);
             }
           }

@@ -1,5 +1,6 @@
 package io.weft.node.lab;
 
+import io.weft.gossip.IpText;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -101,13 +102,13 @@ final class LabBuilder {
       for (int host = 1; host <= options.hosts(); host++) {
         try (NetworkNamespace namespace = NetworkNamespace.createPrivate()) {
           LabState.Namespace held = hold(namespace, "h" + host);
-          LabNetwork.connect(wire, namespace, host, options.underlayMtu());
+          LabNetwork.connect(wire, namespace, host, options.underlayMtu(), options.underlay());
           hosts.add(
               new LabState.Host(
                   host,
                   held,
                   null,
-                  LabNetwork.address(host).getHostAddress(),
+                  IpText.of(LabNetwork.addresses(host, options.underlay()).getFirst()),
                   folder.socket(host).toString()));
         }
       }

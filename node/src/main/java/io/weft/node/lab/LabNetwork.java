@@ -12,6 +12,7 @@ import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -20,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wires of a lab: a router namespace, "wire", with one veth to each host. Host {@code i} has
- * 10.99.0.i and fd99::i, each alone, and reaches everything through the router: the underlay is
- * routed, as between racks, and whatever goes from host to host passes the router's forward hook.
+ * 10.99.0.i, fd99::i or both, each alone, and reaches everything through the router: the underlay
+ * is routed, as between racks, and whatever goes from host to host passes the router's forward
+ * hook.
  */
 public final class LabNetwork {
   /** The device of a host towards the wire. */
@@ -45,18 +47,18 @@ public final class LabNetwork {
     return literal("10.99.0." + host);
   }
 
-  /** The IPv4 underlay address that a host has after the one it has now. */
+  /** The underlay address that a host has after the one it has now. */
   static InetAddress nextAddress(InetAddress address) {
     byte[] octets = address.getAddress();
-    octets[2]++;
+    octets[octets.length - 2]++;
     try {
       return InetAddress.getByAddress(octets);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("four bytes are an address", e);
+      throw new IllegalStateException("it is as long as it was", e);
     }
   }
 
-  /** Gives a host another IPv4 address, as a DHCP server may. */
+  /** Gives a host another address, as a DHCP server may. */
   static void renumber(
       NetworkNamespace wire,
       NetworkNamespace hostNamespace,
@@ -97,17 +99,28 @@ public final class LabNetwork {
         });
   }
 
-  /** Connects a fresh namespace to the router as that host. */
+  /** Connects a fresh namespace to the router as that host, by IPv4 and IPv6. */
   public static void connect(
       NetworkNamespace wire, NetworkNamespace hostNamespace, int host, int mtu) {
+    connect(wire, hostNamespace, host, mtu, Families.DUAL);
+  }
+
+  /** The underlay addresses that a host begins with; its agent takes the first. */
+  static List<InetAddress> addresses(int host, Families families) {
+    return families.of(address(host), address6(host));
+  }
+
+  static void connect(
+      NetworkNamespace wire, NetworkNamespace hostNamespace, int host, int mtu, Families families) {
+    List<InetAddress> routers = families.of(ROUTER4, ROUTER6);
+    List<InetAddress> own = addresses(host, families);
     String wireDevice = wireDevice(host);
     hostNamespace.run(() -> sysctl("net/ipv6/conf/default/accept_dad", "0"));
     wire.run(
         () -> {
           try (RouteMessages messages = new RouteMessages()) {
             messages.createVeth(wireDevice, HOST_DEVICE, hostNamespace.fd(), mtu);
-            messages.addAddress(wireDevice, ROUTER4);
-            messages.addAddress(wireDevice, ROUTER6);
+            routers.forEach(router -> messages.addAddress(wireDevice, router));
             messages.setUp(wireDevice);
           }
         });
@@ -115,20 +128,18 @@ public final class LabNetwork {
         () -> {
           try (RouteMessages messages = new RouteMessages()) {
             messages.setUp("lo");
-            messages.addAddress(HOST_DEVICE, address(host));
-            messages.addAddress(HOST_DEVICE, address6(host));
+            own.forEach(address -> messages.addAddress(HOST_DEVICE, address));
             messages.setUp(HOST_DEVICE);
-            messages.routeOnLink(ROUTER4, HOST_DEVICE);
-            messages.routeDefault(ROUTER4, HOST_DEVICE);
-            messages.routeOnLink(ROUTER6, HOST_DEVICE);
-            messages.routeDefault(ROUTER6, HOST_DEVICE);
+            for (InetAddress router : routers) {
+              messages.routeOnLink(router, HOST_DEVICE);
+              messages.routeDefault(router, HOST_DEVICE);
+            }
           }
         });
     wire.run(
         () -> {
           try (RouteMessages messages = new RouteMessages()) {
-            messages.routeOnLink(address(host), wireDevice);
-            messages.routeOnLink(address6(host), wireDevice);
+            own.forEach(address -> messages.routeOnLink(address, wireDevice));
           }
         });
   }

@@ -11,11 +11,13 @@ import io.weft.node.api.ErrorKind;
  * @param driver "auto", "kernel", "user" or "clear"
  * @param underlayMtu bytes
  * @param clocks whether each agent has a wall clock of its own, which can be put off
+ * @param underlay what the wires carry
  */
-public record LabOptions(String name, int hosts, String driver, int underlayMtu, boolean clocks) {
-  /** With the machine's clock for all. */
+public record LabOptions(
+    String name, int hosts, String driver, int underlayMtu, boolean clocks, Families underlay) {
+  /** With the machine's clock for all, and both families. */
   public LabOptions(String name, int hosts, String driver, int underlayMtu) {
-    this(name, hosts, driver, underlayMtu, false);
+    this(name, hosts, driver, underlayMtu, false, Families.DUAL);
   }
 
   /** Checks the ranges. */

@@ -1,5 +1,6 @@
 package io.weft.node.lab;
 
+import io.weft.gossip.PeerAddress;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -7,6 +8,7 @@ import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,9 @@ record LabSetup(LabFolder folder, AgentProgram program) {
 
   /** Any further node, through one that is a member. */
   void join(LabState.Host host, LabState.Host member, String token) throws IOException {
-    String seed = member.address() + ":" + AgentConfigFile.GOSSIP_PORT;
+    String seed =
+        new PeerAddress(InetAddress.ofLiteral(member.address()), AgentConfigFile.GOSSIP_PORT)
+            .toString();
     run(host, program.join(folder.config(host.host()), seed, token));
   }
 

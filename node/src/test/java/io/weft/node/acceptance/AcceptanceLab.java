@@ -10,6 +10,7 @@ import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.lab.Families;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabOptions;
 import io.weft.node.lab.Ping;
@@ -77,10 +78,15 @@ final class AcceptanceLab implements AutoCloseable {
 
   /** A lab that is up, all agents alive. */
   static AcceptanceLab up(int hosts) throws IOException {
+    return up(hosts, Families.DUAL);
+  }
+
+  static AcceptanceLab up(int hosts, Families underlay) throws IOException {
     requireNamespaces();
     String name = "acc-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     AcceptanceLab made = new AcceptanceLab(name, hosts);
-    made.lab.up(new LabOptions(name, hosts, "auto", MTU), (step, detail) -> {}, false);
+    made.lab.up(
+        new LabOptions(name, hosts, "auto", MTU, false, underlay), (step, detail) -> {}, false);
     return made;
   }
 

@@ -76,6 +76,11 @@ final class Bulk implements AutoCloseable {
     }
   }
 
+  /** Some bytes that the stream carries again and again. */
+  byte[] sample() {
+    return Arrays.copyOf(block, 16);
+  }
+
   long received() {
     return received.get();
   }
