@@ -1,4 +1,7 @@
-"""A lab of real agents for benchmarks, and how to talk to them. Needs root and ip."""
+"""A lab of real agents for benchmarks, and how to talk to them. Needs root and ip.
+
+WEFT_LAUNCHER names another launcher than this checkout's, such as one that is built already.
+"""
 import contextlib
 import http.client
 import json
@@ -7,9 +10,10 @@ import signal
 import socket
 import subprocess
 import sys
+import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-WEFT = os.path.join(ROOT, "weft")
+WEFT = os.environ.get("WEFT_LAUNCHER") or os.path.join(ROOT, "weft")
 LAB = f"be{os.getpid()}"
 PATIENCE_SECONDS = 60
 
@@ -42,6 +46,33 @@ def weft(*words):
     return done.stdout
 
 
+def run(*command, **more):
+    done = subprocess.run(command, capture_output=True, text=True, check=False, **more)
+    if done.returncode:
+        sys.exit(f"{' '.join(command)} ended with {done.returncode}: {(done.stderr or done.stdout).strip()}")
+    return done.stdout
+
+
+def until(holds, what):
+    end = time.monotonic() + PATIENCE_SECONDS
+    while not holds():
+        if time.monotonic() > end:
+            sys.exit(f"not within {PATIENCE_SECONDS} s: {what}")
+        time.sleep(0.1)
+
+
+def attach_all(sockets):
+    """Makes a network with an endpoint on each host; their addresses, by host."""
+    weft("network", "create", "bench", "--subnet", "10.60.0.0/16", "--socket", sockets[1])
+    addresses = {}
+    for host, path in sockets.items():
+        agent = Agent(path)
+        until(lambda a=agent: a.ask("GET", "/v1/networks")["networks"], f"host {host} knows the network")
+        place = {"network": "bench", "netns": f"/run/netns/{namespace(host)}"}
+        addresses[host] = agent.ask("POST", "/v1/endpoints", place)["ip"]
+    return addresses
+
+
 def namespace(host):
     return f"{LAB}-e{host}"
 
@@ -57,14 +88,14 @@ def spread(values, unit="s", scale=1):
 
 
 @contextlib.contextmanager
-def lab(hosts, driver):
+def lab(hosts, driver, *options):
     """The sockets of agents that are up, by host, with a namespace for endpoints on each; all goes at the end."""
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda caught, _: sys.exit(128 + caught))
     weft("version")  # builds if it must, so that no figure has a build in it
     made = []
     try:
-        weft("lab", "up", "--hosts", str(hosts), "--name", LAB, "--driver", driver)
+        weft("lab", "up", "--hosts", str(hosts), "--name", LAB, "--driver", driver, *options)
         for host in range(1, hosts + 1):
             subprocess.run(["ip", "netns", "add", namespace(host)], check=True)
             made.append(namespace(host))
