@@ -21,8 +21,6 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DataPlane;
-import io.weft.vxlan.driver.DataPlaneConfig;
-import io.weft.vxlan.driver.DriverChoice;
 import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.driver.PortTakenException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
@@ -35,7 +33,6 @@ import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -132,14 +129,7 @@ final class AgentProcess implements AutoCloseable {
     InetAddress local = Underlay.local(settings.advertise(), seeds.addresses());
     PeerAddress address = new PeerAddress(local, settings.gossip().port());
 
-    DataPlane plane =
-        opened(
-            DataPlane.open(
-                new DataPlaneConfig(
-                    DriverChoice.valueOf(settings.driver().toUpperCase(Locale.ROOT)),
-                    local,
-                    settings.esp().port(),
-                    settings.vxlan().port())));
+    DataPlane plane = opened(DataPlane.open(Settings.dataPlane(settings, local)));
     int underlayMtu =
         settings.underlayMtu() > 0 ? settings.underlayMtu() : DataPlane.underlayMtu(local);
     Inbox inbox = new Inbox(this::engineFailed);

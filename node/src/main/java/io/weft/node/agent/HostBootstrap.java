@@ -137,7 +137,7 @@ public final class HostBootstrap implements Bootstrap {
     List<PeerAddress> addresses = new ArrayList<>();
     seeds.forEach(seed -> addresses.addAll(Underlay.resolve(seed, settings.gossip().port())));
     String advertise = settings.advertise();
-    if (advertise != null && !advertise.isEmpty()) {
+    if (!advertise.isEmpty()) {
       InetAddress local = Underlay.local(advertise, addresses);
       addresses.removeIf(address -> !address.hasFamilyOf(local));
       if (addresses.isEmpty()) {

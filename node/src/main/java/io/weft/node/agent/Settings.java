@@ -8,11 +8,17 @@ import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.Origin;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.driver.DataPlaneConfig;
+import io.weft.vxlan.driver.DriverChoice;
+import io.weft.vxlan.user.Offloads;
+import io.weft.vxlan.user.Tuning;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +63,18 @@ public final class Settings {
 
   static WeftConfig load(@Nullable Path file, SortedMap<String, String> flags) throws IOException {
     return effective(file, flags).config();
+  }
+
+  /** What the data plane of a host with that underlay address is opened with. */
+  public static DataPlaneConfig dataPlane(WeftConfig config, InetAddress local) {
+    WeftConfig.Esp esp = config.esp();
+    Offloads offloads = Offloads.valueOf(esp.offloads().toUpperCase(Locale.ROOT));
+    return new DataPlaneConfig(
+        DriverChoice.valueOf(config.driver().toUpperCase(Locale.ROOT)),
+        local,
+        esp.port(),
+        config.vxlan().port(),
+        new Tuning(esp.crypto(), offloads, esp.queues()));
   }
 
   /** The cluster that the configuration names, null where it is only the default. */

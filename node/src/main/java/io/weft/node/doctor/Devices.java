@@ -1,9 +1,9 @@
 package io.weft.node.doctor;
 
+import io.weft.node.agent.Settings;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.DataPlaneConfig;
-import io.weft.vxlan.driver.DriverChoice;
 import io.weft.vxlan.driver.DriverKind;
 import io.weft.vxlan.driver.DriverProbe;
 import io.weft.vxlan.driver.DriverUnavailableException;
@@ -17,7 +17,6 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -71,15 +70,18 @@ final class Devices {
   }
 
   private Check driver() {
-    DriverChoice choice = DriverChoice.valueOf(config.driver().toUpperCase(Locale.ROOT));
+    DataPlaneConfig plane = Settings.dataPlane(config, local);
     try {
-      DriverProbe.Result found =
-          DriverProbe.choose(
-              new DataPlaneConfig(choice, local, config.esp().port(), config.vxlan().port()));
+      DriverProbe.Result found = DriverProbe.choose(plane);
       kind = Optional.of(found.kind());
-      return Check.good("driver", found.kind().label() + ": " + found.why());
+      String crypto =
+          found.kind() == DriverKind.USER ? "; AES-GCM by " + DriverProbe.crypto(plane).name() : "";
+      return Check.good("driver", found.kind().label() + ": " + found.why() + crypto);
     } catch (DriverUnavailableException e) {
-      return Check.bad("driver", String.valueOf(e.getMessage()), "set driver: auto");
+      return Check.bad(
+          "driver",
+          String.valueOf(e.getMessage()),
+          kind.isEmpty() ? "set driver: auto" : "set esp.crypto: auto");
     }
   }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Whole agents where hosts have IPv6 only, and a host with both families among them. */
 @Tag("netns")
 final class Ipv6UnderlayTest {
+  private static final String TUNED = "driver: user\nesp: {queues: 3, crypto: jdk, offloads: none}";
   private static final int TRANSFER_BYTES = 2 << 20;
 
   @Test
@@ -68,11 +69,12 @@ final class Ipv6UnderlayTest {
       assertThat(refused.code()).isEqualTo(2);
       assertThat(refused.err()).contains("all IPv4 or all IPv6");
 
-      dual.configure("dual", cluster, "''", "seeds: [10.99.0.1, '[fd99::1]']");
+      dual.configure("dual", cluster, "''", "seeds: [10.99.0.1, '[fd99::1]']\n" + TUNED);
       Outcome joined = dual.weft("join", "10.99.0.1", "fd99::1", "--token", token);
       assertThat(joined.code()).as(joined.err()).isZero();
       dual.startAgent();
       untilTunnelIsUp(lab, "fd99::3");
+      assertThat(dual.client().status().driverWhy()).contains("3 queues", "JDK", "as configured");
     }
   }
 

@@ -38,7 +38,12 @@ final class ConfigBuilder {
         labels,
         new WeftConfig.Gossip(whole("gossip.port"), gossip()),
         new WeftConfig.Admin(whole("admin.port")),
-        new WeftConfig.Esp(whole("esp.port"), (Boolean) value("esp.alwaysUdp")),
+        new WeftConfig.Esp(
+            whole("esp.port"),
+            (Boolean) value("esp.alwaysUdp"),
+            (String) value("esp.crypto"),
+            (String) value("esp.offloads"),
+            whole("esp.queues")),
         new WeftConfig.Vxlan(whole("vxlan.port")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
         new WeftConfig.Registry(millis("registry.quarantine")),

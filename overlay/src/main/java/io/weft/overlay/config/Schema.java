@@ -206,6 +206,25 @@ final class Schema {
               "Whether ESP goes in UDP also between two kernel hosts, for a firewall that"
                   + " drops IP protocol 50; it is enough that one of the two says so."),
           key(
+              "esp.crypto",
+              new Choice(List.of("auto", "ipsec-mb", "openssl", "jdk")),
+              "auto",
+              "Whose AES-GCM the `user` driver takes. auto: the library that is measured to be faster"
+                  + " at the start, and the JDK's where there is none."),
+          key(
+              "esp.offloads",
+              new Choice(List.of("all", "udp", "none")),
+              "all",
+              "Where the `user` driver has the kernel carry several packets as one: everywhere, on"
+                  + " its socket only, or nowhere; for a kernel or a card that does it wrong."),
+          number(
+              "esp.queues",
+              "0",
+              0,
+              64,
+              "How many threads of the `user` driver share the peers. 0: half of the processors, at"
+                  + " most 8."),
+          key(
               "vxlan.port",
               port(),
               "7943",

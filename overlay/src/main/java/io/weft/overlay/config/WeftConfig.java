@@ -46,8 +46,8 @@ public record WeftConfig(
   /** Metrics and health; {@code port} is TCP on loopback. */
   public record Admin(int port) {}
 
-  /** ESP in UDP. */
-  public record Esp(int port, boolean alwaysUdp) {}
+  /** ESP in UDP, and how the {@code user} driver makes it. */
+  public record Esp(int port, boolean alwaysUdp, String crypto, String offloads, int queues) {}
 
   /** VXLAN inside ESP. */
   public record Vxlan(int port) {}

@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;
 import java.util.Objects;
 
@@ -10,11 +11,10 @@ import java.util.Objects;
  * @param local this host's address on the underlay: also its VTEP address; not a wildcard
  * @param espUdpPort UDP port for ESP in UDP (RFC 3948), 1..65535
  * @param vxlanPort UDP port of the VXLAN devices, 1..65535
- * @param superFrames whether the {@code user} driver may let several packets of a flow pass the
- *     kernel as one, where it can do so
+ * @param tuning of the {@code user} driver
  */
 public record DataPlaneConfig(
-    DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort, boolean superFrames) {
+    DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort, Tuning tuning) {
   /** Weft's own port for ESP in UDP. */
   public static final int DEFAULT_ESP_UDP_PORT = 7942;
 
@@ -35,9 +35,9 @@ public record DataPlaneConfig(
     }
   }
 
-  /** With super-frames. */
+  /** With the default tuning. */
   public DataPlaneConfig(DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort) {
-    this(driver, local, espUdpPort, vxlanPort, true);
+    this(driver, local, espUdpPort, vxlanPort, Tuning.DEFAULT);
   }
 
   /** With Weft's own ports. */
@@ -45,9 +45,9 @@ public record DataPlaneConfig(
     return new DataPlaneConfig(driver, local, DEFAULT_ESP_UDP_PORT, DEFAULT_VXLAN_PORT);
   }
 
-  /** As on a kernel that has no segmentation inside of tunnels. */
-  public DataPlaneConfig withoutSuperFrames() {
-    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, false);
+  /** The same, tuned otherwise. */
+  public DataPlaneConfig with(Tuning other) {
+    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, other);
   }
 
   private static void checkPort(String name, int port) {

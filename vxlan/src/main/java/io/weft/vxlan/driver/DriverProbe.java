@@ -1,6 +1,8 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.user.CryptoLadder;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmProbe;
@@ -46,6 +48,23 @@ public final class DriverProbe {
             : new Result(DriverKind.USER, "no kernel ESP: " + found.reason());
       }
     };
+  }
+
+  /**
+   * The implementation of AES-GCM that the {@code user} driver takes.
+   *
+   * @throws DriverUnavailableException when one was asked for that is not there
+   */
+  public static AeadProvider crypto(DataPlaneConfig config) {
+    String wanted = config.tuning().crypto();
+    return CryptoLadder.choose(wanted)
+        .orElseThrow(
+            () ->
+                new DriverUnavailableException(
+                    "esp.crypto is '"
+                        + wanted
+                        + "', which this machine has not: install its library (libssl3, or on x86"
+                        + " with AVX2 libipsec-mb1), or take 'auto'"));
   }
 
   private static XfrmProbe.Result probe(DataPlaneConfig config) {

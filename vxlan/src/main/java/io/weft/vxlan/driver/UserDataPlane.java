@@ -5,7 +5,6 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
-import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.Kernel;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@code user} driver. It fails closed by construction (INV-SEC-1): each VXLAN device is made
  * in the encryptor's private namespace and then moved to the host's. Its UDP socket stays behind,
- * where the only link is the encryptor's TAP: frames have no other way out, and nothing on the
+ * where the only links are the encryptor's TAPs: frames have no other way out, and nothing on the
  * host's network can reach the socket.
  */
 final class UserDataPlane implements DataPlane {
@@ -83,8 +82,8 @@ final class UserDataPlane implements DataPlane {
           config.local(),
           config.espUdpPort(),
           config.vxlanPort(),
-          AeadProvider.best(),
-          config.superFrames());
+          DriverProbe.crypto(config),
+          config.tuning());
     } catch (LibcException e) {
       if (e.errno() == Errno.EADDRINUSE) {
         throw new PortTakenException(config.espUdpPort(), "another socket", Setting.ESP_UDP_PORT);

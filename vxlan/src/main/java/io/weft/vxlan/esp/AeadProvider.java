@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An implementation of AES-256-GCM. All give the same bytes; they differ in speed only. The ladder:
- * libIPSec_MB (where the library and VAES with AVX-512 are there), OpenSSL, the JDK.
- */
+/** An implementation of AES-256-GCM. All give the same bytes; they differ in speed only. */
 public interface AeadProvider {
+
+  /** Name in the configuration: {@code ipsec-mb}, {@code openssl} or {@code jdk}. */
+  String id();
 
   /** Name for people: {@code "OpenSSL (libcrypto.so.3)"}. */
   String name();
@@ -20,7 +20,7 @@ public interface AeadProvider {
    */
   Aead create(byte[] key32);
 
-  /** All that this machine has, fastest first; never empty. */
+  /** All that this machine has, the JDK's last; never empty. */
   static List<AeadProvider> available() {
     List<AeadProvider> found = new ArrayList<>();
     Optional<IpsecMbAead.Provider> mb = IpsecMbAead.Provider.load();
@@ -31,7 +31,7 @@ public interface AeadProvider {
     return List.copyOf(found);
   }
 
-  /** The fastest. */
+  /** The one that is fastest on most machines; nothing is measured. */
   static AeadProvider best() {
     return available().getFirst();
   }

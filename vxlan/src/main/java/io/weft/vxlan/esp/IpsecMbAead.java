@@ -18,16 +18,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * AES-256-GCM of Intel's multi-buffer library (intel-ipsec-mb.h), by its direct functions for VAES
- * with AVX-512: several times faster than OpenSSL 3.0 on packets.
+ * AES-256-GCM of Intel's multi-buffer library (intel-ipsec-mb.h), by its direct functions: one call
+ * a packet. With VAES and AVX-512 several times faster than OpenSSL 3.0.
  */
 @SuppressWarnings("restricted")
 final class IpsecMbAead implements Aead {
   private static final String LIBRARY = "libIPSec_MB.so.1";
 
-  /** CPU features without which these functions would fault. */
-  private static final List<String> CPU_FLAGS =
-      List.of("vaes", "vpclmulqdq", "avx512f", "avx512bw", "avx512vl", "avx512dq");
+  /**
+   * The library's functions that end alike, and the CPU features without which they would fault.
+   */
+  private record Variant(String suffix, List<String> flags) {}
+
+  /** Widest first. */
+  private static final List<Variant> VARIANTS =
+      List.of(
+          new Variant(
+              "vaes_avx512",
+              List.of("vaes", "vpclmulqdq", "avx512f", "avx512bw", "avx512vl", "avx512dq")),
+          new Variant("avx_gen4", List.of("aes", "pclmulqdq", "avx2", "bmi2")));
 
   /** At least {@code sizeof(struct gcm_key_data)} and {@code gcm_context_data}; 64-byte aligned. */
   private static final int KEY_DATA_BYTES = 8192;
@@ -38,18 +47,31 @@ final class IpsecMbAead implements Aead {
   /** Constants for the compiler's sake; where the library is missing, the first use fails. */
   private static final class Library {
     private static final SymbolLookup SYMBOLS = SymbolLookup.libraryLookup(LIBRARY, Arena.global());
+    static final String SUFFIX = variant().orElseThrow().suffix();
     private static final FunctionDescriptor ONE =
         FunctionDescriptor.ofVoid(
             ADDRESS, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG,
             JAVA_LONG, JAVA_LONG);
     static final MethodHandle PREPARE =
-        handle("aes_gcm_pre_256_vaes_avx512", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
-    static final MethodHandle SEAL = handle("aes_gcm_enc_256_vaes_avx512", ONE);
-    static final MethodHandle OPEN = handle("aes_gcm_dec_256_vaes_avx512", ONE);
+        handle("aes_gcm_pre_256_", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
+    static final MethodHandle SEAL = handle("aes_gcm_enc_256_", ONE);
+    static final MethodHandle OPEN = handle("aes_gcm_dec_256_", ONE);
+
+    private static Optional<Variant> variant() {
+      try (var lines = Files.lines(Path.of("/proc/cpuinfo"))) {
+        return lines
+            .filter(line -> line.startsWith("flags"))
+            .findFirst()
+            .map(line -> List.of(line.split("\\s+", -1)))
+            .flatMap(cpu -> VARIANTS.stream().filter(v -> cpu.containsAll(v.flags())).findFirst());
+      } catch (IOException e) {
+        return Optional.empty();
+      }
+    }
 
     private static MethodHandle handle(String name, FunctionDescriptor shape) {
       return Linker.nativeLinker()
-          .downcallHandle(SYMBOLS.findOrThrow(name), shape, Linker.Option.critical(false));
+          .downcallHandle(SYMBOLS.findOrThrow(name + SUFFIX), shape, Linker.Option.critical(false));
     }
   }
 
@@ -135,9 +157,7 @@ final class IpsecMbAead implements Aead {
 
     /** Empty where the library is not installed or the CPU lacks a feature. */
     static Optional<Provider> load() {
-      if (!cpuHasAll()) {
-        return Optional.empty();
-      }
+
       try {
         MethodHandles.lookup().ensureInitialized(Library.class);
         return Optional.of(new Provider());
@@ -148,21 +168,14 @@ final class IpsecMbAead implements Aead {
       }
     }
 
-    private static boolean cpuHasAll() {
-      try (var lines = Files.lines(Path.of("/proc/cpuinfo"))) {
-        return lines
-            .filter(line -> line.startsWith("flags"))
-            .findFirst()
-            .map(line -> List.of(line.split("\\s+")).containsAll(CPU_FLAGS))
-            .orElse(false);
-      } catch (IOException e) {
-        return false;
-      }
+    @Override
+    public String id() {
+      return "ipsec-mb";
     }
 
     @Override
     public String name() {
-      return "libIPSec_MB with VAES";
+      return "libIPSec_MB (" + Library.SUFFIX + ")";
     }
 
     @Override

@@ -78,6 +78,11 @@ final class JdkAead implements Aead {
 
   static final class Provider implements AeadProvider {
     @Override
+    public String id() {
+      return "jdk";
+    }
+
+    @Override
     public String name() {
       return "the JDK's AES-GCM";
     }

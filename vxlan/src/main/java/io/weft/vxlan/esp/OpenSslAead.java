@@ -195,6 +195,11 @@ final class OpenSslAead implements Aead {
     }
 
     @Override
+    public String id() {
+      return "openssl";
+    }
+
+    @Override
     public String name() {
       return "OpenSSL (" + LIBRARY + ")";
     }

@@ -12,6 +12,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.lang.ref.Reference;
+import java.util.Objects;
 
 /** The system calls on file descriptors of any kind. */
 public final class Descriptors {
@@ -22,7 +24,7 @@ public final class Descriptors {
   private static final MethodHandle READ =
       handle("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
   private static final MethodHandle WRITE =
-      handle("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
+      handle("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG));
   private static final MethodHandle IOCTL =
       variadic("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), 2);
   private static final MethodHandle POLL =
@@ -68,11 +70,22 @@ public final class Descriptors {
 
   /** write(2): bytes written, or -errno. */
   public static long tryWrite(int fd, MemorySegment from, long length) {
+    return tryWrite(fd, from, 0, length);
+  }
+
+  /** The same from an offset on, without the object that a slice is; the memory must stay open. */
+  public static long tryWrite(int fd, MemorySegment from, long at, long length) {
+    long address = from.address() + Objects.checkFromIndexSize(at, length, from.byteSize());
+    if (!from.isNative() || !from.scope().isAlive()) {
+      throw new IllegalArgumentException("only native memory that is open can be written");
+    }
     MemorySegment state = Downcall.state();
     try {
-      return outcome(state, (long) WRITE.invokeExact(state, fd, from, length));
+      return outcome(state, (long) WRITE.invokeExact(state, fd, address, length));
     } catch (Throwable t) {
       throw broken(t);
+    } finally {
+      Reference.reachabilityFence(from);
     }
   }
 

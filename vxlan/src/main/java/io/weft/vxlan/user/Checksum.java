@@ -17,27 +17,38 @@ final class Checksum {
 
   /** The sum over {@code length} bytes, an odd last one padded with zero. */
   static int sum(MemorySegment data, long at, int length) {
-    // A slice, an index by words, one sum: in this shape the compiler adds by vectors.
-    MemorySegment words = data.asSlice(at, length);
-    long count = length / Long.BYTES;
+    // One index, one sum: in this shape the compiler adds by vectors.
+    int count = length / Long.BYTES;
     long sum = 0;
-    for (long word = 0; word < count; word++) {
-      long value = words.getAtIndex(WORDS, word);
-      sum += (value & 0xffff_ffffL) + (value >>> 32);
+    for (int word = 0; word < count; word++) {
+      sum += halves(data.get(WORDS, at + (long) word * Long.BYTES));
     }
-    int i = (int) count * Long.BYTES;
+    int i = count * Long.BYTES;
     long rest = 0;
     for (int shift = 0; i < length; i++, shift += 8) {
       long octet = Byte.toUnsignedLong(data.get(ValueLayout.JAVA_BYTE, at + i));
       rest |= SWAPPED ? octet << shift : octet << (56 - shift);
     }
-    int folded = fold(sum + (rest & 0xffff_ffffL) + (rest >>> 32));
+    int folded = fold(sum + halves(rest));
     return SWAPPED ? Short.toUnsignedInt(Short.reverseBytes((short) folded)) : folded;
+  }
+
+  /** The same for a header, a multiple of four bytes: too short to pay for setting up vectors. */
+  static int ofHeader(MemorySegment data, long at, int length) {
+    long sum = 0;
+    for (int i = 0; i < length; i += Integer.BYTES) {
+      sum += Integer.toUnsignedLong(Packets.u32(data, at + i));
+    }
+    return fold(sum);
+  }
+
+  private static long halves(long value) {
+    return (value & 0xffff_ffffL) + (value >>> 32);
   }
 
   /** A sum of sums, as one. */
   static int fold(long sum) {
-    long folded = (sum & 0xffff_ffffL) + (sum >>> 32);
+    long folded = halves(sum);
     folded = (folded & 0xffff) + (folded >>> 16);
     folded = (folded & 0xffff) + (folded >>> 16);
     return (int) ((folded & 0xffff) + (folded >>> 16));
@@ -50,7 +61,7 @@ final class Checksum {
    * @param bytes of the transport's header and payload
    */
   static int pseudo(MemorySegment data, long ip, boolean six, int protocol, int bytes) {
-    int addresses = six ? sum(data, ip + 8, 32) : sum(data, ip + 12, 8);
+    int addresses = six ? ofHeader(data, ip + 8, 32) : ofHeader(data, ip + 12, 8);
     return fold((long) addresses + protocol + bytes);
   }
 }

@@ -2,7 +2,7 @@ package io.weft.vxlan.user;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** What was not passed on, by cause. Written by the encryptor's thread, read by any. */
+/** What was not passed on, by cause. Written by one queue's thread, read by any. */
 final class Drops {
   private final AtomicLongArray counts = new AtomicLongArray(DropCause.values().length);
 

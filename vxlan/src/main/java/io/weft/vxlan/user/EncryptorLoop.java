@@ -26,9 +26,10 @@ import java.net.InetAddress;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The encryptor's one thread: packets from the TAP to the socket and back, each run to completion.
- * Everything it reads of others is the published {@link TunnelTable}; everything it writes for
- * others are counters. Nothing is allocated and nothing is locked on the way.
+ * One queue of the encryptor, on a thread of its own: packets from the TAP to the socket and back,
+ * each run to completion. Everything it reads of others is the published {@link TunnelTable};
+ * everything it writes for others are counters. Nothing is allocated and nothing is locked on the
+ * way.
  *
  * <p>What makes it fast is that a system call and a trip through the kernel's stack carry many
  * packets. Outwards the TAP says that it can segment, so the kernel hands over frames of up to 64
@@ -77,12 +78,12 @@ final class EncryptorLoop {
   /**
    * Takes descriptors, owns none of them; the arena must outlive the loop.
    *
-   * @param superFrames whether the TAP takes several packets as one frame
+   * @param offloads those that the TAP and the socket have
    */
   EncryptorLoop(
       Arena arena,
       int tap,
-      boolean superFrames,
+      Offloads offloads,
       int socket,
       int wake,
       InetAddress local,
@@ -96,11 +97,11 @@ final class EncryptorLoop {
     outRead = out.asSlice(READ_AT);
     polled = arena.allocate(3 * 8L, 8);
     woken = arena.allocate(8, 8);
-    batch = new SendBatch(arena, socket, drops);
+    batch = new SendBatch(arena, socket, offloads != Offloads.NONE, drops);
     segmenter = new Segmenter(arena, batch);
     receiver = new Receiver(arena, socket);
     TapWriter writer = new TapWriter(tap, local, drops);
-    coalescer = new Coalescer(arena, writer, superFrames, vxlanPort, drops);
+    coalescer = new Coalescer(arena, writer, offloads == Offloads.ALL, vxlanPort, drops);
   }
 
   void publish(TunnelTable next) {

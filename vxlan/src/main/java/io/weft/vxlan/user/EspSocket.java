@@ -18,6 +18,8 @@ final class EspSocket implements AutoCloseable {
   private static final int SO_SNDTIMEO = 21;
   private static final int SO_SNDBUFFORCE = 32;
   private static final int SO_RCVBUFFORCE = 33;
+  private static final int SO_REUSEPORT = 15;
+  private static final int SO_ATTACH_REUSEPORT_CBPF = 51;
   private static final int SOL_UDP = 17;
   private static final int UDP_GRO = 104;
   private static final int IPPROTO_IP = 0;
@@ -45,11 +47,12 @@ final class EspSocket implements AutoCloseable {
   }
 
   /**
-   * Opens it in the calling thread's network namespace.
+   * Opens it in the calling thread's network namespace. The nth that is opened for one port gets
+   * the datagrams of the nth queue (socket(7), SO_ATTACH_REUSEPORT_CBPF).
    *
    * @throws LibcException from bind(2) when the port is taken or the address is not this host's
    */
-  static EspSocket open(InetAddress local, int port) {
+  static EspSocket open(InetAddress local, int port, Steering steering, Offloads offloads) {
     boolean six = local instanceof Inet6Address;
     EspSocket made =
         new EspSocket(
@@ -62,19 +65,27 @@ final class EspSocket implements AutoCloseable {
       } else {
         Sockets.setsockopt(made.fd, IPPROTO_IP, IP_MTU_DISCOVER, PMTUDISC_PROBE);
         // A checksum that RFC 3948, section 2.1, would rather have zero: UDP_SEGMENT needs it,
-        // links
-        // compute it, and a receiver must not mind.
+        // links compute it, and a receiver must not mind.
       }
-      // Before Linux 5.0 there is none; datagrams come one by one then.
-      int _ =
-          Sockets.trySetsockopt(
-              made.fd, SOL_UDP, UDP_GRO, arena.allocateFrom(ValueLayout.JAVA_INT, 1));
+      if (offloads != Offloads.NONE) {
+        // Before Linux 5.0 there is none; datagrams come one by one then.
+        int _ =
+            Sockets.trySetsockopt(
+                made.fd, SOL_UDP, UDP_GRO, arena.allocateFrom(ValueLayout.JAVA_INT, 1));
+      }
       made.buffer(arena, SO_RCVBUFFORCE, SO_RCVBUF);
       made.buffer(arena, SO_SNDBUFFORCE, SO_SNDBUF);
       MemorySegment limit = arena.allocate(16, 8);
       limit.set(ValueLayout.JAVA_LONG, 8, SEND_LIMIT_MICROS);
       Sockets.setsockopt(made.fd, SOL_SOCKET, SO_SNDTIMEO, limit);
+      if (steering.queues() > 1) {
+        Sockets.setsockopt(made.fd, SOL_SOCKET, SO_REUSEPORT, 1);
+      }
       Sockets.bind(made.fd, SocketAddresses.encode(arena, local, port));
+      if (steering.queues() > 1) {
+        Sockets.setsockopt(
+            made.fd, SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, steering.program(arena, six));
+      }
       return made;
     } catch (RuntimeException | Error e) {
       made.close();

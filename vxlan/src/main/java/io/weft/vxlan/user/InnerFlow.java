@@ -86,7 +86,7 @@ final class InnerFlow {
         : u8(buffer, ip) == 0x45
             && u16(buffer, ip + 2) == length
             && (u16(buffer, ip + 6) & IPV4_FRAGMENT_BITS) == 0
-            && Checksum.sum(buffer, ip, IPV4_BYTES) == RIGHT;
+            && Checksum.ofHeader(buffer, ip, IPV4_BYTES) == RIGHT;
   }
 
   private boolean plainTransport(MemorySegment buffer, long header, int length) {
@@ -147,19 +147,19 @@ final class InnerFlow {
             && same(buffer, a, b, transport + TCP_CHECKSUM_AT + 2, headerBytes));
   }
 
+  /** By whole words, so it reads up to seven bytes behind {@code to}, which do not count. */
   private static boolean same(MemorySegment buffer, long a, long b, int from, int to) {
+    long different = 0;
     int at = from;
-    for (; at + 8 <= to; at += 8) {
-      if (buffer.get(Packets.NET64, a + at) != buffer.get(Packets.NET64, b + at)) {
-        return false;
-      }
+    for (; to - at > Long.BYTES; at += Long.BYTES) {
+      different |= difference(buffer, a + at, b + at);
     }
-    for (; at < to; at++) {
-      if (u8(buffer, a + at) != u8(buffer, b + at)) {
-        return false;
-      }
-    }
-    return true;
+    int behindBits = (at + Long.BYTES - to) * Byte.SIZE;
+    return (different | (difference(buffer, a + at, b + at) >>> behindBits)) == 0;
+  }
+
+  private static long difference(MemorySegment buffer, long a, long b) {
+    return buffer.get(Packets.NET64, a) ^ buffer.get(Packets.NET64, b);
   }
 
   /** Whether nothing may follow: the sender pushed, or the segment was a shorter one. */

@@ -62,6 +62,6 @@ final class Packets {
   /** Sets the checksum of an IPv4 header without options. */
   static void checksumIpv4(MemorySegment buffer, long ip) {
     put16(buffer, ip + 10, 0);
-    put16(buffer, ip + 10, ~Checksum.sum(buffer, ip, IPV4_BYTES));
+    put16(buffer, ip + 10, ~Checksum.ofHeader(buffer, ip, IPV4_BYTES));
   }
 }

@@ -3,7 +3,7 @@ package io.weft.vxlan.user;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What went to and came from one peer, through all its keys. Written by the encryptor's thread. */
+/** What went to and came from one peer, through all its keys. Written by its queue's thread. */
 final class PeerCounters {
   final AtomicLong txPackets = new AtomicLong();
   final AtomicLong txBytes = new AtomicLong();

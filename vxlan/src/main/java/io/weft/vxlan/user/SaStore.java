@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,12 +23,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns desired tunnels into tables for the encryptor's thread, and sees to INV-SEC-2 over all of
+ * Turns desired tunnels into tables for the encryptor's threads, and sees to INV-SEC-2 over all of
  * them: an SA that stays keeps its object, and a key that was taken away and comes back goes on
  * with its counter and its window. Of a key that is gone only a hash is kept.
+ *
+ * <p>An SA is in the table of one queue only, and a replay window stays with the queue that had it
+ * first: so no two threads ever touch one.
  */
 final class SaStore {
   /** How many keys' histories are remembered; far more than are ever alive between two hosts. */
@@ -35,14 +40,18 @@ final class SaStore {
 
   private record Owned<T>(SecurityAssociation from, T sa) {}
 
+  private record Window(int queue, ReplayWindow seen) {}
+
   private final AeadProvider crypto;
+  private final Steering steering;
   private final Map<ByteBuffer, AtomicLong> counters = remembering();
-  private final Map<ByteBuffer, ReplayWindow> windows = remembering();
+  private final Map<ByteBuffer, Window> windows = remembering();
   private final SortedMap<InetAddress, PeerCounters> peers = new TreeMap<>(AddressOrder.BY_OCTETS);
   private Map<Integer, Owned<InboundSa>> inbound = Map.of();
   private Map<InetAddress, Owned<OutboundSa>> outbound = Map.of();
 
-  SaStore(AeadProvider crypto) {
+  SaStore(AeadProvider crypto, Steering steering) {
+    this.steering = steering;
     this.crypto = crypto;
   }
 
@@ -63,22 +72,38 @@ final class SaStore {
   }
 
   /**
-   * The table for these tunnels.
+   * The tables for these tunnels, by queue.
    *
-   * @throws IllegalArgumentException when a key serves both directions, or an SPI two SAs: both
-   *     would break what the encryption promises, so nothing is changed
+   * @throws IllegalArgumentException when a key serves both directions, or two queues, or an SPI
+   *     two SAs: each would break what the encryption promises, so nothing is changed
    */
-  synchronized TunnelTable build(List<DesiredTunnel> tunnels) {
+  synchronized List<TunnelTable> build(List<DesiredTunnel> tunnels) {
     check(tunnels);
     Map<Integer, Owned<InboundSa>> nextInbound = new HashMap<>();
     Map<InetAddress, Owned<OutboundSa>> nextOutbound = new HashMap<>();
+    Map<Integer, List<DesiredTunnel>> byQueue =
+        tunnels.stream().collect(Collectors.groupingBy(tunnel -> steering.queueOf(tunnel.peer())));
+    List<TunnelTable> tables = new ArrayList<>();
+    for (int queue = 0; queue < steering.queues(); queue++) {
+      tables.add(table(byQueue.getOrDefault(queue, List.of()), nextInbound, nextOutbound));
+    }
+    inbound = nextInbound;
+    outbound = nextOutbound;
+    peers.keySet().retainAll(tunnels.stream().map(DesiredTunnel::peer).collect(Collectors.toSet()));
+    return tables;
+  }
+
+  private TunnelTable table(
+      List<DesiredTunnel> tunnels,
+      Map<Integer, Owned<InboundSa>> nextInbound,
+      Map<InetAddress, Owned<OutboundSa>> nextOutbound) {
     Map<InetAddress, TunnelTable.Path> paths = new HashMap<>();
     Map<Integer, TunnelTable.Entrance> entrances = new HashMap<>();
     for (DesiredTunnel tunnel : tunnels) {
       InetAddress peer = tunnel.peer();
       PeerCounters counter = peers.computeIfAbsent(peer, address -> new PeerCounters());
       for (SecurityAssociation sa : tunnel.inbound()) {
-        Owned<InboundSa> owned = inboundFor(sa);
+        Owned<InboundSa> owned = inboundFor(steering.queueOf(peer), sa);
         nextInbound.put(sa.spi(), owned);
         entrances.put(
             sa.spi(),
@@ -96,9 +121,7 @@ final class SaStore {
           new TunnelTable.Path(
               counter, SocketAddresses.encode(Arena.ofAuto(), peer, tunnel.udpPort()), out));
     }
-    inbound = nextInbound;
-    outbound = nextOutbound;
-    peers.keySet().retainAll(paths.keySet());
+
     return TunnelTable.of(paths, entrances);
   }
 
@@ -121,14 +144,19 @@ final class SaStore {
     }
   }
 
-  private Owned<InboundSa> inboundFor(SecurityAssociation from) {
+  private Owned<InboundSa> inboundFor(int queue, SecurityAssociation from) {
+    Window window =
+        windows.computeIfAbsent(fingerprint(from), key -> new Window(queue, new ReplayWindow()));
+    if (window.queue() != queue) {
+      throw new IllegalArgumentException("a key must stay with the peer it was made for: " + from);
+    }
     Owned<InboundSa> known = inbound.get(from.spi());
     if (known != null && known.from().equals(from)) {
       return known;
     }
-    ReplayWindow window = windows.computeIfAbsent(fingerprint(from), key -> new ReplayWindow());
+
     return new Owned<>(
-        from, new InboundSa(from.spi(), from.salt4(), crypto.create(from.key32()), window));
+        from, new InboundSa(from.spi(), from.salt4(), crypto.create(from.key32()), window.seen()));
   }
 
   private Owned<OutboundSa> outboundFor(InetAddress peer, SecurityAssociation from) {

@@ -15,7 +15,6 @@ import static io.weft.vxlan.user.Packets.put8;
 import static io.weft.vxlan.user.Packets.u16;
 import static io.weft.vxlan.user.Packets.u8;
 
-import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -37,6 +36,7 @@ final class Segmenter {
 
   private final SendBatch batch;
   private final MemorySegment headers;
+  private final Cut cut = new Cut();
 
   Segmenter(Arena arena, SendBatch batch) {
     this.batch = batch;
@@ -63,7 +63,7 @@ final class Segmenter {
   }
 
   /**
-   * Cuts, seals and sends.
+   * Cuts and seals; the last packets stay in the batch, which those of the next frame may fill.
    *
    * @param udp where the outer UDP header is
    * @param end behind the super-frame's last byte
@@ -96,13 +96,23 @@ final class Segmenter {
       return false;
     }
     MemorySegment.copy(buffer, udp, headers, 0, headerBytes);
-    Cut cut = new Cut(six, tcp, (int) (ip - udp), (int) (transport - udp), headerBytes);
-    cut(buffer, udp, (int) (end - payload), size, cut, path, sa);
+    cut.six = six;
+    cut.tcp = tcp;
+    cut.ip = (int) (ip - udp);
+    cut.transport = (int) (transport - udp);
+    cut.headerBytes = headerBytes;
+    cut(buffer, udp, (int) (end - payload), size, path, sa);
     return true;
   }
 
-  /** Offsets are from the outer UDP header on. */
-  private record Cut(boolean six, boolean tcp, int ip, int transport, int headerBytes) {
+  /** The frame at hand; offsets are from the outer UDP header on. */
+  private static final class Cut {
+    boolean six;
+    boolean tcp;
+    int ip;
+    int transport;
+    int headerBytes;
+
     int protocol() {
       return tcp ? TCP : UDP;
     }
@@ -117,20 +127,17 @@ final class Segmenter {
       long udp,
       int payloadBytes,
       int size,
-      Cut cut,
       TunnelTable.Path path,
       OutboundSa sa) {
     int count = (payloadBytes + size - 1) / size;
-    int perBatch = SendBatch.perBatch(Esp.sealedBytes(cut.headerBytes + size), count);
     int addresses = Checksum.pseudo(headers, cut.ip, cut.six, cut.protocol(), 0);
     int sequence = cut.tcp ? headers.get(NET32, cut.transport + 4) : 0;
     int flags = cut.tcp ? u8(headers, cut.transport + 13) : 0;
     int id = cut.six ? 0 : u16(headers, cut.ip + 4);
-    batch.flush();
     for (int i = 0; i < count; i++) {
       int offset = i * size;
       int bytes = Math.min(size, payloadBytes - offset);
-      network(cut, bytes, id + i);
+      network(bytes, id + i);
       if (cut.tcp) {
         put32(headers, cut.transport + 4, sequence + offset);
         int inside = i < count - 1 ? flags & ~FIN_PSH : flags;
@@ -153,14 +160,10 @@ final class Segmenter {
       int checksum = ~sum & 0xffff;
       put16(buffer, at + cut.checksumAt(), checksum == 0 && !cut.tcp ? 0xffff : checksum);
       batch.add(path, sa, buffer, at, cut.headerBytes + bytes);
-      if ((i + 1) % perBatch == 0) {
-        batch.flush();
-      }
     }
-    batch.flush();
   }
 
-  private void network(Cut cut, int bytes, int id) {
+  private void network(int bytes, int id) {
     int length = cut.headerBytes - cut.ip + bytes;
     if (cut.six) {
       put16(headers, cut.ip + 4, length - IPV6_BYTES);
@@ -169,7 +172,7 @@ final class Segmenter {
       put16(headers, cut.ip + 4, id);
       put16(headers, cut.ip + 10, 0);
       int headerBytes = (u8(headers, cut.ip) & 0xf) * 4;
-      put16(headers, cut.ip + 10, ~Checksum.sum(headers, cut.ip, headerBytes));
+      put16(headers, cut.ip + 10, ~Checksum.ofHeader(headers, cut.ip, headerBytes));
     }
   }
 }

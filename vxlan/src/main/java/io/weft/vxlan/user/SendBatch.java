@@ -35,13 +35,14 @@ final class SendBatch {
   private final MemorySegment header;
   private final MemorySegment vector;
   private final MemorySegment control;
-  private boolean segmentation = true;
+  private boolean segmentation;
   private TunnelTable.@Nullable Path path;
   private int bytes;
   private int segmentBytes;
   private int segments;
 
-  SendBatch(Arena arena, int socket, Drops drops) {
+  SendBatch(Arena arena, int socket, boolean segmentation, Drops drops) {
+    this.segmentation = segmentation;
     this.socket = socket;
     this.drops = drops;
     packets = arena.allocate(MAX_BYTES + 64, 64);
@@ -54,13 +55,6 @@ final class SendBatch {
     control.set(JAVA_LONG, 0, CONTROL_LENGTH);
     control.set(JAVA_INT, 8, SOL_UDP);
     control.set(JAVA_INT, 12, UDP_SEGMENT);
-  }
-
-  /** How many packets of this size go out at once, when there are {@code count} of them. */
-  static int perBatch(int sealedBytes, int count) {
-    int most = Math.max(1, Math.min(MAX_SEGMENTS, MAX_BYTES / sealedBytes));
-    int batches = (count + most - 1) / most;
-    return (count + batches - 1) / batches;
   }
 
   /** Seals a payload and adds it; what cannot go in one batch with it is sent before. */

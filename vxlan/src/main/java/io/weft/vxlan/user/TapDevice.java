@@ -23,11 +23,11 @@ import java.util.List;
 
 /**
  * The private namespace's only way out: a TAP device (linux/if_tun.h) that carries the VTEP's
- * address and the default route. It does no neighbour discovery (IFF_NOARP), so that every address
- * behind it is reached without asking. It lives as long as its descriptor is open.
+ * address; each queue has one, and the first has the default route. It does no neighbour discovery
+ * (IFF_NOARP), so that every address behind it is reached without asking. It lives as long as its
+ * descriptor is open.
  */
 final class TapDevice implements AutoCloseable {
-  static final String NAME = "weft-tap";
 
   /** Longest frame: a TAP's greatest MTU and its Ethernet header. */
   static final int MTU = 65_521;
@@ -61,6 +61,10 @@ final class TapDevice implements AutoCloseable {
     this.superFrames = superFrames;
   }
 
+  static String name(int queue) {
+    return "weft-tap" + queue;
+  }
+
   /** Whether several packets of one flow pass as one frame, both ways. */
   boolean takesSuperFrames() {
     return superFrames;
@@ -78,13 +82,13 @@ final class TapDevice implements AutoCloseable {
    *     packet passes by itself
    * @throws MissingCapabilityException without /dev/net/tun or CAP_NET_ADMIN
    */
-  static TapDevice open(NetworkNamespace in, InetAddress local, boolean offload) {
+  static TapDevice open(NetworkNamespace in, int queue, InetAddress local, boolean offload) {
     return in.call(
         () -> {
-          int fd = create();
+          int fd = create(name(queue));
           TapDevice made = new TapDevice(fd, offload && superFrames(fd));
           try {
-            made.configure(local);
+            made.configure(queue, local);
             return made;
           } catch (RuntimeException | Error e) {
             made.close();
@@ -93,7 +97,7 @@ final class TapDevice implements AutoCloseable {
         });
   }
 
-  private static int create() {
+  private static int create(String name) {
     int fd;
     try {
       fd =
@@ -109,7 +113,7 @@ final class TapDevice implements AutoCloseable {
           e);
     }
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment request = request(arena);
+      MemorySegment request = request(arena, name);
       request.set(
           ValueLayout.JAVA_SHORT, IFREQ_UNION, (short) (IFF_TAP | IFF_NO_PI | IFF_VNET_HDR));
       Descriptors.ioctl(fd, TUNSETIFF, request);
@@ -135,36 +139,39 @@ final class TapDevice implements AutoCloseable {
     return Descriptors.tryIoctl(fd, TUNSETOFFLOAD, MemorySegment.ofAddress(SUPER_FRAMES)) >= 0;
   }
 
-  private static MemorySegment request(Arena arena) {
+  private static MemorySegment request(Arena arena, String name) {
     MemorySegment request = arena.allocate(IFREQ_BYTES, 8);
-    request.setString(0, NAME);
+    request.setString(0, name);
     return request;
   }
 
-  private void configure(InetAddress local) {
+  private void configure(int queue, InetAddress local) {
+    String name = name(queue);
     boolean six = local instanceof Inet6Address;
     if (six) {
       enableIpv6();
     }
-    withoutNeighbourDiscovery();
+    withoutNeighbourDiscovery(name);
     InetAddress any = InetAddress.ofLiteral(six ? "::" : "0.0.0.0");
     try (LinuxKernel kernel = LinuxKernel.open()) {
       for (KernelChange change :
           List.of(
-              new KernelChange.SetMac(NAME, new MacAddress(OWN_MAC)),
-              new KernelChange.SetMtu(NAME, MTU),
-              new KernelChange.PutAddress(NAME, IpPrefix.host(local)),
-              new KernelChange.SetUp(NAME, true),
-              new KernelChange.PutRoute(new Route(new IpPrefix(any, 0), null, NAME)))) {
+              new KernelChange.SetMac(name, new MacAddress(OWN_MAC)),
+              new KernelChange.SetMtu(name, MTU),
+              new KernelChange.PutAddress(name, IpPrefix.host(local)),
+              new KernelChange.SetUp(name, true))) {
         kernel.change(change);
+      }
+      if (queue == 0) {
+        kernel.change(new KernelChange.PutRoute(new Route(new IpPrefix(any, 0), null, name)));
       }
     }
   }
 
-  private static void withoutNeighbourDiscovery() {
+  private static void withoutNeighbourDiscovery(String name) {
     int socket = Sockets.socket(Sockets.AF_INET, Sockets.SOCK_DGRAM | Sockets.SOCK_CLOEXEC, 0);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment request = request(arena);
+      MemorySegment request = request(arena, name);
       Descriptors.ioctl(socket, SIOCGIFFLAGS, request);
       int flags = request.get(ValueLayout.JAVA_SHORT, IFREQ_UNION);
       request.set(ValueLayout.JAVA_SHORT, IFREQ_UNION, (short) (flags | IFF_NOARP));

@@ -71,7 +71,7 @@ final class TapWriter {
     put16(buffer, frame + 12, six ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
     long start = frame - VnetHeader.BYTES;
     long bytes = udp + length - start;
-    if (Descriptors.tryWrite(tap, buffer.asSlice(start, bytes), bytes) < 0) {
+    if (Descriptors.tryWrite(tap, buffer, start, bytes) < 0) {
       drops.add(DropCause.TAP_FAILED);
     }
   }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All SAs at one moment, immutable: published as a whole to the encryptor's thread.
+ * The SAs of one queue at one moment, immutable: published as a whole to its thread.
  *
  * @param outbound by the peer's underlay address
  * @param inbound by SPI

@@ -77,7 +77,9 @@ final class VnetHeader {
 
   /** An ordinary frame, whose checksums are right. */
   static void plain(MemorySegment buffer, long at) {
-    buffer.asSlice(at, BYTES).fill((byte) 0);
+    for (int i = 0; i < BYTES; i += Long.BYTES) {
+      buffer.set(Packets.NET64, at + i, 0);
+    }
   }
 
   /**

@@ -16,6 +16,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.user.Tuning;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -37,6 +38,7 @@ final class TwoHosts implements AutoCloseable {
   final boolean ipv6Underlay;
   final Host one;
   final Host two;
+  private final int underlayMtu;
 
   /** A veth carries what a network card would cut apart: let the stack do it, to see packets. */
   void cutSuperFramesBeforeTheCable() throws IOException, InterruptedException {
@@ -61,8 +63,8 @@ final class TwoHosts implements AutoCloseable {
     final Kernel kernel = LinuxKernel.open(namespace);
     @Nullable DataPlane plane;
 
-    /** Set before the driver is opened: as on an older kernel. */
-    boolean withoutSuperFrames;
+    /** Set before the driver is opened. */
+    Tuning tuning = Tuning.DEFAULT;
 
     Host(int number) {
       this.number = number;
@@ -84,6 +86,12 @@ final class TwoHosts implements AutoCloseable {
       return new LocalPort("abcdef00770%d".formatted(number));
     }
 
+    void cable(String farEnd, NetworkNamespace there) {
+      kernel.change(
+          new KernelChange.CreateVeth(
+              new VethSpec(CABLE, "", underlayMtu, farEnd, null, there.fd())));
+    }
+
     void underlay() {
       kernel.change(
           new KernelChange.PutAddress(CABLE, new IpPrefix(vtep(), ipv6Underlay ? 64 : 24)));
@@ -92,8 +100,7 @@ final class TwoHosts implements AutoCloseable {
     }
 
     DataPlane open(DriverChoice driver) {
-      DataPlaneConfig wanted = DataPlaneConfig.of(driver, vtep());
-      DataPlaneConfig config = withoutSuperFrames ? wanted.withoutSuperFrames() : wanted;
+      DataPlaneConfig config = DataPlaneConfig.of(driver, vtep()).with(tuning);
       DataPlane opened = namespace.call(() -> DataPlane.open(config));
       plane = opened;
       return opened;
@@ -134,12 +141,21 @@ final class TwoHosts implements AutoCloseable {
   }
 
   TwoHosts(boolean ipv6Underlay) {
+    this(ipv6Underlay, 1500, null);
+  }
+
+  /** With a namespace {@code between}, each host's cable ends there: as "to1" and "to2". */
+  TwoHosts(boolean ipv6Underlay, int underlayMtu, @Nullable NetworkNamespace between) {
+    this.underlayMtu = underlayMtu;
     this.ipv6Underlay = ipv6Underlay;
     one = new Host(1);
     two = new Host(2);
-    one.kernel.change(
-        new KernelChange.CreateVeth(
-            new VethSpec(CABLE, "", 1500, CABLE, null, two.namespace.fd())));
+    if (between == null) {
+      one.cable(CABLE, two.namespace);
+    } else {
+      one.cable("to1", between);
+      two.cable("to2", between);
+    }
     one.underlay();
     two.underlay();
   }
@@ -187,7 +203,7 @@ final class TwoHosts implements AutoCloseable {
 
   /** Opens both, attaches both endpoints and applies the full desired state; returns the MTU. */
   int up(DriverChoice driver) {
-    int mtu = one.open(driver).innerMtu(1500);
+    int mtu = one.open(driver).innerMtu(underlayMtu);
     two.open(driver);
     one.attach(mtu);
     two.attach(mtu);
@@ -228,9 +244,14 @@ final class TwoHosts implements AutoCloseable {
 
   /** Sends that content by TCP and returns what arrived. */
   byte[] tcp(boolean six, byte[] content) throws IOException, InterruptedException {
-    InetAddress address = two.inner(six);
-    try (ServerSocket server = two.endpoint.call(() -> new ServerSocket(ECHO_PORT, 1, address));
-        Socket client = one.endpoint.call(() -> new Socket(address, ECHO_PORT));
+    return tcp(one, two, six, content);
+  }
+
+  static byte[] tcp(Host from, Host to, boolean six, byte[] content)
+      throws IOException, InterruptedException {
+    InetAddress address = to.inner(six);
+    try (ServerSocket server = to.endpoint.call(() -> new ServerSocket(0, 1, address));
+        Socket client = from.endpoint.call(() -> new Socket(address, server.getLocalPort()));
         Socket accepted = server.accept()) {
       Thread sender =
           Thread.ofPlatform()

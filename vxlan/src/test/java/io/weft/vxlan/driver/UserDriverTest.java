@@ -10,6 +10,8 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.VxlanSpec;
+import io.weft.vxlan.user.Offloads;
+import io.weft.vxlan.user.Tuning;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -45,7 +47,7 @@ class UserDriverTest {
   }
 
   /** Offset of the UDP header in an Ethernet frame, or -1 when it is not UDP. */
-  private static int udp(byte[] frame) {
+  static int udp(byte[] frame) {
     int type = ByteBuffer.wrap(frame).getShort(12) & 0xffff;
     if (type == 0x0800 && frame[23] == 17) {
       return 14 + (frame[14] & 0xf) * 4;
@@ -53,7 +55,7 @@ class UserDriverTest {
     return type == 0x86dd && frame[20] == 17 ? 54 : -1;
   }
 
-  private static List<byte[]> esp(List<byte[]> frames) {
+  static List<byte[]> esp(List<byte[]> frames) {
     return frames.stream()
         .filter(f -> udp(f) > 0 && (ByteBuffer.wrap(f).getShort(udp(f) + 2) & 0xffff) == 7942)
         .toList();
@@ -99,7 +101,7 @@ class UserDriverTest {
   void aHostWhoseKernelHasNoSuperFramesSpeaksWithOneThatHasThem(boolean ipv6Underlay)
       throws Exception {
     try (TwoHosts hosts = new TwoHosts(ipv6Underlay)) {
-      hosts.one.withoutSuperFrames = true;
+      hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.UDP, 1);
       int mtu = hosts.up(DriverChoice.USER);
       assertThat(hosts.one.plane().why()).contains("single packets");
       for (boolean six : new boolean[] {false, true}) {
@@ -169,7 +171,7 @@ class UserDriverTest {
   /**
    * A captured frame's checksum may have been left to the network card: over IPv6 it must be right.
    */
-  private static void checksum(byte[] frame) {
+  static void checksum(byte[] frame) {
     int udp = udp(frame);
     ByteBuffer bytes = ByteBuffer.wrap(frame);
     bytes.putShort(udp + 6, (short) 0);

@@ -51,7 +51,7 @@ final class HostilePackets implements AutoCloseable {
     Sockets.connect(containers, addressOf(tap));
     Sockets.connect(tap, addressOf(containers));
     Sockets.connect(peer, addressOf(socket));
-    loop = new EncryptorLoop(arena, tap, true, socket, -1, LOCAL, Inner.VXLAN_PORT);
+    loop = new EncryptorLoop(arena, tap, Offloads.ALL, socket, -1, LOCAL, Inner.VXLAN_PORT);
     PeerCounters counters = new PeerCounters();
     OutboundSa ours = new OutboundSa(SPI + 1, new byte[4], crypto());
     InboundSa in = new InboundSa(SPI, new byte[4], crypto());
@@ -136,6 +136,13 @@ final class HostilePackets implements AutoCloseable {
     for (byte[] input : corpus()) {
       Files.write(Path.of(arguments[0], "packets-" + n++), input);
     }
+    // Mutations would hardly grow a frame to the size at which batches and buffers are full.
+    Inner full = new Inner(false, true, 1, 7, 7, Inner.ACK, new byte[65_000]);
+    Files.write(
+        Path.of(arguments[0], "full-frame"), from(CONTAINER, framed(full.superFrame(1356))));
+    Files.write(
+        Path.of(arguments[0], "full-train"),
+        from(PEER, full.cut(1700).stream().map(Inner::bytes).toArray(byte[][]::new)));
   }
 
   private static byte[] from(byte kind, byte[]... packets) {

@@ -21,7 +21,7 @@ class SaStoreTest {
   private static final InetAddress PEER = InetAddress.ofLiteral("192.0.2.7");
   private static final InetAddress OTHER = InetAddress.ofLiteral("192.0.2.8");
 
-  private final SaStore store = new SaStore(AeadProvider.best());
+  private final SaStore store = new SaStore(AeadProvider.best(), new Steering(1));
 
   private static SecurityAssociation sa(int spi, int seed) {
     byte[] key = new byte[32];
@@ -36,7 +36,11 @@ class SaStoreTest {
 
   private OutboundSa outbound(List<DesiredTunnel> tunnels, InetAddress peer) {
     TunnelTable.Path path =
-        store.build(tunnels).outbound().get(AddressTable.high(peer), AddressTable.low(peer));
+        store
+            .build(tunnels)
+            .getFirst()
+            .outbound()
+            .get(AddressTable.high(peer), AddressTable.low(peer));
     if (path == null || path.sa() == null) {
       throw new AssertionError("no outbound SA");
     }
@@ -79,6 +83,17 @@ class SaStoreTest {
   }
 
   @Test
+  void noTwoQueuesEverHaveOneReplayWindow() { // INV-SEC-2
+    Steering steering = new Steering(2);
+    SaStore two = new SaStore(AeadProvider.best(), steering);
+    List<TunnelTable> tables = two.build(List.of(tunnel(PEER, null, sa(300, 1))));
+    assertThat(tables.get(steering.queueOf(PEER)).inbound().get(300)).isNotNull();
+    assertThat(tables.get(steering.queueOf(OTHER)).inbound().get(300)).isNull();
+    assertThatThrownBy(() -> two.build(List.of(tunnel(OTHER, null, sa(300, 1)))))
+        .hasMessageContaining("must stay with the peer");
+  }
+
+  @Test
   void tablesFindEveryEntryAndNothingElse() {
     Random random = new Random(5);
     Map<InetAddress, Integer> entries = new HashMap<>();
@@ -100,7 +115,8 @@ class SaStoreTest {
 
     TunnelTable none = TunnelTable.empty();
     assertThat(none.inbound().get(300)).isNull();
-    TunnelTable some = store.build(List.of(tunnel(PEER, null, sa(300, 1), sa(308, 2), sa(-4, 3))));
+    TunnelTable some =
+        store.build(List.of(tunnel(PEER, null, sa(300, 1), sa(308, 2), sa(-4, 3)))).getFirst();
     for (int spi : new int[] {300, 308, -4}) {
       TunnelTable.Entrance found = some.inbound().get(spi);
       assertThat(found).isNotNull();

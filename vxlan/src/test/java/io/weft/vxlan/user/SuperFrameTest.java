@@ -48,9 +48,12 @@ class SuperFrameTest {
   private static boolean split(Wire wire, byte[] frame) {
     MemorySegment buffer = wire.arena.allocate(frame.length + 8L);
     MemorySegment.copy(frame, 0, buffer, ValueLayout.JAVA_BYTE, 0, frame.length);
-    SendBatch batch = new SendBatch(wire.arena, wire.sender, wire.drops);
-    return new Segmenter(wire.arena, batch)
-        .split(buffer, 0, UDP_AT, frame.length, wire.path, wire.out);
+    SendBatch batch = new SendBatch(wire.arena, wire.sender, true, wire.drops);
+    boolean whole =
+        new Segmenter(wire.arena, batch)
+            .split(buffer, 0, UDP_AT, frame.length, wire.path, wire.out);
+    batch.flush();
+    return whole;
   }
 
   @Property(tries = 150)

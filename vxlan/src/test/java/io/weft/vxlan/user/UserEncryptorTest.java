@@ -43,7 +43,8 @@ class UserEncryptorTest {
         kernel.change(new KernelChange.SetUp("lo", true));
       }
       try (UserEncryptor encryptor =
-          host.call(() -> UserEncryptor.open(LOCAL, 7942, 7943, AeadProvider.best(), true))) {
+          host.call(
+              () -> UserEncryptor.open(LOCAL, 7942, 7943, AeadProvider.best(), Tuning.DEFAULT))) {
         encryptor.publish(
             List.of(
                 new DesiredTunnel(
@@ -69,16 +70,17 @@ class UserEncryptorTest {
   }
 
   @Test
-  void thePrivateNamespaceHasNoOtherLinkThanTheTap() { // INV-SEC-1
+  void thePrivateNamespaceHasNoOtherLinksThanTheTaps() { // INV-SEC-1
+    Tuning two = new Tuning(Tuning.FASTEST, Offloads.ALL, 2);
     try (NetworkNamespace host = Namespaces.create()) {
       try (LinuxKernel kernel = LinuxKernel.open(host)) {
         kernel.change(new KernelChange.SetUp("lo", true));
       }
       try (UserEncryptor encryptor =
-              host.call(() -> UserEncryptor.open(LOCAL, 7942, 7943, AeadProvider.best(), true));
+              host.call(() -> UserEncryptor.open(LOCAL, 7942, 7943, AeadProvider.best(), two));
           LinuxKernel inside = LinuxKernel.open(encryptor.inside())) {
         assertThat(inside.links().stream().map(link -> link.name()))
-            .containsExactlyInAnyOrder("lo", TapDevice.NAME);
+            .containsExactlyInAnyOrder("lo", TapDevice.name(0), TapDevice.name(1));
       }
     }
   }

@@ -1,0 +1,108 @@
+package io.weft.vxlan.user;
+
+import io.weft.vxlan.ffi.Descriptors;
+import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.Processes;
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A TAP, a socket, and the thread that runs an {@link EncryptorLoop} between them. */
+final class EncryptorQueue implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EncryptorQueue.class);
+
+  private final TapDevice tap;
+  private final EspSocket socket;
+  private final int wake =
+      Descriptors.eventfd(0, Descriptors.EFD_NONBLOCK | Descriptors.EFD_CLOEXEC);
+  private final Arena arena = Arena.ofShared();
+  private final Offloads offloads;
+  private final EncryptorLoop loop;
+  private @Nullable Thread thread;
+  private volatile @Nullable String failure;
+
+  /** The TAP and the socket are closed with this. */
+  EncryptorQueue(
+      TapDevice tap, EspSocket socket, Offloads wanted, InetAddress local, int vxlanPort) {
+    this.tap = tap;
+    this.socket = socket;
+    offloads = wanted == Offloads.ALL && !tap.takesSuperFrames() ? Offloads.UDP : wanted;
+    loop = new EncryptorLoop(arena, tap.fd(), offloads, socket.fd(), wake, local, vxlanPort);
+  }
+
+  void start(int number, boolean mayGoFirst) {
+    thread =
+        Thread.ofPlatform()
+            .name("weft-encryptor" + number)
+            .daemon(true)
+            .start(() -> work(mayGoFirst));
+  }
+
+  private void work(boolean mayGoFirst) {
+    try {
+      loop.run(mayGoFirst && comesFirst());
+    } catch (RuntimeException | Error e) {
+      // Fail closed: without this thread nothing goes in or out.
+      failure = "the encryptor has stopped: " + e.getMessage();
+      LOG.error("The encryptor has stopped; no overlay frame goes to or comes from its peers", e);
+    }
+  }
+
+  /**
+   * Packets of others wait while this thread does, and beside full traffic it would wait for some
+   * milliseconds each time.
+   */
+  private static boolean comesFirst() {
+    int refused = Processes.tryRealTime();
+    if (refused < 0) {
+      LOG.info(
+          "The encryptor waits for its turn like any other thread ({}): beside full traffic answers"
+              + " take longer. CAP_SYS_NICE, or a limit of RTPRIO of 1, lets it go first",
+          Errno.name(-refused));
+    }
+    return refused >= 0;
+  }
+
+  EncryptorLoop loop() {
+    return loop;
+  }
+
+  /** Those that were wanted, as far as the kernel has them. */
+  Offloads offloads() {
+    return offloads;
+  }
+
+  Optional<String> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  @Override
+  public void close() {
+    loop.stop();
+    try (Arena once = Arena.ofConfined()) {
+      long _ = Descriptors.tryWrite(wake, once.allocateFrom(ValueLayout.JAVA_LONG, 1L), Long.BYTES);
+    }
+    boolean interrupted = false;
+    while (thread != null) {
+      try {
+        thread.join();
+        break;
+      } catch (InterruptedException e) {
+        // Its descriptors must not be closed, and reused by others, while it still uses them.
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    failure = "the encryptor has been closed";
+    socket.close();
+    tap.close();
+    Descriptors.close(wake);
+    arena.close();
+  }
+}

@@ -1,0 +1,50 @@
+package io.weft.vxlan.user;
+
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The routes of the private namespace that lead a peer's frames to the TAP of its queue. */
+final class PeerRoutes {
+  private final NetworkNamespace inside;
+  private final Steering steering;
+  private final Set<Route> made = new HashSet<>();
+
+  PeerRoutes(NetworkNamespace inside, Steering steering) {
+    this.inside = inside;
+    this.steering = steering;
+  }
+
+  void follow(List<DesiredTunnel> tunnels) {
+    Set<Route> wanted = new HashSet<>();
+    for (DesiredTunnel tunnel : tunnels) {
+      int queue = steering.queueOf(tunnel.peer());
+      if (queue > 0) { // the first has the default route
+        wanted.add(new Route(IpPrefix.host(tunnel.peer()), null, TapDevice.name(queue)));
+      }
+    }
+    if (wanted.equals(made)) {
+      return;
+    }
+    try (LinuxKernel kernel = LinuxKernel.open(inside)) {
+      for (Route route : wanted) {
+        if (!made.contains(route)) {
+          kernel.change(new KernelChange.PutRoute(route));
+          made.add(route);
+        }
+      }
+      for (Route route : List.copyOf(made)) {
+        if (!wanted.contains(route)) {
+          made.remove(route);
+          kernel.change(new KernelChange.RemoveRoute(route));
+        }
+      }
+    }
+  }
+}

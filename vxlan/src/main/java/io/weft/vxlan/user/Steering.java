@@ -1,0 +1,66 @@
+package io.weft.vxlan.user;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which queue a peer belongs to: a function of its address alone, here once for us and once for the
+ * kernel. Safety does not rest on the two agreeing: a queue has the keys of its own peers only.
+ *
+ * @param queues at least 1
+ */
+record Steering(int queues) {
+  /** Modulo this each byte counts alike: hosts take turns, whichever byte numbers them. */
+  private static final int BYTES_ALIKE = 255;
+
+  // Classic BPF (linux/bpf_common.h, linux/filter.h): A and X are registers, K is the constant.
+  private static final int LOAD_WORD_AT_K = 0x20;
+  private static final int A_TO_X = 0x07;
+  private static final int XOR_X = 0xac;
+  private static final int MODULO_K = 0x94;
+  private static final int RETURN_A = 0x16;
+  private static final int IP_HEADER = -0x100000;
+
+  private record Instruction(int code, int k) {}
+
+  int queueOf(InetAddress peer) {
+    ByteBuffer words = ByteBuffer.wrap(peer.getAddress());
+    int mixed = 0;
+    while (words.hasRemaining()) {
+      mixed ^= words.getInt();
+    }
+    return Integer.remainderUnsigned(mixed, BYTES_ALIKE) % queues;
+  }
+
+  /** {@link #queueOf} a datagram's source, as a {@code struct sock_fprog}. */
+  MemorySegment program(Arena arena, boolean six) {
+    int source = IP_HEADER + (six ? 8 : 12);
+    List<Instruction> all = new ArrayList<>();
+    all.add(new Instruction(LOAD_WORD_AT_K, source));
+    for (int at = 4; at < (six ? 16 : 4); at += 4) {
+      all.add(new Instruction(A_TO_X, 0));
+      all.add(new Instruction(LOAD_WORD_AT_K, source + at));
+      all.add(new Instruction(XOR_X, 0));
+    }
+    all.add(new Instruction(MODULO_K, BYTES_ALIKE));
+    all.add(new Instruction(MODULO_K, queues));
+    all.add(new Instruction(RETURN_A, 0));
+    MemorySegment code = arena.allocate(8L * all.size(), 8);
+    for (int i = 0; i < all.size(); i++) {
+      code.set(JAVA_SHORT, 8L * i, (short) all.get(i).code());
+      code.set(JAVA_INT, 8L * i + 4, all.get(i).k());
+    }
+    MemorySegment program = arena.allocate(16, 8);
+    program.set(JAVA_SHORT, 0, (short) all.size());
+    program.set(JAVA_LONG, 8, code.address());
+    return program;
+  }
+}
