@@ -138,7 +138,7 @@ public final class HostBootstrap implements Bootstrap {
     seeds.forEach(seed -> addresses.addAll(Underlay.resolve(seed, settings.gossip().port())));
     String advertise = settings.advertise();
     if (!advertise.isEmpty()) {
-      InetAddress local = Underlay.local(advertise, addresses);
+      InetAddress local = InetAddress.ofLiteral(advertise);
       addresses.removeIf(address -> !address.hasFamilyOf(local));
       if (addresses.isEmpty()) {
         throw new ApiException(
