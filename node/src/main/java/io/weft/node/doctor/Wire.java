@@ -1,5 +1,6 @@
 package io.weft.node.doctor;
 
+import io.weft.gossip.IpText;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.DataPlane;
@@ -46,7 +47,7 @@ final class Wire {
               "set advertise: to the address at which peers reach this host, and behind a NAT bind: to its own"));
     }
     return List.of(
-        Check.good("underlay", "peers reach this host at " + nat + local.getHostAddress()),
+        Check.good("underlay", "peers reach this host at " + nat + IpText.of(local)),
         mtu(config.underlayMtu() > 0 ? config.underlayMtu() : outer),
         reversePath());
   }

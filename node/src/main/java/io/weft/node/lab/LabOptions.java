@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param clocks whether each agent has a wall clock of its own, which can be put off
  * @param disks whether each host has a disk of its own, which can stall and lose power
  * @param quarantine the setting {@code registry.quarantine}, such as "10s"; null for its default
+ * @param underlay what the wires carry
  */
 public record LabOptions(
     String name,
@@ -22,10 +23,10 @@ public record LabOptions(
     int underlayMtu,
     boolean clocks,
     boolean disks,
-    @Nullable String quarantine) {
-  /** With the machine's clock for all. */
+    @Nullable String quarantine, Families underlay) {
+  /** With the machine's clock for all, and both families. */
   public LabOptions(String name, int hosts, String driver, int underlayMtu) {
-    this(name, hosts, driver, underlayMtu, false, false, null);
+    this(name, hosts, driver, underlayMtu, false, false, null, Families.DUAL);
   }
 
   /** Checks the ranges. */

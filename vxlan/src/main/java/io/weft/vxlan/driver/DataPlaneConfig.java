@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;
 import java.util.Objects;
 
@@ -10,8 +11,7 @@ import java.util.Objects;
  * @param local this host's address on the underlay: also its VTEP address; not a wildcard
  * @param espUdpPort UDP port for ESP in UDP (RFC 3948), 1..65535
  * @param vxlanPort UDP port of the VXLAN devices, 1..65535
- * @param superFrames whether the {@code user} driver may let several packets of a flow pass the
- *     kernel as one, where it can do so
+ * @param tuning of the {@code user} driver
  * @param advertised the address by which peers and desired states know this host: {@code local},
  *     but behind a NAT
  */
@@ -20,7 +20,7 @@ public record DataPlaneConfig(
     InetAddress local,
     int espUdpPort,
     int vxlanPort,
-    boolean superFrames,
+    Tuning tuning,
     InetAddress advertised) {
   /** Weft's own port for ESP in UDP. */
   public static final int DEFAULT_ESP_UDP_PORT = 7942;
@@ -42,9 +42,9 @@ public record DataPlaneConfig(
     }
   }
 
-  /** With super-frames. */
+  /** With the default tuning. */
   public DataPlaneConfig(DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort) {
-    this(driver, local, espUdpPort, vxlanPort, true, local);
+    this(driver, local, espUdpPort, vxlanPort, Tuning.DEFAULT, local);
   }
 
   /** With Weft's own ports. */
@@ -52,14 +52,14 @@ public record DataPlaneConfig(
     return new DataPlaneConfig(driver, local, DEFAULT_ESP_UDP_PORT, DEFAULT_VXLAN_PORT);
   }
 
-  /** As on a kernel that has no segmentation inside of tunnels. */
-  public DataPlaneConfig withoutSuperFrames() {
-    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, false, advertised);
+  /** The same, tuned otherwise. */
+  public DataPlaneConfig with(Tuning other) {
+    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, other, advertised);
   }
 
   /** For a host that peers reach at this address. */
   public DataPlaneConfig knownAs(InetAddress address) {
-    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, superFrames, address);
+    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, tuning, address);
   }
 
   private static void checkPort(String name, int port) {
