@@ -132,10 +132,7 @@ final class AgentProcess implements AutoCloseable {
 
     int linkMtu = underlay.linkMtu();
     DataPlane plane =
-        opened(
-            DataPlane.open(
-                Settings.dataPlane(settings, local)
-                    .knownAs(underlay.advertised())));
+        opened(DataPlane.open(Settings.dataPlane(settings, local).knownAs(underlay.advertised())));
     int underlayMtu = settings.underlayMtu() > 0 ? settings.underlayMtu() : linkMtu;
     Inbox inbox = new Inbox(this::engineFailed);
     NettyTransport transport = opened(new NettyTransport(address, identity, revoked::contains));

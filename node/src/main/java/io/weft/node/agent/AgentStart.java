@@ -120,7 +120,8 @@ final class AgentStart {
         wrappedCaKey == null
             ? null
             : new Founding(wrappedCaKey, settings.registry().quarantineMillis()),
-        engine.hasState(), ranBefore,
+        engine.hasState(),
+        ranBefore,
         seeds.configured(),
         seeds.former(),
         copy == null ? null : copy.saved(),

@@ -26,7 +26,12 @@ final class AuditTrail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
   private static final Set<String> OWN_DECISIONS =
-      Set.of("join-granted", "join-refused", "certificate-renewed", "ca-retired", "gossip-keyring-refused");
+      Set.of(
+          "join-granted",
+          "join-refused",
+          "certificate-renewed",
+          "ca-retired",
+          "gossip-keyring-refused");
 
   private static final Set<String> OF_THE_REGISTRY =
       Set.of(

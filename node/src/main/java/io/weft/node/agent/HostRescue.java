@@ -1,9 +1,6 @@
 package io.weft.node.agent;
 
-import io.weft.overlay.registry.RegistryMachine;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -50,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * one that the CA cannot vouch for.
  */
 public final class HostRescue implements Rescue {
-  private static final Logger LOG = LoggerFactory.getLogger("weft");
   private static final long WRITE_SECONDS = 60;
 
   private final SecureRandom random = new SecureRandom();
@@ -91,7 +87,8 @@ public final class HostRescue implements Rescue {
     NodeIdentity identity = files.loadIdentity();
     try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
       EraLogs logs = new EraLogs(new AgentStart(settings, files, identity).engineConfig());
-      Backup own = own(files, logs, identity, given != null);
+      LogReplay replay = new LogReplay(logs);
+      Backup own = own(files, replay, identity, given != null);
       Backup from = given != null ? given : own;
       if (from == null) {
         throw new ApiException(
@@ -135,6 +132,7 @@ public final class HostRescue implements Rescue {
           identity.cluster(),
           doIt,
           from.head().index(),
+          given == null ? replay.term() : 0,
           from.head().time(),
           kept == null ? null : kept.toString(),
           from.state().wantedVoters().stream()
@@ -151,14 +149,15 @@ public final class HostRescue implements Rescue {
    *
    * @param optional whether a damaged one is as good as none
    */
-  private static @Nullable Backup own(HostFiles files, EraLogs logs, NodeIdentity identity, boolean optional)
+  private static @Nullable Backup own(
+      HostFiles files, LogReplay replay, NodeIdentity identity, boolean optional)
       throws IOException {
     try {
       SavedRegistry saved = files.loadRegistry();
       if (saved == null) {
         return null;
       }
-      saved = withLog(saved, logs);
+      saved = replay.onto(saved);
       Backup copy =
           Backup.of(
               new RegistryCopyView(
@@ -174,19 +173,6 @@ public final class HostRescue implements Rescue {
         return null;
       }
       throw e;
-    }
-  }
-
-  /** The copy lags behind a voter's log, which has all that this voter acknowledged. */
-  private static SavedRegistry withLog(SavedRegistry copy, EraLogs logs) {
-    try {
-      RegistryMachine machine = new RegistryMachine();
-      machine.restore(copy.state().toByteArray());
-      long index = logs.replay(machine, copy.index());
-      return new SavedRegistry(index, Blob.of(machine.snapshot()));
-    } catch (IOException | IllegalStateException e) {
-      LOG.warn("event=log-not-read cause=\"{}\"", e.getMessage());
-      return copy; // a damaged log is a reason to recover
     }
   }
 

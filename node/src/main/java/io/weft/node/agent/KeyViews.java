@@ -21,7 +21,7 @@ final class KeyViews {
     return new KeysView(
         gossip(core),
         tunnels(core.tunnelKeys()),
-core.registry().tunnelEpoch(),
+        core.registry().tunnelEpoch(),
         new CaView(
             identity.caFingerprint(),
             identity.caCertificate().getNotAfter().toInstant().toString(),

@@ -1,7 +1,5 @@
 package io.weft.node.agent;
 
-import java.util.Optional;
-
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
@@ -21,6 +19,7 @@ import io.weft.vxlan.desired.DesiredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;

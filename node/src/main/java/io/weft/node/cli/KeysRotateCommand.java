@@ -39,7 +39,9 @@ final class KeysRotateCommand implements Callable<Integer> {
   @Option(names = "--tunnels", description = "The keys of this host's tunnels.")
   private boolean tunnels;
 
-  @Option(names = "--all-hosts", description = "With --tunnels: those of all hosts; needs a majority of the voters.")
+  @Option(
+      names = "--all-hosts",
+      description = "With --tunnels: those of all hosts; needs a majority of the voters.")
   private boolean allHosts;
 
   @Override
@@ -49,7 +51,9 @@ final class KeysRotateCommand implements Callable<Integer> {
           ErrorKind.USAGE, "say which keys are to be rotated: --gossip, --tunnels, or both");
     }
     if (allHosts && !tunnels) {
-      throw new ApiException(ErrorKind.USAGE, "--all-hosts goes with --tunnels; the gossip key is all hosts' in any case");
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "--all-hosts goes with --tunnels; the gossip key is all hosts' in any case");
     }
     ApiClient client = socket.client();
     List<String> done = new ArrayList<>();

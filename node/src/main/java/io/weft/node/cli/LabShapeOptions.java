@@ -63,6 +63,7 @@ final class LabShapeOptions {
   private @Nullable String quarantine;
 
   LabOptions options(String name) {
-    return new LabOptions(name, hosts, driver.name(), underlayMtu, clocks, disks, quarantine, underlay);
+    return new LabOptions(
+        name, hosts, driver.name(), underlayMtu, clocks, disks, quarantine, underlay);
   }
 }

@@ -174,6 +174,11 @@ final class RegistryCommand extends CommandGroup {
               .formatted(view.node(), view.done() ? "is now" : "would be", view.cluster()));
       lines.add(
           "  with what was in it at index %d, %s.".formatted(view.fromIndex(), view.fromTime()));
+      if (view.fromTerm() > 0) {
+        lines.add(
+            "- Its log ends in term %d. Of several voters take the highest term, then index."
+                .formatted(view.fromTerm()));
+      }
       lines.add(loss);
       lines.add("- Join tokens are void; make new ones.");
       lines.add(

@@ -23,7 +23,8 @@ public record LabOptions(
     int underlayMtu,
     boolean clocks,
     boolean disks,
-    @Nullable String quarantine, Families underlay) {
+    @Nullable String quarantine,
+    Families underlay) {
   /** With the machine's clock for all, and both families. */
   public LabOptions(String name, int hosts, String driver, int underlayMtu) {
     this(name, hosts, driver, underlayMtu, false, false, null, Families.DUAL);

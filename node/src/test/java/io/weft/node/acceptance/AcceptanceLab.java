@@ -86,7 +86,9 @@ final class AcceptanceLab implements AutoCloseable {
     String name = "acc-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     AcceptanceLab made = new AcceptanceLab(name, hosts);
     made.lab.up(
-        new LabOptions(name, hosts, "auto", MTU, false, false, null, underlay), (step, detail) -> {}, false);
+        new LabOptions(name, hosts, "auto", MTU, false, false, null, underlay),
+        (step, detail) -> {},
+        false);
     return made;
   }
 

@@ -1,7 +1,5 @@
 package io.weft.node.agent;
 
-import java.util.Arrays;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +24,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -98,7 +98,7 @@ class HostRescueTest {
                     identity.id(),
                     identity.name(),
                     Objects.requireNonNull(files.loadWrappedCaKey()),
-                    10_000)));
+                    0)));
     assertThat(state.created()).isTrue();
     files.saveRegistry(index, state.snapshot());
   }
@@ -161,15 +161,24 @@ class HostRescueTest {
     founded("one", 1);
     new HostRescue().recover(null, host("one"), true);
     HostFiles files = files("one");
-    AgentStart start = new AgentStart(Settings.load(null, host("one")), files, files.loadIdentity());
+    AgentStart start =
+        new AgentStart(Settings.load(null, host("one")), files, files.loadIdentity());
     try (EraEngine engine = start.engine(new Unheard())) {
       engine.restart().get();
       byte[] key = Arrays.copyOf(secret(1), RegistryLimits.IDEMPOTENCY_KEY_BYTES);
       engine.submit(RegistryCodec.encode(key, new RegistryCommand.BeginTunnelEpoch())).get();
+      // A CA that this host does not believe yet must not stand in the way.
+      Blob other = Blob.of(secret(2));
+      var keys = new TreeMap<>(Map.of(files.loadIdentity().id(), other));
+      key[0]++;
+      engine
+          .submit(RegistryCodec.encode(key, new RegistryCommand.RotateCa(1, other, other, keys)))
+          .get();
     }
 
-    new HostRescue().recover(null, host("one"), true);
-    assertThat(RegistryState.restore(registry("one").state().toByteArray()).tunnelEpoch()).isEqualTo(1);
+    assertThat(new HostRescue().recover(null, host("one"), true).fromTerm()).isPositive();
+    assertThat(RegistryState.restore(registry("one").state().toByteArray()).tunnelEpoch())
+        .isEqualTo(1);
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -112,7 +112,12 @@ final class OpenApiTest {
         "Rotate the tunnel keys",
         null,
         TunnelRotationView.class);
-    operation("/v1/keys/tunnels/epoch", "post", "Rotate the tunnel keys of all hosts", null, TunnelRotationView.class);
+    operation(
+        "/v1/keys/tunnels/epoch",
+        "post",
+        "Rotate the tunnel keys of all hosts",
+        null,
+        TunnelRotationView.class);
     read("/v1/leases", "Who holds which addresses", LeasesView.class);
     read("/v1/ipam/check", "How full networks are, and what does not fit", IpamCheckView.class);
     get("/v1/registry", "The registry, whole, for a backup", RegistryCopyView.class);

@@ -211,7 +211,8 @@ final class CommandLineTest {
         .isEqualTo(
             "tunnel keys that are new: 1\nno link to n3: new keys follow as soon as there is one\n");
     assertThat(json("keys").at("/tunnels/0/spi").asLong()).isEqualTo(before + 2);
-    assertThat(json("keys", "rotate", "--tunnels", "--all-hosts").path("tunnelEpoch").asInt()).isEqualTo(1);
+    assertThat(json("keys", "rotate", "--tunnels", "--all-hosts").path("tunnelEpoch").asInt())
+        .isEqualTo(1);
     assertThat(weft("keys", "rotate", "--gossip", "--all-hosts")).isEqualTo(2);
     assertThat(weft("keys", "rotate", "--tunnels", "--timeout", "1ms")).isEqualTo(5);
     assertThat(err).startsWith("weft: no new keys yet with cdcdcdcdcdcd after 0 s;");

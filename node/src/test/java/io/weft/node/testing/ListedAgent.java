@@ -195,7 +195,7 @@ public final class ListedAgent implements AgentService {
           default -> new GossipKeysView(gossipEpoch, List.of(gossipEpoch), phase, List.of());
         },
         List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7)),
-tunnelEpoch,
+        tunnelEpoch,
         new CaView("ef".repeat(32), "2036-01-01T00:00:00Z", List.of()));
   }
 

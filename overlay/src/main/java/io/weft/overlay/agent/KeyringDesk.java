@@ -30,8 +30,8 @@ import java.util.TreeSet;
  * has.
  *
  * <p>A host whose copy of the registry is older than a peer's keyring takes the keyring as it is
- * told, whole: without it the host might hear of nobody, and so not of the registry either. If
- * the registry, asked later, has not come so far, the keyring was made up, and is given up.
+ * told, whole: without it the host might hear of nobody, and so not of the registry either. If the
+ * registry, asked later, has not come so far, the keyring was made up, and is given up.
  */
 final class KeyringDesk {
   /** A key that is missing is asked for so often, each time of another peer. */
@@ -127,8 +127,15 @@ final class KeyringDesk {
     }
     doubtNanos = Long.MAX_VALUE;
     GossipEpochs epochs = epochs();
-    TreeMap<Integer, byte[]> secrets = new TreeMap<>(disproved ? former : keyring.keys().secrets());
+    TreeMap<Integer, byte[]> secrets = new TreeMap<>();
+    if (!disproved) {
+      secrets.putAll(keyring.keys().secrets());
+    }
     secrets.entrySet().removeIf(e -> e.getKey() <= epochs.newest() && !accepted(epochs, e));
+    // The founding key has no fingerprint: the one that was held first is the true one.
+    former.entrySet().stream()
+        .filter(key -> accepted(epochs, key))
+        .forEach(key -> secrets.put(key.getKey(), key.getValue()));
     for (var key : told.entrySet()) {
       if (accepted(epochs, key)) {
         secrets.putIfAbsent(key.getKey(), key.getValue());
@@ -137,7 +144,8 @@ final class KeyringDesk {
     boolean whole = secrets.keySet().containsAll(epochs.accepted().keySet());
     againNanos = whole ? Long.MAX_VALUE : Math.max(context.now(), notBeforeNanos);
     long revision = whole ? epochs.revision() : Math.max(0, revision());
-    if (secrets.containsKey(epochs.used()) && take(new GossipKeys(secrets, epochs.used(), revision))) {
+    if (secrets.containsKey(epochs.used())
+        && take(new GossipKeys(secrets, epochs.used(), revision))) {
       former = Collections.emptySortedMap();
     }
   }
@@ -176,11 +184,12 @@ final class KeyringDesk {
   }
 
   private void ask(NodeId peer) {
+    boolean neverWas = registryKnows() && revision() > epochs().revision();
     links.send(
         peer,
         Channel.REGISTRY,
         RegistryMessage.newBuilder()
-            .setKeyringAsk(KeyringAsk.newBuilder().setRevision(revision()))
+            .setKeyringAsk(KeyringAsk.newBuilder().setRevision(neverWas ? -1 : revision()))
             .build()
             .toByteArray());
   }

@@ -70,7 +70,8 @@ final class RegistryEvents {
           context.event("host-revoked", c.host().shortForm(), "by request");
       case RegistryCommand.InstallGossipKey c ->
           context.event("gossip-key-installed", "key " + c.epoch(), "by request");
-      case RegistryCommand.BeginTunnelEpoch _ -> context.event("tunnel-epoch-begun", "all hosts", "by request");
+      case RegistryCommand.BeginTunnelEpoch _ ->
+          context.event("tunnel-epoch-begun", "all hosts", "by request");
       case RegistryCommand.UseGossipKey c ->
           context.event("gossip-key-used", "key " + c.epoch(), "all hosts have it");
       case RegistryCommand.RemoveGossipKey c ->

@@ -9,9 +9,9 @@ import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
 import java.util.Objects;
 
 /**
- * The rules for key epochs. Of gossip keys: one rotation at a time; epochs only rise; the key that seals is
- * always accepted. When a step is due is not decided here: whoever asks has looked at the hosts. A
- * step that was taken already is no fault.
+ * The rules for key epochs. Of gossip keys: one rotation at a time; epochs only rise; the key that
+ * seals is always accepted. When a step is due is not decided here: whoever asks has looked at the
+ * hosts. A step that was taken already is no fault.
  */
 final class KeyRules {
   private KeyRules() {}

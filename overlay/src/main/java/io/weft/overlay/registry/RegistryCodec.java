@@ -1,12 +1,11 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.Barrier;
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateService;

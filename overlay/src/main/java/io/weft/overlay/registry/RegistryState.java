@@ -1,13 +1,12 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
-
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.Barrier;
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
 import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateService;

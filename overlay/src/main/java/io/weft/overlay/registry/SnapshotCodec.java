@@ -34,7 +34,8 @@ final class SnapshotCodec {
     Snapshot.Builder snapshot =
         Snapshot.newBuilder()
             .setFormatVersion(formatOf(data))
-            .setEra(data.era).setTunnelEpoch(data.tunnelEpoch)
+            .setEra(data.era)
+            .setTunnelEpoch(data.tunnelEpoch)
             .setRestUntilMillis(data.restUntilMillis)
             .setRestoring(ByteString.copyFrom(data.restoring.toByteArray()))
             .setSequence(data.sequence)
@@ -81,8 +82,8 @@ final class SnapshotCodec {
 
   private static int formatOf(RegistryData data) {
     if (data.tunnelEpoch != 0) {
- return LAST_FORMAT;
-}
+      return LAST_FORMAT;
+    }
     if (data.policyRevision != 0 || !data.services.isEmpty() || data.caRotation.number() > 0) {
       return FORMAT_WITH_POLICIES;
     }

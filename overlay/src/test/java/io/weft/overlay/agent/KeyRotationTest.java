@@ -1,10 +1,5 @@
 package io.weft.overlay.agent;
 
-import java.util.TreeMap;
-import java.util.Map;
-import io.weft.security.keyring.KeyringFile;
-
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,14 +10,19 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.security.keyring.KeyringFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The gossip key is rotated: nobody who is there loses a datagram, nobody who was away stays out.
@@ -286,9 +286,9 @@ class KeyRotationTest {
     assertThat(one.core().gossipKeys()).isEqualTo(only(1));
   }
 
-  /** A keyring that claims to come from far ahead of the registry. */
-  private void plant(int from, int to) {
-    GossipKeys planted = new GossipKeys(new TreeMap<>(Map.of(1, secret(66))), 1, 1L << 60);
+  /** A keyring that claims to come from ahead of the registry. */
+  private void plant(int from, int to, long revision) {
+    GossipKeys planted = new GossipKeys(new TreeMap<>(Map.of(1, secret(66))), 1, revision);
     world.network.sendBetween(
         world.get(from),
         world.get(to),
@@ -310,23 +310,35 @@ class KeyRotationTest {
   }
 
   @Test
-  void aKeyringThatWasPlantedOnAllHostsIsGivenUp() {
+  void aPlantedKeyringThatTheRegistryOvertakesIsReplacedByAPeers() {
+    world.grown(4);
+    rotated(1, 2);
+    untilAllHoldOnly(2);
+    plant(1, 4, world.get(4).core().registryIndex() + 1);
+    world.get(4).crash();
+    world.get(4).restart();
+    untilAllHoldOnly(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 1L << 60})
+  void aKeyringThatWasPlantedOnAllHostsIsGivenUp(long ahead) {
     world.grown(4).run(5_000);
     for (int host = 1; host <= 4; host++) {
-      plant(host % 4 + 1, host);
+      plant(host % 4 + 1, host, world.get(host).core().registryIndex() + ahead);
     }
     untilThePlantedKeyringIsGone();
-    assertThat(world.get(1).saw("gossip-keyring-refused")).isTrue();
   }
 
   @Test
   void aPlantedKeyringDoesNotStayByARestart() {
     world.grown(4).run(5_000);
     for (int host : List.of(2, 4)) {
-      plant(1, host);
+      plant(1, host, 1L << 60);
       world.get(host).crash();
       world.get(host).restart();
     }
     untilThePlantedKeyringIsGone();
+    assertThat(world.get(2).saw("gossip-keyring-refused")).isTrue();
   }
 }

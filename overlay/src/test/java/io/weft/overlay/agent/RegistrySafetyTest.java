@@ -1,8 +1,5 @@
 package io.weft.overlay.agent;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.ipam.AddressBlock;
@@ -34,20 +31,36 @@ class RegistrySafetyTest {
     world.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aVoterWhoseDirectoryIsGoneElectsNobodyWhoLacksWhatItHad_INV_RAFT_1(boolean copyToo) throws IOException {
+  @Test
+  void aVoterWhoseDirectoryIsGoneElectsNobodyWhoLacksWhatItHad_INV_RAFT_1() throws IOException {
     world.network.cut(3);
     world.submit(1, CreateNetwork.named("blue"));
     world.run(5_000);
     world.get(1).crash();
     world.get(2).crash();
     Files.move(world.get(2).engineDirectory, directory.resolve("lost"));
-    if (copyToo) {
- world.get(2).savedRegistry = null;
-}
     world.network.heal();
     world.get(2).restart();
+    world.run(60_000);
+    assertThat(world.leader()).isNull();
+
+    world.get(1).restart();
+    world.until("all vote again", () -> world.voters().size() == 3);
+    assertThat(world.get(3).registry().network("blue")).isPresent();
+  }
+
+  @Test
+  void aVoterThatHasLostItsCopyTooIsNoNewcomer_INV_RAFT_1() throws IOException {
+    world.network.cut(3);
+    world.submit(1, CreateNetwork.named("blue"));
+    SimHost two = world.get(2);
+    two.crash();
+    Files.move(two.engineDirectory, directory.resolve("lost"));
+    two.savedRegistry = null;
+    two.restart();
+    world.until("it hears that it is to vote", () -> two.core().registry().created());
+    world.get(1).crash();
+    world.network.heal();
     world.run(60_000);
     assertThat(world.leader()).isNull();
 

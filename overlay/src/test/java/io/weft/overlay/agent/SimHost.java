@@ -168,7 +168,8 @@ final class SimHost {
                 Blob.of(CaCustody.wrap(Keys.CA, identity.certificate().getPublicKey())),
                 HostWorld.QUARANTINE_MILLIS)
             : null,
-        made.hasState(), starts > 1,
+        made.hasState(),
+        starts > 1,
         List.of(),
         peers,
         savedRegistry,

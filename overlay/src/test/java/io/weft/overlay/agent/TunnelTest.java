@@ -1,11 +1,10 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;

@@ -1,10 +1,9 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateService;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
@@ -111,7 +110,8 @@ class RegistryPropertyTest {
         Combinators.combine(epochs, prints)
             .as((e, p) -> new InstallGossipKey(e, Commands.fingerprint(p))),
         epochs.map(UseGossipKey::new),
-        epochs.map(RemoveGossipKey::new), Arbitraries.just(new BeginTunnelEpoch()));
+        epochs.map(RemoveGossipKey::new),
+        Arbitraries.just(new BeginTunnelEpoch()));
   }
 
   @Provide

@@ -22,8 +22,8 @@ final class EngineListener implements ConsensusListener {
   @Override
   public void send(NodeId to, byte[] message) {
     if (lives()) {
- VoteJudge.sends(host, to, message);
-}
+      VoteJudge.sends(host, to, message);
+    }
     host.put(life, new HostInput.EngineSends(to, message));
   }
 

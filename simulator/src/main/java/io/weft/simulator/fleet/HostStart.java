@@ -158,7 +158,8 @@ final class HostStart {
         wrapped == null
             ? null
             : new HostOptions.Founding(wrapped, host.config().registry().quarantineMillis()),
-        madeEngine.hasState(), disk.ranBefore,
+        madeEngine.hasState(),
+        disk.ranBefore,
         List.of(),
         disk.peers == null ? List.of() : disk.peers,
         disk.registry,

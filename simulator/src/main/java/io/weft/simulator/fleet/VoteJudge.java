@@ -1,14 +1,12 @@
 package io.weft.simulator.fleet;
 
-import io.weft.raft.store.Vote;
-import io.weft.security.identity.NodeId;
-import io.weft.raft.store.RaftStore;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.registry.atomix.proto.BallotReply;
 import io.weft.overlay.registry.atomix.proto.Frame;
+import io.weft.raft.store.RaftStore;
+import io.weft.raft.store.Vote;
+import io.weft.security.identity.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * INV-RAFT-1: a vote is on the disk before its candidate hears of it (Ongaro and Ousterhout, 2014,
@@ -27,8 +25,13 @@ final class VoteJudge {
       }
       Vote saved = RaftStore.savedVote(host.disk().log(host.disk().era()));
       if (saved.term() <= reply.getTerm() && !saved.equals(new Vote(reply.getTerm(), to.hex()))) {
-        host.fleet.judge().violated("INV-RAFT-1", host,
-            "its vote for %s in term %d is not on its disk".formatted(to.shortForm(), reply.getTerm()));
+        host.fleet
+            .judge()
+            .violated(
+                "INV-RAFT-1",
+                host,
+                "its vote for %s in term %d is not on its disk"
+                    .formatted(to.shortForm(), reply.getTerm()));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("what an engine has just written cannot be read", e);

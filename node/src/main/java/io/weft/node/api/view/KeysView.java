@@ -7,4 +7,5 @@ import java.util.List;
  *
  * @param tunnelEpoch how often all hosts were told to replace their tunnel keys
  */
-public record KeysView(GossipKeysView gossip, List<TunnelKeyView> tunnels, long tunnelEpoch, CaView ca) {}
+public record KeysView(
+    GossipKeysView gossip, List<TunnelKeyView> tunnels, long tunnelEpoch, CaView ca) {}

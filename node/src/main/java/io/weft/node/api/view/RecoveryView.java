@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the name of the host that is its only voter at first
  * @param done whether it has begun
  * @param fromIndex the last entry that is in the state it begins with
+ * @param fromTerm the term in which this host's log ends; 0 where the state comes from no log
  * @param fromTime when that state was kept, as in RFC 3339
  * @param backup where the registry was kept that this host had before; null where it had none, or
  *     nothing was done
@@ -20,6 +21,7 @@ public record RecoveryView(
     String cluster,
     boolean done,
     long fromIndex,
+    long fromTerm,
     String fromTime,
     @Nullable String backup,
     List<String> formerVoters,

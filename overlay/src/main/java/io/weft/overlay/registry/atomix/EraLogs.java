@@ -1,17 +1,16 @@
 package io.weft.overlay.registry.atomix;
 
-import io.weft.raft.store.Disk;
-import io.weft.raft.store.DirectoryDisk;
-import io.weft.raft.store.EntryLog;
-import io.weft.raft.store.RaftStore;
-
 import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
-
 import io.weft.overlay.consensus.ConsensusEngine;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.consensus.StateMachine;
+import io.weft.overlay.registry.Blob;
 import io.weft.raft.RaftRuntime;
+import io.weft.raft.store.DirectoryDisk;
+import io.weft.raft.store.Disk;
+import io.weft.raft.store.EntryLog;
+import io.weft.raft.store.RaftStore;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,33 +100,45 @@ public final class EraLogs implements EraEngine.Logs {
     Files.deleteIfExists(directory.resolveSibling(ClockFile.NAME));
   }
 
+  /** A command as a log has it, with its index among those of all eras. */
+  public record Logged(long index, long timeMillis, Blob command) {}
+
   /**
-   * Applies the commands that follow an index in the log that counts, whose engine does not run.
-   * The log does not say which of its last ones were committed: all may have been.
+   * The end of a log. It does not say which of its last commands were committed: all may have been.
    *
-   * @param machine holds the state as of that index
-   * @return the index that it has come to; the same where the log does not go on from there
-   * @throws IOException when the log is damaged
+   * @param term of its last entry
    */
-  public long replay(StateMachine machine, long after) throws IOException {
+  public record Tail(long term, List<Logged> commands) {
+    /** Where there is no log. */
+    public static final Tail NONE = new Tail(0, List.of());
+  }
+
+  /**
+   * What follows an index in the log that counts, whose engine does not run.
+   *
+   * @throws IOException when the log is damaged, or begins later
+   */
+  public Tail tail(long after) throws IOException {
     long era = era();
     Disk disk = new DirectoryDisk(directory(era));
     if (!RaftStore.exists(disk) || new StateFile(disk).saysOut()) {
-      return after;
+      return Tail.NONE;
     }
     try (RaftStore store = RaftStore.open(disk, config.segmentBytes())) {
       EntryLog log = store.log();
       if (after - era < log.baseIndex()) {
-        return after;
+        throw new IOException(
+            "%s begins after entry %d, not %d"
+                .formatted(directory(era), era + log.baseIndex(), after));
       }
-      long reached = after;
+      List<Logged> commands = new ArrayList<>();
       for (long index = after - era + 1; index <= log.lastIndex(); index++) {
-        if (new LogCodec().decode(log.read(index).content()) instanceof CommandEntry command) {
-          reached = era + index;
-          byte[] _ = machine.apply(reached, command.timestamp(), command.operation().value());
+        if (new LogCodec().decode(log.read(index).content()) instanceof CommandEntry entry) {
+          commands.add(
+              new Logged(era + index, entry.timestamp(), Blob.of(entry.operation().value())));
         }
       }
-      return reached;
+      return new Tail(log.lastTerm(), commands);
     }
   }
 
