@@ -74,7 +74,8 @@ public final class Settings {
         local,
         esp.port(),
         config.vxlan().port(),
-        new Tuning(esp.crypto(), offloads, esp.queues()));
+        new Tuning(esp.crypto(), offloads, esp.queues()),
+        local);
   }
 
   /** The cluster that the configuration names, null where it is only the default. */
