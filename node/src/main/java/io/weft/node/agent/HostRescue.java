@@ -1,7 +1,5 @@
 package io.weft.node.agent;
 
-
-
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.RecoveryView;

@@ -122,7 +122,8 @@ final class GuardTable {
     SortedMap<String, Long> drops = new TreeMap<>();
     COUNTERS.forEach(cause -> drops.put(cause, 0L));
     try {
-      host.call(() -> TableCounters.read(NAME)).forEach(drops::replace);
+      host.call(() -> TableCounters.read(NAME))
+          .forEach((cause, count) -> drops.replace(cause, count));
     } catch (LibcException | NetlinkException e) {
       LOG.debug("No counters of nf_tables: {}", e.getMessage());
     }

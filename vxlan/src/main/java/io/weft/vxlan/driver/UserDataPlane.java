@@ -5,6 +5,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.Kernel;
@@ -58,8 +59,10 @@ final class UserDataPlane implements DataPlane {
     Kernel host = LinuxKernel.open();
     try {
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
+      AeadProvider crypto =
+          DriverProbe.crypto(config); // may be refused: before anything is taken away
       SocketHolder.endAll();
-      UserEncryptor encryptor = encryptor(config);
+      UserEncryptor encryptor = encryptor(config, crypto);
       try {
         UserDataPlane made = new UserDataPlane(config, why, encryptor, host);
         NetworkApplier.deleteKeys(config);
@@ -77,14 +80,10 @@ final class UserDataPlane implements DataPlane {
     }
   }
 
-  private static UserEncryptor encryptor(DataPlaneConfig config) {
+  private static UserEncryptor encryptor(DataPlaneConfig config, AeadProvider crypto) {
     try {
       return UserEncryptor.open(
-          config.local(),
-          config.espUdpPort(),
-          config.vxlanPort(),
-          DriverProbe.crypto(config),
-          config.tuning());
+          config.local(), config.espUdpPort(), config.vxlanPort(), crypto, config.tuning());
     } catch (LibcException e) {
       if (e.errno() == Errno.EADDRINUSE) {
         throw new PortTakenException(config.espUdpPort(), "another socket", Setting.ESP_UDP_PORT);
