@@ -242,9 +242,9 @@ final class KeyringDesk {
     long claimed = revision();
     registrar.probe(
         () -> {
+          againNanos = context.now(); // the question alone may have brought the registry so far
           if (claimed > mirror.index() && revision() >= claimed) {
             disproved = true;
-            againNanos = context.now();
             context.event(
                 "gossip-keyring-refused",
                 "revision " + claimed,
