@@ -1,6 +1,6 @@
 name: snapshots-under-fire
 description: "Voters compact their logs, send each other snapshots and change, under faults that are drawn from the seed."
-seed: 1
+seed: 2
 duration: 100s
 hosts: 5
 network: {latency: {median: 2ms, p99: 40ms}}
