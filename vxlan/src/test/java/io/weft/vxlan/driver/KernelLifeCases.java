@@ -71,7 +71,7 @@ class KernelLifeCases {
 
   /** In UDP there is one thing more to lose: the socket. */
   static List<Encapsulation> killed() {
-    return KernelHosts.MATRIX ? List.of(Encapsulation.values()) : List.of(Encapsulation.ESP_IN_UDP);
+    return List.of(Encapsulation.values());
   }
 
   @ParameterizedTest
