@@ -70,6 +70,7 @@ final class AgentHost {
             DriverKind.USER,
             false,
             4500,
+            0,
             INNER_MTU,
             caKey == null ? null : new HostOptions.Founding(caKey, QUARANTINE_MILLIS),
             engine.hasState(),

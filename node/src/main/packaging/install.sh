@@ -75,11 +75,12 @@ do_install() {
   printf 'weft: installed in %s\n' "$prefix"
 }
 
-# An agent with the kernel driver leaves a process that keeps a port open, named after its command's place.
+# An agent leaves a process that keeps a port open, or encrypts; each is named after its command's place.
 end_port_holders() {
   place=$(cd "$prefix/bin" 2>/dev/null && pwd -P) || return 0
-  for found in $(grep -lsF /weft-esp-port/ /proc/[0-9]*/cmdline); do
-    [ "$(tr '\0' '\n' 2>/dev/null <"$found" | head -n 1)" = "$place/weft-esp-port/sleep" ] || continue
+  for found in $(grep -lsF -e /weft-esp-port/ -e -Dweft.encryptor= /proc/[0-9]*/cmdline); do
+    tr '\0' '\n' 2>/dev/null <"$found" | head -n 2 |
+      grep -qxF -e "$place/weft-esp-port/sleep" -e "-Dweft.encryptor=$place" || continue
     found=${found#/proc/}
     kill "${found%/cmdline}" 2>/dev/null || true
   done

@@ -117,6 +117,7 @@ final class AgentRehearsal {
             DriverKind.USER,
             false,
             1,
+            0,
             INNER_MTU,
             null,
             engine.hasState(),

@@ -116,6 +116,7 @@ final class AgentStart {
         // Few NATs pass IP protocol 50, which has no ports.
         settings.esp().alwaysUdp() || underlay.behindNat(),
         settings.esp().port(),
+        plane.processors(),
         innerMtu,
         wrappedCaKey == null
             ? null

@@ -69,13 +69,11 @@ public final class Settings {
   public static DataPlaneConfig dataPlane(WeftConfig config, InetAddress local) {
     WeftConfig.Esp esp = config.esp();
     Offloads offloads = Offloads.valueOf(esp.offloads().toUpperCase(Locale.ROOT));
-    return new DataPlaneConfig(
-        DriverChoice.valueOf(config.driver().toUpperCase(Locale.ROOT)),
-        local,
-        esp.port(),
-        config.vxlan().port(),
-        new Tuning(esp.crypto(), offloads, esp.queues()),
-        local);
+    DriverChoice driver = DriverChoice.valueOf(config.driver().toUpperCase(Locale.ROOT));
+    DataPlaneConfig plane =
+        new DataPlaneConfig(driver, local, esp.port(), config.vxlan().port())
+            .with(new Tuning(esp.crypto(), offloads, esp.queues()));
+    return esp.detached() ? plane.detachedAt(Path.of(config.socket() + ".esp")) : plane;
   }
 
   /** The cluster that the configuration names, null where it is only the default. */

@@ -27,15 +27,15 @@ final class TunnelViews {
     List<PathStatus> statuses = paths.statuses();
     List<TunnelView> views = new ArrayList<>();
     for (TunnelStats tunnel : stats) {
-      Member member = memberAt(core, tunnel.peer());
-      NodeId peer = member == null ? null : member.id();
-      TunnelKeyStatus keys =
-          core.tunnelKeys().stream().filter(k -> k.peer().equals(peer)).findFirst().orElse(null);
       PathStatus path =
           statuses.stream()
               .filter(s -> s.peer().address().equals(tunnel.peer()))
               .findFirst()
               .orElse(null);
+      Member member = memberAt(core, tunnel.peer(), path);
+      NodeId peer = member == null ? null : member.id();
+      TunnelKeyStatus keys =
+          core.tunnelKeys().stream().filter(k -> k.peer().equals(peer)).findFirst().orElse(null);
       String fault = path == null ? null : paths.text().fault(path);
       String state = state(tunnel, path);
       if (member != null && member.degraded() && state.equals(PathState.UP.label())) {
@@ -50,7 +50,7 @@ final class TunnelViews {
               IpAddress.of(tunnel.peer()).toString(),
               tunnel.driver().label(),
               state,
-              tunnel.mtu(),
+              path == null ? tunnel.mtu() : path.peer().fullBytes(),
               path == null ? 0 : path.passesBytes(),
               path == null ? -1 : millis(path.rttNanos()),
               path == null ? -1 : path.lossPercent(),
@@ -81,10 +81,14 @@ final class TunnelViews {
     return nanos < 0 ? -1 : Math.ceilDiv(nanos, 1_000L) / MICROS_A_MILLI;
   }
 
-  private static @Nullable Member memberAt(HostCore core, InetAddress vtep) {
+  /** A host that was installed anew shares its address with its former self: the path says who. */
+  private static @Nullable Member memberAt(
+      HostCore core, InetAddress vtep, @Nullable PathStatus path) {
     for (Member member : core.members()) {
       HostRecord host = core.host(member.id());
-      if (host != null && host.vtep().equals(vtep)) {
+      if (host != null
+          && host.vtep().equals(vtep)
+          && (path == null || path.peer().id().equals(member.id()))) {
         return member;
       }
     }

@@ -3,6 +3,7 @@ package io.weft.node.lab;
 import io.weft.gossip.IpText;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.Processes;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -243,12 +244,23 @@ public final class Lab {
         });
   }
 
-  /** Ends the agents of these hosts at once, and has their disks lose all that was not synced. */
+  /**
+   * Ends agents and encryptors of these hosts at once, and has their disks lose all that was not
+   * synced.
+   */
   public LabView cutPower(int... hosts) throws IOException {
     List<LabDisk> disks = disks(hosts);
+    for (LabDisk disk : disks) {
+      disk.thaw(); // who waits for it does not end
+    }
     kill(hosts);
     return update(
         state -> {
+          for (int host : hosts) {
+            try (NetworkNamespace namespace = open(state.host(host).namespace())) {
+              namespace.call(EncryptorProcess::all).forEach(EncryptorProcess::end);
+            }
+          }
           for (LabDisk disk : disks) {
             disk.cutPower();
           }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param driver this host's data plane
  * @param alwaysUdp whether ESP goes in UDP also between two kernel hosts
  * @param espPort UDP port for ESP in UDP
+ * @param espProcessors for how many processors its data plane would have associations of their own
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
  * @param founding how to found the cluster, for its first host; null for all others
  * @param engineHasState whether the consensus engine can go on from disk
@@ -45,6 +46,7 @@ public record HostOptions(
     DriverKind driver,
     boolean alwaysUdp,
     int espPort,
+    int espProcessors,
     int innerMtu,
     @Nullable Founding founding,
     boolean engineHasState,

@@ -85,7 +85,11 @@ final class TunnelDesk implements TunnelKeyEffects {
     this.directory = directory;
     this.links = links;
     this.core =
-        new TunnelKeyCore(context.self, TunnelKeyConfig.defaults(), exchange, context.random);
+        new TunnelKeyCore(
+            context.self,
+            TunnelKeyConfig.forProcessors(context.options.espProcessors()),
+            exchange,
+            context.random);
   }
 
   /** Brings the key core in line with what links and host records say of a peer now. */
@@ -338,6 +342,6 @@ final class TunnelDesk implements TunnelKeyEffects {
   }
 
   private static SecurityAssociation association(SaKeys keys) {
-    return new SecurityAssociation(keys.spi(), keys.key32(), keys.salt4());
+    return new SecurityAssociation(keys.spi(), keys.key32(), keys.salt4(), keys.processors());
   }
 }

@@ -229,7 +229,14 @@ final class Schema {
               0,
               64,
               "How many threads of the `user` driver share the peers. 0: half of the processors, at"
-                  + " most 8."),
+                  + " most 8. With the `kernel` driver from Linux 6.13 on: how many processors send under"
+                  + " associations of their own. 0: all, at most 8; 1: none."),
+          key(
+              "esp.detached",
+              new Flag(),
+              "true",
+              "Whether the `user` driver encrypts in a process of its own, which carries frames on"
+                  + " while the agent is down. Of no use in a container that ends with the agent."),
           key(
               "vxlan.port",
               port(),

@@ -50,7 +50,8 @@ public record WeftConfig(
   public record Admin(int port) {}
 
   /** ESP in UDP, and how the {@code user} driver makes it. */
-  public record Esp(int port, boolean alwaysUdp, String crypto, String offloads, int queues) {}
+  public record Esp(
+      int port, boolean alwaysUdp, String crypto, String offloads, int queues, boolean detached) {}
 
   /** VXLAN inside ESP. */
   public record Vxlan(int port) {}

@@ -162,6 +162,7 @@ final class SimHost {
         DriverKind.KERNEL,
         false,
         7942,
+        0,
         1400,
         founds
             ? new HostOptions.Founding(

@@ -173,19 +173,21 @@ final class PeerKeys {
         shared.exchange().answer(offer.share(), transcript(peer, shared.self(), offer.exchange()));
     dropOffering();
     int spi = shared.spis().take();
-    byte[] message = new Answer(offer.exchange(), spi, outboundSpi, made.share()).encode();
+    int processors = Math.min(offer.processors(), shared.config().processors());
+    byte[] message =
+        new Answer(offer.exchange(), spi, outboundSpi, processors, made.share()).encode();
     answering =
         new Answering(
             offer.exchange(),
             spi,
-            direction(offer.spi(), made.secrets().toOfferer()),
+            direction(offer.spi(), made.secrets().toOfferer(), processors),
             message,
             nowNanos + shared.config().answerPatienceMillis() * NANOS_PER_MILLI);
     newestAnswered = offer.exchange();
     unheard = null;
     offerAtNanos = NEVER;
     inbound.peerSendsOn(offer.sendsOn(), drainedAt(nowNanos));
-    inbound.install(direction(spi, made.secrets().toAnswerer()), out);
+    inbound.install(direction(spi, made.secrets().toAnswerer(), processors), out);
     out.send(peer, message);
   }
 
@@ -202,8 +204,9 @@ final class PeerKeys {
     offerAtNanos = NEVER;
     failures = 0;
     inbound.peerSendsOn(answer.sendsOn(), drainedAt(nowNanos));
-    inbound.install(direction(ours.spi, secrets.toOfferer()), out);
-    sendOn(nowNanos, direction(answer.spi(), secrets.toAnswerer()), out);
+    int processors = Math.min(answer.processors(), shared.config().processors());
+    inbound.install(direction(ours.spi, secrets.toOfferer(), processors), out);
+    sendOn(nowNanos, direction(answer.spi(), secrets.toAnswerer(), processors), out);
     byte[] message = new Ready(ours.exchange, answer.spi()).encode();
     confirming =
         new Confirming(ours.exchange, ours.spi, new Retry(message, 1, retryAt(nowNanos, 1)));
@@ -328,7 +331,9 @@ final class PeerKeys {
     ExchangeId exchange = shared.nextExchange();
     int spi = shared.spis().take();
     KeyExchange.Offer secret = shared.exchange().offer();
-    byte[] message = new Offer(exchange, spi, outboundSpi, secret.share()).encode();
+    byte[] message =
+        new Offer(exchange, spi, outboundSpi, shared.config().processors(), secret.share())
+            .encode();
     failures++;
     offering =
         new Offering(exchange, spi, secret, new Retry(message, 1, retryAt(nowNanos, failures)));
@@ -389,10 +394,11 @@ final class PeerKeys {
     return new Transcript(offerer, answerer, exchange.instance(), exchange.number());
   }
 
-  private static SaKeys direction(int spi, byte[] keyAndSalt) {
+  private static SaKeys direction(int spi, byte[] keyAndSalt, int processors) {
     return new SaKeys(
         spi,
         Arrays.copyOf(keyAndSalt, SaKeys.KEY_BYTES),
-        Arrays.copyOfRange(keyAndSalt, SaKeys.KEY_BYTES, Secrets.DIRECTION_BYTES));
+        Arrays.copyOfRange(keyAndSalt, SaKeys.KEY_BYTES, Secrets.DIRECTION_BYTES),
+        processors);
   }
 }

@@ -10,9 +10,13 @@ import java.util.Arrays;
  *     2.1)
  * @param key32 32 bytes
  * @param salt4 4 bytes
+ * @param processors for so many of the sender's processors both ends derive a further association
  */
 @SuppressWarnings("ArrayRecordComponent") // copied in and out, and compared by content below
-public record SaKeys(int spi, byte[] key32, byte[] salt4) {
+public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
+  /** The most processors that have associations of their own; their SPIs follow this one. */
+  public static final int MAX_PROCESSORS = 64;
+
   /** Bytes of a key. */
   public static final int KEY_BYTES = 32;
 
@@ -41,6 +45,11 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4) {
     salt4 = salt4.clone();
   }
 
+  /** One that serves all processors. */
+  public SaKeys(int spi, byte[] key32, byte[] salt4) {
+    this(spi, key32, salt4, 0);
+  }
+
   @Override
   public byte[] key32() {
     return key32.clone();
@@ -55,6 +64,7 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4) {
   public boolean equals(Object other) {
     return other instanceof SaKeys that
         && spi == that.spi
+        && processors == that.processors
         && Arrays.equals(key32, that.key32)
         && Arrays.equals(salt4, that.salt4);
   }

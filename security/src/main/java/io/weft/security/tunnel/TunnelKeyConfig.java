@@ -15,6 +15,8 @@ package io.weft.security.tunnel;
  *     makes one of its own
  * @param drainMillis how long an inbound association stays after the peer has left it, for packets
  *     still under way
+ * @param processors how many this host would give associations of their own (RFC 9611); two hosts
+ *     take the lesser number
  */
 public record TunnelKeyConfig(
     long rekeyPackets,
@@ -24,7 +26,8 @@ public record TunnelKeyConfig(
     long maxRetryMillis,
     long offerGraceMillis,
     long answerPatienceMillis,
-    long drainMillis) {
+    long drainMillis,
+    int processors) {
 
   /**
    * Checks the values.
@@ -40,6 +43,9 @@ public record TunnelKeyConfig(
     positive("offerGraceMillis", offerGraceMillis);
     positive("answerPatienceMillis", answerPatienceMillis);
     positive("drainMillis", drainMillis);
+    if (processors < 0 || processors > SaKeys.MAX_PROCESSORS) {
+      throw new IllegalArgumentException("processors must be 0 to 64, it is " + processors);
+    }
     if (maxRetryMillis < retryMillis) {
       throw new IllegalArgumentException(
           "maxRetryMillis (" + maxRetryMillis + ") is below retryMillis (" + retryMillis + ")");
@@ -51,7 +57,13 @@ public record TunnelKeyConfig(
    * counter nonce and 64-bit sequence numbers (RFC 4106, RFC 4303).
    */
   public static TunnelKeyConfig defaults() {
-    return new TunnelKeyConfig(1L << 30, 1L << 40, 3_600_000, 1_000, 30_000, 500, 20_000, 10_000);
+    return forProcessors(0);
+  }
+
+  /** The defaults, with associations for so many processors. */
+  public static TunnelKeyConfig forProcessors(int processors) {
+    return new TunnelKeyConfig(
+        1L << 30, 1L << 40, 3_600_000, 1_000, 30_000, 500, 20_000, 10_000, processors);
   }
 
   private static void positive(String name, long value) {

@@ -32,7 +32,7 @@ public final class TunnelKeyCore {
       this.config = config;
       this.exchange = exchange;
       this.random = random;
-      this.spis = new SpiPool(random);
+      this.spis = new SpiPool(random, config.processors());
       this.instance = random.nextLong();
     }
 

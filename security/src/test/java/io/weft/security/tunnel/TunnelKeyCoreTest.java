@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.security.tunnel.TunnelMessage.ExchangeId;
 import io.weft.security.tunnel.TwoHosts.Letter;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TunnelKeyCoreTest {
   private static final long MINUTE = 60 * SECOND;
@@ -279,7 +282,7 @@ class TunnelKeyCoreTest {
   /** Regression: it drained every association when the confirmed one had been pushed out. */
   @Test
   void confirmingAnAssociationThatWasPushedOutRemovesNoOther() {
-    InboundKeys inbound = new InboundKeys(HIGH, new SpiPool(new SplittableRandom(1)));
+    InboundKeys inbound = new InboundKeys(HIGH, new SpiPool(new SplittableRandom(1), 0));
     hosts.strict = false;
     for (int spi = 300; spi <= 300 + InboundKeys.MAX; spi++) {
       inbound.install(new SaKeys(spi, new byte[32], new byte[4]), hosts.low);
@@ -349,6 +352,24 @@ class TunnelKeyCoreTest {
       hosts.low.restart(100 + i);
       breakInMidExchange(false);
       assertThat(hosts.high.inbound).containsKey(used);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, 2, 2", "2, 8, 2", "8, 0, 0", "0, 8, 0", "64, 64, 64"})
+  void twoHostsTakeTheLesserNumberOfProcessors(int low, int high, int both) {
+    KeyExchange exchange = new HybridExchange();
+    TwoHosts two = new TwoHosts(TunnelKeyConfig.forProcessors(low), exchange);
+    two.high.core =
+        new TunnelKeyCore(
+            HIGH, TunnelKeyConfig.forProcessors(high), exchange, new SplittableRandom(2));
+    two.bothUp();
+    two.deliverAll();
+
+    two.assertSettled();
+    for (SaKeys keys : List.of(two.low.outbound, two.high.outbound)) {
+      assertThat(keys.processors()).isEqualTo(both);
+      assertThat(Integer.lowestOneBit(keys.spi())).as("room for their SPIs").isGreaterThan(both);
     }
   }
 }

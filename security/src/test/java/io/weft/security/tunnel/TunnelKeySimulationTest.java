@@ -83,7 +83,7 @@ class TunnelKeySimulationTest {
   @Test
   void keysAreReplacedAfterSoManyPackets() {
     TunnelWorld world =
-        hosts(5, new TunnelKeyConfig(500, 1L << 40, 3_600_000, 100, 800, 50, 2_000, 1_000));
+        hosts(5, new TunnelKeyConfig(500, 1L << 40, 3_600_000, 100, 800, 50, 2_000, 1_000, 0));
     world.bothUp();
     world.run(36_000);
     assertThat(world.exchangesCompleted).isBetween(16, 24);
@@ -93,7 +93,7 @@ class TunnelKeySimulationTest {
   @Test
   void keysAreReplacedAfterSoManyBytes() {
     TunnelWorld world =
-        hosts(6, new TunnelKeyConfig(1L << 30, 50_000, 3_600_000, 100, 800, 50, 2_000, 1_000));
+        hosts(6, new TunnelKeyConfig(1L << 30, 50_000, 3_600_000, 100, 800, 50, 2_000, 1_000, 0));
     world.bothUp();
     world.run(36_000);
     assertThat(world.exchangesCompleted).isBetween(16, 24);
@@ -103,7 +103,7 @@ class TunnelKeySimulationTest {
   @Test
   void keysAreReplacedWhenTheyAreOld() {
     TunnelWorld world =
-        hosts(7, new TunnelKeyConfig(1L << 30, 1L << 40, 5_000, 100, 800, 50, 2_000, 1_000));
+        hosts(7, new TunnelKeyConfig(1L << 30, 1L << 40, 5_000, 100, 800, 50, 2_000, 1_000, 0));
     world.bothUp();
     world.run(50_000);
     assertThat(world.exchangesCompleted).isBetween(18, 26);
@@ -214,7 +214,7 @@ class TunnelKeySimulationTest {
     world.bothUp();
     world.run(20_000);
     byte[] offer =
-        new TunnelMessage.Offer(new TunnelMessage.ExchangeId(1, 1), 256, 0, new byte[1216])
+        new TunnelMessage.Offer(new TunnelMessage.ExchangeId(1, 1), 256, 0, 0, new byte[1216])
             .encode();
     world.low.step(new Message(world.high.id, offer));
     assertThat(world.low.status().malformed()).isEqualTo(1);

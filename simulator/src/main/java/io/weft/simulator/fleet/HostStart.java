@@ -153,6 +153,7 @@ final class HostStart {
         DriverKind.KERNEL,
         host.config().esp().alwaysUdp(),
         host.config().esp().port(),
+        0,
         EspOverhead.innerMtu(
             host.fleet.mtu(host.number), host.address().ip(), Encapsulation.ESP_IN_UDP),
         wrapped == null

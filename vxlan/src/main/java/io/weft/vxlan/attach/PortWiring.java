@@ -27,6 +27,8 @@ import java.util.TreeSet;
  * from the kernel after a crash.
  */
 public final class PortWiring {
+  /** Cut and sealed, such a super-frame still goes out by one system call. */
+  private static final int GSO_BYTES = 60_000;
 
   private static final String ALIAS = "weft endpoint ";
   private static final String LOOPBACK = "lo";
@@ -89,7 +91,7 @@ public final class PortWiring {
       }
       host.change(
           new KernelChange.CreateVeth(
-              new VethSpec(port, ALIAS + endpointId, mtu, ifName, mac, target.fd())));
+              new VethSpec(port, ALIAS + endpointId, mtu, ifName, mac, target.fd(), GSO_BYTES)));
       try {
         beforeUp.run();
         setUpInside(inside, ifName, prefixes);

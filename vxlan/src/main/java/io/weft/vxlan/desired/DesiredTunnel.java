@@ -30,4 +30,9 @@ public record DesiredTunnel(
       throw new IllegalArgumentException("UDP port " + udpPort + " is not in 1..65535");
     }
   }
+
+  /** The same path under other keys. */
+  public DesiredTunnel withKeys(List<SecurityAssociation> in, @Nullable SecurityAssociation out) {
+    return new DesiredTunnel(peer, udpPort, encapsulation, in, out);
+  }
 }

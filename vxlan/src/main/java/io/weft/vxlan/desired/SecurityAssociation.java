@@ -1,7 +1,12 @@
 package io.weft.vxlan.desired;
 
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Objects;
+import javax.crypto.KDF;
+import javax.crypto.spec.HKDFParameterSpec;
 
 /**
  * One direction of an ESP tunnel: AES-256-GCM with a 16-octet ICV and extended sequence numbers
@@ -10,9 +15,10 @@ import java.util.Arrays;
  * @param spi chosen by the receiver, at least 256 as an unsigned number (RFC 4303, section 2.1)
  * @param key32 the AES-256 key, 32 octets
  * @param salt4 the salt of the nonce, 4 octets
+ * @param processors so many of the sender's processors have one {@link #ofProcessor of their own}
  */
 @SuppressWarnings("ArrayRecordComponent") // copied on the way in and out, compared by content
-public record SecurityAssociation(int spi, byte[] key32, byte[] salt4) {
+public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int processors) {
 
   /** Least SPI that is not reserved. */
   public static final int MIN_SPI = 256;
@@ -29,6 +35,30 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4) {
     salt4 = salt4.clone();
   }
 
+  /** One that serves all processors. */
+  public SecurityAssociation(int spi, byte[] key32, byte[] salt4) {
+    this(spi, key32, salt4, 0);
+  }
+
+  /**
+   * That of one processor, counted from 0: with one of the next SPIs, and with a key and a salt of
+   * its own by HKDF-SHA256 (RFC 5869), as it counts its packets by itself (INV-SEC-2).
+   */
+  public SecurityAssociation ofProcessor(int processor) {
+    Objects.checkIndex(processor, processors);
+    byte[] info = ("weft esp processor " + processor).getBytes(StandardCharsets.US_ASCII);
+    try {
+      byte[] made =
+          KDF.getInstance("HKDF-SHA256")
+              .deriveData(
+                  HKDFParameterSpec.ofExtract().addIKM(key32).addSalt(salt4).thenExpand(info, 36));
+      return new SecurityAssociation(
+          spi + 1 + processor, Arrays.copyOf(made, 32), Arrays.copyOfRange(made, 32, 36));
+    } catch (GeneralSecurityException e) {
+      throw new AssertionError("every JDK has HKDF-SHA256", e);
+    }
+  }
+
   @Override
   public byte[] key32() {
     return key32.clone();
@@ -43,6 +73,7 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4) {
   public boolean equals(Object other) {
     return other instanceof SecurityAssociation that
         && spi == that.spi
+        && processors == that.processors
         && MessageDigest.isEqual(key32, that.key32)
         && MessageDigest.isEqual(salt4, that.salt4);
   }

@@ -41,6 +41,7 @@ final class ClearDataPlane implements DataPlane {
               + " the underlay can read and forge them",
           config.vxlanPort());
       SocketHolder.endAll();
+      NetworkApplier.endEncryptors(host);
       NetworkApplier.deleteGuards(config);
       return new ClearDataPlane(config, why, host);
     } catch (RuntimeException | Error e) {

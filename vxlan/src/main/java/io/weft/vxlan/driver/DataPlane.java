@@ -51,6 +51,11 @@ public interface DataPlane extends AutoCloseable {
    */
   ApplyReport apply(DesiredState desired);
 
+  /** For how many processors it would have associations of their own; 0 where it cannot. */
+  default int processors() {
+    return 0;
+  }
+
   /** One entry a tunnel of the last applied state, ordered by peer address. */
   List<TunnelStats> tunnels();
 
@@ -72,10 +77,9 @@ public interface DataPlane extends AutoCloseable {
   Set<String> ports();
 
   /**
-   * Lets go of sockets, threads and private namespaces. With the {@code kernel} and {@code clear}
-   * drivers the devices stay and go on carrying frames (INV-NET-4); with {@code user} the VXLAN
-   * devices go, as they go when the process dies. Apply {@link DesiredState#empty} first to leave
-   * nothing behind.
+   * Lets go of sockets, threads and private namespaces. The devices stay and go on carrying frames
+   * (INV-NET-4), unless the {@code user} driver encrypts in this process. Apply {@link
+   * DesiredState#empty} first to leave nothing behind.
    */
   @Override
   void close();

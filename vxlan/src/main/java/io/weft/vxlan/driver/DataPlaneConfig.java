@@ -1,8 +1,11 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.user.EncryptorSettings;
 import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What a data plane is opened with.
@@ -14,6 +17,8 @@ import java.util.Objects;
  * @param tuning of the {@code user} driver
  * @param advertised the address by which peers and desired states know this host: {@code local},
  *     but behind a NAT
+ * @param encryptorFolder with one, the {@code user} driver encrypts in a process of its own, which
+ *     makes it for its socket and outlives this one
  */
 public record DataPlaneConfig(
     DriverChoice driver,
@@ -21,7 +26,8 @@ public record DataPlaneConfig(
     int espUdpPort,
     int vxlanPort,
     Tuning tuning,
-    InetAddress advertised) {
+    InetAddress advertised,
+    Optional<Path> encryptorFolder) {
   /** Weft's own port for ESP in UDP. */
   public static final int DEFAULT_ESP_UDP_PORT = 7942;
 
@@ -44,7 +50,7 @@ public record DataPlaneConfig(
 
   /** With the default tuning. */
   public DataPlaneConfig(DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort) {
-    this(driver, local, espUdpPort, vxlanPort, Tuning.DEFAULT, local);
+    this(driver, local, espUdpPort, vxlanPort, Tuning.DEFAULT, local, Optional.empty());
   }
 
   /** With Weft's own ports. */
@@ -54,12 +60,30 @@ public record DataPlaneConfig(
 
   /** The same, tuned otherwise. */
   public DataPlaneConfig with(Tuning other) {
-    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, other, advertised);
+    return new DataPlaneConfig(
+        driver, local, espUdpPort, vxlanPort, other, advertised, encryptorFolder);
   }
 
   /** For a host that peers reach at this address. */
   public DataPlaneConfig knownAs(InetAddress address) {
-    return new DataPlaneConfig(driver, local, espUdpPort, vxlanPort, tuning, address);
+    return new DataPlaneConfig(
+        driver, local, espUdpPort, vxlanPort, tuning, address, encryptorFolder);
+  }
+
+  /** The same, with an encryptor that outlives this process. */
+  public DataPlaneConfig detachedAt(Path folder) {
+    return new DataPlaneConfig(
+        driver,
+        local,
+        espUdpPort,
+        vxlanPort,
+        tuning,
+        advertised,
+        Optional.of(folder.toAbsolutePath()));
+  }
+
+  EncryptorSettings encryptor() {
+    return new EncryptorSettings(local, espUdpPort, vxlanPort, tuning);
   }
 
   private static void checkPort(String name, int port) {

@@ -1,6 +1,7 @@
 package io.weft.vxlan.driver;
 
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.VxlanSettings;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.RuleWriter;
@@ -22,7 +23,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * chain input  { udp dport P ipsec in reqid WEFT accept;  udp dport P drop }
- * chain output { udp dport P ipsec out reqid WEFT accept; udp dport P drop;
+ * chain early  { ipsec in reqid WEFT "with options" drop }
+ * chain forward { udp dport P drop }
+ * chain output { udp dport P sport 0-1023 ipsec out reqid WEFT accept; udp dport P drop;
  *                oif lo accept; "unreachable" that quotes udp dport P drop }
  * </pre>
  */
@@ -35,6 +38,8 @@ final class GuardTable {
   private static final Logger LOG = LoggerFactory.getLogger(GuardTable.class);
   private static final List<String> COUNTERS = List.of(CLEAR_IN, CLEAR_OUT, CLEAR_QUOTED);
   private static final String INPUT = "input";
+  private static final String EARLY = "early";
+  private static final String FORWARD = "forward";
   private static final String OUTPUT = "output";
   private static final int UDP = 17;
   private static final int LOOPBACK_INDEX = 1;
@@ -101,9 +106,20 @@ final class GuardTable {
     COUNTERS.forEach(change::counter);
     change.chain(INPUT, TableChange.INPUT, PRIORITY);
     change.chain(OUTPUT, TableChange.OUTPUT, PRIORITY);
+    change.chain(EARLY, TableChange.PREROUTING, PRIORITY);
+    change.chain(FORWARD, TableChange.FORWARD, PRIORITY);
+    // Anybody on the way can add options, which would hide the port from the rules about errors.
+    for (boolean ipv6 : List.of(false, true)) {
+      change.rule(EARLY).openedBy(Xfrm.REQUEST_ID).withOptions(ipv6).count(CLEAR_QUOTED).drop();
+    }
+    // The policies would seal what a stranger sends in this host's name, or a user from a socket.
+    frame(change, FORWARD).count(CLEAR_IN).drop();
     frame(change, INPUT).openedBy(Xfrm.REQUEST_ID).accept();
     frame(change, INPUT).count(CLEAR_IN).drop();
-    frame(change, OUTPUT).toBeSealedBy(Xfrm.REQUEST_ID).accept();
+    frame(change, OUTPUT)
+        .fromPortsUpTo(VxlanSettings.LAST_SOURCE_PORT)
+        .toBeSealedBy(Xfrm.REQUEST_ID)
+        .accept();
     frame(change, OUTPUT).count(CLEAR_OUT).drop();
     // The kernel tells itself by ICMP that a packet is too long.
     change.rule(OUTPUT).outBy(LOOPBACK_INDEX).accept();

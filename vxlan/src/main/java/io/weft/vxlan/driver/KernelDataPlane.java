@@ -13,6 +13,7 @@ import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.xfrm.LinuxXfrm;
+import io.weft.vxlan.xfrm.XfrmProbe;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
 import java.net.InetAddress;
@@ -37,6 +38,7 @@ final class KernelDataPlane implements DataPlane {
 
   private final DataPlaneConfig config;
   private final String why;
+  private final int processors;
   private final LinuxXfrm xfrm;
   private final XfrmReconciler associations;
   private final NetworkApplier networks;
@@ -62,7 +64,9 @@ final class KernelDataPlane implements DataPlane {
       LinuxXfrm xfrm,
       EncapsulationSocket encapsulation) {
     this.config = config;
-    this.why = why;
+    int wanted = config.tuning().sendersOn(Runtime.getRuntime().availableProcessors());
+    processors = wanted > 0 && XfrmProbe.knowsProcessors(xfrm, config.vxlanPort()) ? wanted : 0;
+    this.why = processors == 0 ? why : why + "; associations for " + processors + " processors";
     this.xfrm = xfrm;
     this.encapsulation = encapsulation;
     networks = new NetworkApplier(host, VxlanFactory.IN_PLACE, config.vxlanPort());
@@ -99,6 +103,7 @@ final class KernelDataPlane implements DataPlane {
     try {
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
       PortCheck.vxlanPort(host, config.vxlanPort(), Setting.VXLAN_PORT);
+      NetworkApplier.endEncryptors(host);
       EncapsulationSocket encapsulation =
           new EncapsulationSocket(config.local(), config.espUdpPort());
       try {
@@ -117,6 +122,10 @@ final class KernelDataPlane implements DataPlane {
   private static KernelDataPlane adopt(KernelDataPlane made, Kernel host) {
     try {
       made.xfrm.takeOverFormerPolicies();
+      if (made.xfrm.policies().stream().anyMatch(p -> p.udpPort() != made.config.vxlanPort())) {
+        // What they open for the former port would go back in clear, in ICMP errors.
+        made.associations.removeKeys();
+      }
       if (host.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
         made.associations.guard();
         made.table.guard();
@@ -138,6 +147,11 @@ final class KernelDataPlane implements DataPlane {
   @Override
   public String why() {
     return why;
+  }
+
+  @Override
+  public int processors() {
+    return processors;
   }
 
   @Override

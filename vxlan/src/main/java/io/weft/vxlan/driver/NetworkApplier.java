@@ -2,6 +2,7 @@ package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
@@ -52,10 +53,25 @@ final class NetworkApplier implements AutoCloseable {
 
   /** Deletes VXLAN devices of a former run, when they cannot be adopted. */
   void deleteVxlanDevices() {
+    deleteVxlanDevices(host);
+  }
+
+  private static void deleteVxlanDevices(Kernel host) {
     host.links().stream()
         .filter(link -> link.vxlan() != null)
         .filter(link -> DeviceNames.vniOfVxlan(link.name()).isPresent())
         .forEach(link -> host.change(new KernelChange.DeleteLink(link.name())));
+  }
+
+  /**
+   * Ends what the {@code user} driver of a former run left at work, and the devices that lead
+   * there.
+   */
+  static void endEncryptors(Kernel host) {
+    for (EncryptorProcess former : EncryptorProcess.all()) {
+      deleteVxlanDevices(host);
+      former.end();
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanSettings;
@@ -41,7 +42,8 @@ public final class PortCheck {
     for (UdpSocket socket : UdpSocket.all()) {
       if (socket.port() == port
           && (socket.wildcard() || socket.isOn(local))
-          && SocketHolder.all().stream().noneMatch(held -> held.socket().equals(socket))) {
+          && SocketHolder.all().stream().noneMatch(held -> held.socket().equals(socket))
+          && EncryptorProcess.all().stream().noneMatch(own -> holds(own.folder(), socket.link()))) {
         throw new PortTakenException(port, holder(socket), setting);
       }
     }

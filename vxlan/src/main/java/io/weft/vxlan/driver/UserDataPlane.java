@@ -5,6 +5,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.detached.DetachedEncryptor;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
@@ -14,9 +15,13 @@ import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanSpec;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.user.Encryptor;
+import io.weft.vxlan.user.Encryptor.PeerStats;
+import io.weft.vxlan.user.Tuning;
 import io.weft.vxlan.user.UserEncryptor;
-import io.weft.vxlan.user.UserEncryptor.PeerStats;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class UserDataPlane implements DataPlane {
   private final DataPlaneConfig config;
   private final String why;
-  private final UserEncryptor encryptor;
+  private final Encryptor encryptor;
   private final NetworkNamespace hostNamespace;
   private final Kernel inside;
   private final NetworkApplier networks;
@@ -45,9 +50,9 @@ final class UserDataPlane implements DataPlane {
   private volatile int mtu;
   private boolean closed;
 
-  private UserDataPlane(DataPlaneConfig config, String why, UserEncryptor encryptor, Kernel host) {
+  private UserDataPlane(DataPlaneConfig config, String why, Encryptor encryptor, Kernel host) {
     this.config = config;
-    this.why = why + "; AES-GCM by " + encryptor.cryptoName() + "; " + encryptor.offload();
+    this.why = why + "; " + encryptor.description();
     this.encryptor = encryptor;
     hostNamespace = NetworkNamespace.current();
     inside = LinuxKernel.open(encryptor.inside());
@@ -58,11 +63,20 @@ final class UserDataPlane implements DataPlane {
   static UserDataPlane open(DataPlaneConfig config, String why) {
     Kernel host = LinuxKernel.open();
     try {
+      Optional<Encryptor> atWork =
+          config.encryptorFolder().flatMap(at -> DetachedEncryptor.adopt(at, config.encryptor()));
+      if (atWork.isPresent()) { // it got its first tunnel only after all that follows here
+        return new UserDataPlane(config, why, atWork.get(), host);
+      }
+      // What may be refused comes before anything is taken away.
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
-      AeadProvider crypto =
-          DriverProbe.crypto(config); // may be refused: before anything is taken away
+      if (!config.tuning().crypto().equals(Tuning.FASTEST)) {
+        AeadProvider _ = DriverProbe.crypto(config);
+      }
+      UserEncryptor.requireDevices(config.local());
       SocketHolder.endAll();
-      UserEncryptor encryptor = encryptor(config, crypto);
+      NetworkApplier.endEncryptors(host);
+      Encryptor encryptor = encryptor(config);
       try {
         UserDataPlane made = new UserDataPlane(config, why, encryptor, host);
         NetworkApplier.deleteKeys(config);
@@ -80,10 +94,18 @@ final class UserDataPlane implements DataPlane {
     }
   }
 
-  private static UserEncryptor encryptor(DataPlaneConfig config, AeadProvider crypto) {
+  private static Encryptor encryptor(DataPlaneConfig config) {
+    Optional<Path> folder = config.encryptorFolder();
     try {
-      return UserEncryptor.open(
-          config.local(), config.espUdpPort(), config.vxlanPort(), crypto, config.tuning());
+      return folder.isPresent()
+          ? DetachedEncryptor.start(folder.get(), config.encryptor())
+          : UserEncryptor.open(config.encryptor(), DriverProbe.crypto(config));
+    } catch (IOException e) {
+      throw new DriverUnavailableException(
+          "the encryptor's process cannot begin: "
+              + e.getMessage()
+              + "; with 'esp.detached: false' the agent does without it",
+          e);
     } catch (LibcException e) {
       if (e.errno() == Errno.EADDRINUSE) {
         throw new PortTakenException(config.espUdpPort(), "another socket", Setting.ESP_UDP_PORT);
@@ -125,7 +147,7 @@ final class UserDataPlane implements DataPlane {
   public ApplyReport apply(DesiredState planned) {
     DesiredState desired = Setting.local(config, planned);
     // Keys first: when a device comes up, its peers can be heard and answered at once.
-    encryptor.publish(desired.tunnels());
+    encryptor.apply(desired);
     last = desired;
     mtu = innerMtu(networks.underlayMtu(config.local()));
     return networks.apply(desired).and(probes.apply(desired.tunnels()));
@@ -142,18 +164,19 @@ final class UserDataPlane implements DataPlane {
     if (desired == null) {
       return List.of();
     }
+    Encryptor.Report report = encryptor.report();
     return desired.tunnels().stream()
         .sorted(Comparator.comparing(DesiredTunnel::peer, AddressOrder.BY_OCTETS))
-        .map(tunnel -> stats(tunnel))
+        .map(tunnel -> stats(tunnel, report))
         .toList();
   }
 
-  private TunnelStats stats(DesiredTunnel tunnel) {
+  private TunnelStats stats(DesiredTunnel tunnel, Encryptor.Report report) {
     InetAddress peer = tunnel.peer();
     SecurityAssociation out = tunnel.outbound();
     List<SecurityAssociation> in = tunnel.inbound();
-    Optional<String> broken = encryptor.failure();
-    PeerStats counted = encryptor.stats(peer).orElse(new PeerStats(0, 0, 0, 0, 0, 0, null));
+    Optional<String> broken = Optional.ofNullable(report.failure());
+    PeerStats counted = report.peers().getOrDefault(peer, new PeerStats(0, 0, 0, 0, 0, 0, null));
     TunnelState state =
         broken.isPresent()
             ? TunnelState.DOWN
@@ -178,6 +201,7 @@ final class UserDataPlane implements DataPlane {
   public SortedMap<String, Long> drops() {
     SortedMap<String, Long> drops = new TreeMap<>();
     encryptor
+        .report()
         .drops()
         .forEach((cause, count) -> drops.put(cause.name().toLowerCase(Locale.ROOT), count));
     return drops;
@@ -185,7 +209,7 @@ final class UserDataPlane implements DataPlane {
 
   @Override
   public Optional<String> failure() {
-    return encryptor.failure();
+    return Optional.ofNullable(encryptor.report().failure());
   }
 
   @Override
@@ -199,8 +223,10 @@ final class UserDataPlane implements DataPlane {
       return;
     }
     closed = true;
-    // Not left to the kernel, which takes a namespace down only some time later.
-    networks.deleteVxlanDevices();
+    if (!encryptor.goesOnAlone()) {
+      // Not left to the kernel, which takes a namespace down only some time later.
+      networks.deleteVxlanDevices();
+    }
     probes.close();
     encryptor.close();
     inside.close();

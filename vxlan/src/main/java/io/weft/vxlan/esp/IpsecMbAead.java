@@ -19,11 +19,12 @@ import java.util.Optional;
 
 /**
  * AES-256-GCM of Intel's multi-buffer library (intel-ipsec-mb.h), by its direct functions: one call
- * a packet. With VAES and AVX-512 several times faster than OpenSSL 3.0.
+ * a packet. With VAES several times faster than OpenSSL 3.0.
  */
 @SuppressWarnings("restricted")
 final class IpsecMbAead implements Aead {
-  private static final String LIBRARY = "libIPSec_MB.so.1";
+  /** Newest first; the second version has brought VAES without AVX-512. */
+  private static final List<String> LIBRARIES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
   /**
    * The library's functions that end alike, and the CPU features without which they would fault.
@@ -36,6 +37,7 @@ final class IpsecMbAead implements Aead {
           new Variant(
               "vaes_avx512",
               List.of("vaes", "vpclmulqdq", "avx512f", "avx512bw", "avx512vl", "avx512dq")),
+          new Variant("vaes_avx2", List.of("vaes", "vpclmulqdq", "avx2", "bmi2")),
           new Variant("avx_gen4", List.of("aes", "pclmulqdq", "avx2", "bmi2")));
 
   /** At least {@code sizeof(struct gcm_key_data)} and {@code gcm_context_data}; 64-byte aligned. */
@@ -46,7 +48,8 @@ final class IpsecMbAead implements Aead {
 
   /** Constants for the compiler's sake; where the library is missing, the first use fails. */
   private static final class Library {
-    private static final SymbolLookup SYMBOLS = SymbolLookup.libraryLookup(LIBRARY, Arena.global());
+    private static final SymbolLookup SYMBOLS =
+        LIBRARIES.stream().flatMap(name -> open(name).stream()).findFirst().orElseThrow();
     static final String SUFFIX = variant().orElseThrow().suffix();
     private static final FunctionDescriptor ONE =
         FunctionDescriptor.ofVoid(
@@ -57,13 +60,26 @@ final class IpsecMbAead implements Aead {
     static final MethodHandle SEAL = handle("aes_gcm_enc_256_", ONE);
     static final MethodHandle OPEN = handle("aes_gcm_dec_256_", ONE);
 
+    private static Optional<SymbolLookup> open(String name) {
+      try {
+        return Optional.of(SymbolLookup.libraryLookup(name, Arena.global()));
+      } catch (IllegalArgumentException missing) {
+        return Optional.empty();
+      }
+    }
+
+    private static boolean isUsable(Variant variant, List<String> cpu) {
+      return cpu.containsAll(variant.flags())
+          && SYMBOLS.find("aes_gcm_pre_256_" + variant.suffix()).isPresent();
+    }
+
     private static Optional<Variant> variant() {
       try (var lines = Files.lines(Path.of("/proc/cpuinfo"))) {
         return lines
             .filter(line -> line.startsWith("flags"))
             .findFirst()
             .map(line -> List.of(line.split("\\s+", -1)))
-            .flatMap(cpu -> VARIANTS.stream().filter(v -> cpu.containsAll(v.flags())).findFirst());
+            .flatMap(cpu -> VARIANTS.stream().filter(v -> isUsable(v, cpu)).findFirst());
       } catch (IOException e) {
         return Optional.empty();
       }

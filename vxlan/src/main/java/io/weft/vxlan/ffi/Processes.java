@@ -35,6 +35,7 @@ public final class Processes {
           "syscall", FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT), 1);
   private static final MethodHandle PTHREAD_SIGMASK =
       handle("pthread_sigmask", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
+  private static final MethodHandle SETSID = handle("setsid", FunctionDescriptor.of(JAVA_INT));
   private static final MethodHandle UMASK =
       handle("umask", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
@@ -79,6 +80,11 @@ public final class Processes {
           MemorySegment lowest = memory.allocateFrom(JAVA_INT, 1);
           return (int) SCHED_SETSCHEDULER.invokeExact(state, 0, ROUND_ROBIN, lowest);
         });
+  }
+
+  /** setsid(2); nothing happens to a process that leads a group already. */
+  public static void leaveSession() {
+    int _ = Downcall.call((state, memory) -> (int) SETSID.invokeExact(state));
   }
 
   /** setns(2) for the calling thread only. */

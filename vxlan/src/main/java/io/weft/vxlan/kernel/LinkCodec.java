@@ -1,6 +1,8 @@
 package io.weft.vxlan.kernel;
 
 import static io.weft.vxlan.kernel.Rtnetlink.*;
+import static io.weft.vxlan.kernel.Rtnetlink.IFLA_GSO_MAX_SIZE;
+import static io.weft.vxlan.kernel.Rtnetlink.IFLA_VXLAN_PORT_RANGE;
 
 import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.netlink.Attributes;
@@ -10,6 +12,8 @@ import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +22,13 @@ final class LinkCodec {
 
   private static final int ACKED = Netlink.ACK;
   private static final int CREATED = Netlink.ACK | Netlink.CREATE | Netlink.EXCLUSIVE;
+
+  /** {@code struct ifla_vxlan_port_range}. */
+  private static final byte[] SOURCE_PORTS =
+      ByteBuffer.allocate(4)
+          .putShort((short) VxlanSettings.FIRST_SOURCE_PORT)
+          .putShort((short) VxlanSettings.LAST_SOURCE_PORT)
+          .array();
 
   private LinkCodec() {}
 
@@ -80,6 +91,7 @@ final class LinkCodec {
     message.attributeU8(IFLA_VXLAN_LEARNING, 0);
     message.attributeU8(IFLA_VXLAN_PROXY, 1);
     message.attributeBe16(IFLA_VXLAN_PORT, spec.port());
+    message.attribute(IFLA_VXLAN_PORT_RANGE, SOURCE_PORTS);
     message.attributeU8(IFLA_VXLAN_UDP_CSUM, 0);
     message.attributeU8(IFLA_VXLAN_UDP_ZERO_CSUM6_TX, 1);
     message.attributeU8(IFLA_VXLAN_UDP_ZERO_CSUM6_RX, 1);
@@ -101,6 +113,9 @@ final class LinkCodec {
     MacAddress mac = spec.peerMac();
     if (mac != null) {
       message.attribute(IFLA_ADDRESS, mac.octets());
+    }
+    if (spec.peerGsoBytes() > 0) {
+      message.attributeU32(IFLA_GSO_MAX_SIZE, spec.peerGsoBytes());
     }
     if (spec.peerNamespaceFd() != VethSpec.SAME_NAMESPACE) {
       message.attributeU32(IFLA_NET_NS_FD, spec.peerNamespaceFd());
@@ -209,7 +224,8 @@ final class LinkCodec {
         data.be16(IFLA_VXLAN_PORT, 0),
         data.u8(IFLA_VXLAN_LEARNING, 0) != 0,
         data.u8(IFLA_VXLAN_PROXY, 0) != 0,
-        data.u8(IFLA_VXLAN_DF, 0) == VXLAN_DF_SET);
+        data.u8(IFLA_VXLAN_DF, 0) == VXLAN_DF_SET,
+        Arrays.equals(data.octets(IFLA_VXLAN_PORT_RANGE), SOURCE_PORTS));
   }
 
   private static BridgeSettings bridge(Attributes data) {

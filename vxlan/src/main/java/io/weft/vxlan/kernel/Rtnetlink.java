@@ -46,6 +46,7 @@ final class Rtnetlink {
   static final int IFLA_LINKINFO = 18;
   static final int IFLA_IFALIAS = 20;
   static final int IFLA_AF_SPEC = 26;
+  static final int IFLA_GSO_MAX_SIZE = 41;
   static final int IFLA_NET_NS_FD = 28;
   static final int IFLA_INFO_KIND = 1;
   static final int IFLA_INFO_DATA = 2;
@@ -63,6 +64,7 @@ final class Rtnetlink {
   static final int IFLA_VXLAN_ID = 1;
   static final int IFLA_VXLAN_LOCAL = 4;
   static final int IFLA_VXLAN_LEARNING = 7;
+  static final int IFLA_VXLAN_PORT_RANGE = 10;
   static final int IFLA_VXLAN_PROXY = 11;
   static final int IFLA_VXLAN_PORT = 15;
   static final int IFLA_VXLAN_GROUP6 = 16;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerName the far end
  * @param peerMac its Ethernet address; null for a random one
  * @param peerNamespaceFd open file descriptor of the far end's namespace; -1 for this one
+ * @param peerGsoBytes the longest super-frame that TCP makes for the peer; 0: the kernel's own
  */
 public record VethSpec(
     String name,
@@ -19,8 +20,20 @@ public record VethSpec(
     int mtu,
     String peerName,
     @Nullable MacAddress peerMac,
-    int peerNamespaceFd) {
+    int peerNamespaceFd,
+    int peerGsoBytes) {
 
   /** The far end stays in this namespace. */
   public static final int SAME_NAMESPACE = -1;
+
+  /** With the kernel's own size of super-frames. */
+  public VethSpec(
+      String name,
+      String alias,
+      int mtu,
+      String peerName,
+      @Nullable MacAddress peerMac,
+      int peerNamespaceFd) {
+    this(name, alias, mtu, peerName, peerMac, peerNamespaceFd, 0);
+  }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param learning whether it learns addresses from frames
  * @param proxy whether it answers ARP and neighbour solicitations from its neighbour table
  * @param dontFragment whether outer IPv4 headers have DF set
+ * @param lowPorts whether it sends only from ports up to {@link #LAST_SOURCE_PORT}
  */
 public record VxlanSettings(
     int vni,
@@ -19,4 +20,13 @@ public record VxlanSettings(
     int port,
     boolean learning,
     boolean proxy,
-    boolean dontFragment) {}
+    boolean dontFragment,
+    boolean lowPorts) {
+
+  /**
+   * No ordinary user's socket has such a port: by it a device's frames are told from forged ones.
+   */
+  public static final int LAST_SOURCE_PORT = 1023;
+
+  static final int FIRST_SOURCE_PORT = 768;
+}

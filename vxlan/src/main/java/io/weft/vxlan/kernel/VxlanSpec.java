@@ -25,6 +25,6 @@ public record VxlanSpec(
 
   /** What the kernel must report of a device made from this, or it has to be made anew. */
   public VxlanSettings settings() {
-    return new VxlanSettings(vni, local, port, false, true, dontFragment);
+    return new VxlanSettings(vni, local, port, false, true, dontFragment, true);
   }
 }

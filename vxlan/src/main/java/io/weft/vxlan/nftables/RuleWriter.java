@@ -100,6 +100,18 @@ public final class RuleWriter {
         .compare(CMP_LTE, port(last));
   }
 
+  /** Its TCP or UDP source port is this or a lower one. */
+  public RuleWriter fromPortsUpTo(int last) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_LTE, port(last));
+  }
+
+  /** It has IPv4 options, or between its IPv6 header and UDP there is another. */
+  public RuleWriter withOptions(boolean ipv6) {
+    return family(ipv6)
+        .numbers("payload", REG, NETWORK_HEADER, ipv6 ? 6 : 0, 1)
+        .compare(CMP_NEQ, octet(ipv6 ? UDP : 0x45));
+  }
+
   /** Its ICMP type is this. */
   public RuleWriter icmpType(int type) {
     return numbers("payload", REG, TRANSPORT_HEADER, 0, 1).compare(CMP_EQ, octet(type));

@@ -44,7 +44,7 @@ public final class ModelXfrm implements Xfrm {
       }
     }
     associations.add(
-        new SaState(sa.source(), sa.destination(), spi, sa.encapsulation(), 0, 0, 0, 0));
+        new SaState(sa.source(), sa.destination(), spi, sa.encapsulation(), 0, 0, 0, 0, false));
     associations.sort(SaState.ORDER);
   }
 

@@ -25,6 +25,12 @@ final class Checksum {
     }
     int i = count * Long.BYTES;
     long rest = 0;
+    if (i < length && count > 0) { // the last eight bytes, without those that have been added
+      long last = data.get(WORDS, at + length - Long.BYTES);
+      int added = (i + Long.BYTES - length) * Byte.SIZE;
+      rest = SWAPPED ? last >>> added : last << added;
+      i = length;
+    }
     for (int shift = 0; i < length; i++, shift += 8) {
       long octet = Byte.toUnsignedLong(data.get(ValueLayout.JAVA_BYTE, at + i));
       rest |= SWAPPED ? octet << shift : octet << (56 - shift);
@@ -40,6 +46,14 @@ final class Checksum {
       sum += Integer.toUnsignedLong(Packets.u32(data, at + i));
     }
     return fold(sum);
+  }
+
+  /** The same for an IPv4 header without options, for which even a loop does not pay. */
+  static int ofPlainIpv4(MemorySegment data, long at) {
+    return fold(
+        halves(data.get(Packets.NET64, at))
+            + halves(data.get(Packets.NET64, at + 8))
+            + Integer.toUnsignedLong(Packets.u32(data, at + 16)));
   }
 
   private static long halves(long value) {

@@ -45,18 +45,15 @@ final class EncryptorLoop {
   /** How many frames one direction may take before the other gets its turn. */
   private static final int BURST = 16;
 
-  /** After so long without a pause a thread that comes before all others ... */
-  private static final long STINT_NANOS = 1_000_000;
-
-  /** ... lets them have its processor for this time. */
-  private static final long BREAK_NANOS = 100_000;
-
   private static final int BUFFER_BYTES = 68 * 1024;
 
   /** Where a frame's header is read to: in the middle of nothing, as headers only get shorter. */
   private static final int READ_AT = 64;
 
   private static final int FRAME_AT = READ_AT + VnetHeader.BYTES;
+
+  /** {@code revents} of the second {@code struct pollfd}. */
+  private static final int SOCKET_EVENTS_AT = 8 + 6;
 
   private final int tap;
   private final int socket;
@@ -66,7 +63,6 @@ final class EncryptorLoop {
   private final MemorySegment out;
   private final MemorySegment outRead;
   private final MemorySegment polled;
-  private final MemorySegment woken;
   private final Drops drops = new Drops();
   private final SendBatch batch;
   private final Segmenter segmenter;
@@ -74,6 +70,7 @@ final class EncryptorLoop {
   private final Coalescer coalescer;
   private volatile TunnelTable table = TunnelTable.empty();
   private volatile boolean stopping;
+  private long movedBytes;
 
   /**
    * Takes descriptors, owns none of them; the arena must outlive the loop.
@@ -96,7 +93,6 @@ final class EncryptorLoop {
     out = arena.allocate(BUFFER_BYTES, 64);
     outRead = out.asSlice(READ_AT);
     polled = arena.allocate(3 * 8L, 8);
-    woken = arena.allocate(8, 8);
     batch = new SendBatch(arena, socket, offloads != Offloads.NONE, drops);
     segmenter = new Segmenter(arena, batch);
     receiver = new Receiver(arena, socket);
@@ -127,33 +123,34 @@ final class EncryptorLoop {
       polled.set(JAVA_INT, 8L * i, descriptors[i]);
       polled.set(JAVA_SHORT, 8L * i + 4, (short) Descriptors.POLLIN);
     }
-    long begunNanos = System.nanoTime();
+    Pace pace = new Pace(System.nanoTime());
     while (!stopping) {
-      if (first && System.nanoTime() - begunNanos > STINT_NANOS) {
-        LockSupport.parkNanos(BREAK_NANOS);
-        begunNanos = System.nanoTime();
+      long restNanos = System.nanoTime();
+      long breakNanos = first ? pace.breakDue(restNanos) : 0;
+      if (breakNanos > 0) {
+        LockSupport.parkNanos(breakNanos);
       }
-      if (!turn()) {
-        long restNanos = System.nanoTime();
-        int ready = Descriptors.tryPoll(polled, descriptors.length, -1);
-        if (ready < 0 && ready != -Errno.EINTR) {
-          throw new IllegalStateException("poll: " + Errno.name(-ready));
-        }
-        if (polled.get(JAVA_SHORT, 2 * 8L + 6) != 0) {
-          long _ = Descriptors.tryRead(wake, woken, 8);
-        }
-        // Where something waits all the time it has not rested, however often it asked.
-        long now = System.nanoTime();
-        begunNanos = Math.min(now, begunNanos + (now - restNanos) * (STINT_NANOS / BREAK_NANOS));
+      int timeout = first && pace.isStreaming(restNanos) ? 0 : -1;
+      int ready = Descriptors.tryPoll(polled, descriptors.length, timeout);
+      if (ready == 0) {
+        LockSupport.parkNanos(Pace.BREAK_NANOS);
+      } else if (ready < 0 && ready != -Errno.EINTR) {
+        throw new IllegalStateException("poll: " + Errno.name(-ready));
       }
+      long nowNanos = System.nanoTime();
+      pace.rested(restNanos, nowNanos);
+      movedBytes = 0;
+      // The TAP is read in any case: what has just been written to it is often answered by now.
+      boolean onlyTap = ready > 0 && polled.get(JAVA_SHORT, SOCKET_EVENTS_AT) == 0;
+      boolean _ = onlyTap ? fromTap(table) : turn();
+      pace.moved(movedBytes, nowNanos);
     }
   }
 
   /** Passes on some of what waits on both sides, if anything does. */
   boolean turn() {
-    TunnelTable now = table;
-    boolean moved = fromSocket(now);
-    moved |= fromTap(now);
+    boolean moved = fromSocket();
+    moved |= fromTap(table);
     return moved;
   }
 
@@ -168,6 +165,7 @@ final class EncryptorLoop {
         throw new IllegalStateException(
             "the encryptor's device is gone: " + Errno.name((int) -read));
       }
+      movedBytes += read;
       outgoing(now, READ_AT + read);
     }
     batch.flush();
@@ -246,7 +244,7 @@ final class EncryptorLoop {
     return true;
   }
 
-  private boolean fromSocket(TunnelTable now) {
+  private boolean fromSocket() {
     int taken = 0;
     while (taken < BURST) {
       int messages = receiver.receive();
@@ -257,6 +255,7 @@ final class EncryptorLoop {
         // Anything else is about a packet of the past (ICMP errors): poll says when there is more.
         break;
       }
+      TunnelTable now = table; // only now: they may be under a key that is newer than this turn
       for (int i = 0; i < messages; i++) {
         incoming(now, i);
       }
@@ -272,6 +271,7 @@ final class EncryptorLoop {
   private void incoming(TunnelTable now, int message) {
     MemorySegment in = receiver.buffer(message);
     int length = receiver.length(message);
+    movedBytes += length;
     int size = Math.max(1, receiver.size(message));
     for (int at = 0; at < length; at += size) {
       datagram(now, message, in, at, Math.min(size, length - at));

@@ -1,19 +1,16 @@
 package io.weft.vxlan.user;
 
 import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.Processes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A TAP, a socket, and the thread that runs an {@link EncryptorLoop} between them. */
 final class EncryptorQueue implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(EncryptorQueue.class);
 
   private final TapDevice tap;
   private final EspSocket socket;
@@ -22,6 +19,7 @@ final class EncryptorQueue implements AutoCloseable {
   private final Arena arena = Arena.ofShared();
   private final Offloads offloads;
   private final EncryptorLoop loop;
+  private final CompletableFuture<Boolean> refusedToGoFirst = new CompletableFuture<>();
   private @Nullable Thread thread;
   private volatile @Nullable String failure;
 
@@ -44,27 +42,22 @@ final class EncryptorQueue implements AutoCloseable {
 
   private void work(boolean mayGoFirst) {
     try {
-      loop.run(mayGoFirst && comesFirst());
+      // Packets of others wait while this thread does, and beside full traffic it would wait for
+      // some milliseconds each time.
+      boolean first = mayGoFirst && Processes.tryRealTime() >= 0;
+      refusedToGoFirst.complete(mayGoFirst && !first);
+      loop.run(first);
     } catch (RuntimeException | Error e) {
       // Fail closed: without this thread nothing goes in or out.
-      failure = "the encryptor has stopped: " + e.getMessage();
-      LOG.error("The encryptor has stopped; no overlay frame goes to or comes from its peers", e);
+      StackTraceElement[] stack = e.getStackTrace();
+      failure = "the encryptor has stopped: " + e + (stack.length == 0 ? "" : " at " + stack[0]);
+      refusedToGoFirst.complete(false);
     }
   }
 
-  /**
-   * Packets of others wait while this thread does, and beside full traffic it would wait for some
-   * milliseconds each time.
-   */
-  private static boolean comesFirst() {
-    int refused = Processes.tryRealTime();
-    if (refused < 0) {
-      LOG.info(
-          "The encryptor waits for its turn like any other thread ({}): beside full traffic answers"
-              + " take longer. CAP_SYS_NICE, or a limit of RTPRIO of 1, lets it go first",
-          Errno.name(-refused));
-    }
-    return refused >= 0;
+  /** Whether the thread, which has been started, was refused a place before other threads. */
+  boolean hasToWait() {
+    return refusedToGoFirst.join();
   }
 
   EncryptorLoop loop() {

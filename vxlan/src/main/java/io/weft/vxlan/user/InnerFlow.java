@@ -18,6 +18,10 @@ import static io.weft.vxlan.user.Packets.u32;
 import static io.weft.vxlan.user.Packets.u8;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * What a packet must have in common with the one before it, so that both can go up as one. Stricter
@@ -33,6 +37,15 @@ final class InnerFlow {
   private static final int ACK = 0x10;
   private static final int PSH = 0x08;
   private static final int RIGHT = 0xffff;
+  private static final ValueLayout.OfLong WORD =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  /** Up to the end of TCP's longest header behind IPv6. */
+  private static final int MOST_WORDS = (IP + IPV6_BYTES + 60) / Long.BYTES + 1;
+
+  private static final long[][] FIXED_BITS = {
+    fixedBits(false, false), fixedBits(false, true), fixedBits(true, false), fixedBits(true, true)
+  };
 
   private boolean six;
   private boolean tcp;
@@ -86,7 +99,7 @@ final class InnerFlow {
         : u8(buffer, ip) == 0x45
             && u16(buffer, ip + 2) == length
             && (u16(buffer, ip + 6) & IPV4_FRAGMENT_BITS) == 0
-            && Checksum.ofHeader(buffer, ip, IPV4_BYTES) == RIGHT;
+            && Checksum.ofPlainIpv4(buffer, ip) == RIGHT;
   }
 
   private boolean plainTransport(MemorySegment buffer, long header, int length) {
@@ -97,8 +110,9 @@ final class InnerFlow {
 
   private boolean checksumIsRight(MemorySegment buffer, long at, int length) {
     int bytes = length - transport;
-    int pseudo = Checksum.pseudo(buffer, at + IP, six, tcp ? TCP : UDP, bytes);
-    return Checksum.fold((long) pseudo + Checksum.sum(buffer, at + transport, bytes)) == RIGHT;
+    int addresses = six ? 32 : 8; // of the pseudo-header: they stand right before the transport
+    long sum = Checksum.sum(buffer, at + transport - addresses, addresses + bytes);
+    return Checksum.fold(sum + (tcp ? TCP : UDP) + bytes) == RIGHT;
   }
 
   /**
@@ -124,42 +138,44 @@ final class InnerFlow {
     return true;
   }
 
-  /** All that must not differ, by the fields' places. */
-  private boolean sameHeaders(MemorySegment buffer, long a, long b) {
-    // Outer ports; VXLAN and Ethernet up to the IP header.
-    boolean same = same(buffer, a, b, 0, 4) && same(buffer, a, b, UDP_BYTES, IP);
+  /**
+   * By words from the outer UDP header on, the bits that must be the same in all packets of a flow:
+   * all but lengths, checksums, IPv4's identification, TCP's sequence number and PSH.
+   */
+  private static long[] fixedBits(boolean six, boolean tcp) {
+    byte[] bits = new byte[MOST_WORDS * Long.BYTES];
+    Arrays.fill(bits, (byte) -1);
+    ByteBuffer fields = ByteBuffer.wrap(bits).order(ByteOrder.LITTLE_ENDIAN).putInt(4, 0);
     if (six) {
-      same = same && same(buffer, a, b, IP, IP + 4) && same(buffer, a, b, IP + 6, transport);
+      fields.putShort(IP + 4, (short) 0);
     } else {
-      same =
-          same
-              && same(buffer, a, b, IP, IP + 2)
-              && same(buffer, a, b, IP + 6, IP + 10)
-              && same(buffer, a, b, IP + 12, transport);
+      fields.putInt(IP + 2, 0).putShort(IP + 10, (short) 0);
     }
-    if (!same || !same(buffer, a, b, transport, transport + 4)) {
-      return false;
+    int transport = IP + (six ? IPV6_BYTES : IPV4_BYTES);
+    fields.putInt(transport + 4, 0);
+    if (tcp) {
+      fields.put(transport + 13, (byte) ~PSH).putShort(transport + TCP_CHECKSUM_AT, (short) 0);
     }
-    // Acknowledgement and offset; window; urgent pointer and options. Flags are looked at apart.
-    return !tcp
-        || (same(buffer, a, b, transport + 8, transport + 13)
-            && same(buffer, a, b, transport + 14, transport + TCP_CHECKSUM_AT)
-            && same(buffer, a, b, transport + TCP_CHECKSUM_AT + 2, headerBytes));
+    long[] words = new long[MOST_WORDS];
+    fields.asLongBuffer().get(words);
+    return words;
   }
 
-  /** By whole words, so it reads up to seven bytes behind {@code to}, which do not count. */
-  private static boolean same(MemorySegment buffer, long a, long b, int from, int to) {
-    long different = 0;
-    int at = from;
-    for (; to - at > Long.BYTES; at += Long.BYTES) {
-      different |= difference(buffer, a + at, b + at);
+  /** Headers never end with a word, so it reads some bytes behind them, which do not count. */
+  private boolean sameHeaders(MemorySegment buffer, long a, long b) {
+    long[] fixed = FIXED_BITS[(six ? 2 : 0) + (tcp ? 1 : 0)];
+    int last = headerBytes / Long.BYTES;
+    long different =
+        (difference(buffer, a, b, last) & fixed[last])
+            << (Long.SIZE - headerBytes % Long.BYTES * Byte.SIZE);
+    for (int word = 0; word < last; word++) {
+      different |= difference(buffer, a, b, word) & fixed[word];
     }
-    int behindBits = (at + Long.BYTES - to) * Byte.SIZE;
-    return (different | (difference(buffer, a + at, b + at) >>> behindBits)) == 0;
+    return different == 0;
   }
 
-  private static long difference(MemorySegment buffer, long a, long b) {
-    return buffer.get(Packets.NET64, a) ^ buffer.get(Packets.NET64, b);
+  private static long difference(MemorySegment buffer, long a, long b, long word) {
+    return buffer.get(WORD, a + word * Long.BYTES) ^ buffer.get(WORD, b + word * Long.BYTES);
   }
 
   /** Whether nothing may follow: the sender pushed, or the segment was a shorter one. */

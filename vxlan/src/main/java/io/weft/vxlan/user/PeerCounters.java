@@ -17,4 +17,15 @@ final class PeerCounters {
   static void add(AtomicLong counter, long amount) {
     counter.setOpaque(counter.getPlain() + amount);
   }
+
+  Encryptor.PeerStats read() {
+    return new Encryptor.PeerStats(
+        txPackets.get(),
+        rxPackets.get(),
+        txBytes.get(),
+        rxBytes.get(),
+        replayDrops.get(),
+        authDrops.get(),
+        lastError);
+  }
 }

@@ -13,8 +13,8 @@ import java.lang.foreign.MemorySegment;
  * in a row from one sender and have one length (UDP_GRO, udp(7)); only the last may be shorter.
  */
 final class Receiver {
-  /** How many the kernel hands over at once. */
-  static final int MESSAGES = 8;
+  /** How many the kernel hands over at once; more would not stay in the processor's cache. */
+  static final int MESSAGES = 4;
 
   private static final int BUFFER_BYTES = 65_536;
 

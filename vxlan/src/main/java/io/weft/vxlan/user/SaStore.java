@@ -66,9 +66,16 @@ final class SaStore {
     };
   }
 
-  /** The counters of a peer of the last table; null for another. */
-  synchronized @Nullable PeerCounters counters(InetAddress peer) {
-    return peers.get(peer);
+  /** Of the peers of the last tables. */
+  synchronized Map<InetAddress, Encryptor.PeerStats> stats() {
+    Map<InetAddress, Encryptor.PeerStats> all = new HashMap<>();
+    peers.forEach((peer, counted) -> all.put(peer, counted.read()));
+    return all;
+  }
+
+  synchronized boolean hasReceived(int spi) {
+    Owned<InboundSa> known = inbound.get(spi);
+    return known != null && known.sa().packets() > 0;
   }
 
   /**

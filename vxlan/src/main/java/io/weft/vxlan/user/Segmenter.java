@@ -130,49 +130,59 @@ final class Segmenter {
       TunnelTable.Path path,
       OutboundSa sa) {
     int count = (payloadBytes + size - 1) / size;
-    int addresses = Checksum.pseudo(headers, cut.ip, cut.six, cut.protocol(), 0);
     int sequence = cut.tcp ? headers.get(NET32, cut.transport + 4) : 0;
     int flags = cut.tcp ? u8(headers, cut.transport + 13) : 0;
     int id = cut.six ? 0 : u16(headers, cut.ip + 4);
+    clearWhatDiffers();
+    // What all segments have in common is summed once.
+    int transportBytes = cut.headerBytes - cut.transport;
+    long common = Checksum.pseudo(headers, cut.ip, cut.six, cut.protocol(), transportBytes);
+    common += Checksum.ofHeader(headers, cut.transport, transportBytes);
+    int ipSum = cut.six ? 0 : Checksum.ofHeader(headers, cut.ip, (u8(headers, cut.ip) & 0xf) * 4);
     for (int i = 0; i < count; i++) {
       int offset = i * size;
       int bytes = Math.min(size, payloadBytes - offset);
-      network(bytes, id + i);
-      if (cut.tcp) {
-        put32(headers, cut.transport + 4, sequence + offset);
-        int inside = i < count - 1 ? flags & ~FIN_PSH : flags;
-        put8(headers, cut.transport + 13, i > 0 ? inside & ~CWR : inside);
-      } else {
-        put16(headers, cut.transport + 4, UDP_BYTES + bytes);
-      }
-      put16(headers, cut.checksumAt(), 0);
-      // Outer UDP: its length as if it were alone; VXLAN sends no checksum over it.
-      put16(headers, 4, cut.headerBytes + bytes);
-      put16(headers, 6, 0);
       long at = udp + offset;
       MemorySegment.copy(headers, 0, buffer, at, cut.headerBytes);
-      int transportBytes = cut.headerBytes - cut.transport + bytes;
-      int sum =
-          Checksum.fold(
-              (long) addresses
-                  + transportBytes
-                  + Checksum.sum(buffer, at + cut.transport, transportBytes));
-      int checksum = ~sum & 0xffff;
+      put16(buffer, at + 4, cut.headerBytes + bytes); // outer UDP, as if it were alone
+      network(buffer, at + cut.ip, bytes, (id + i) & 0xffff, ipSum);
+      long sum = common + bytes;
+      if (cut.tcp) {
+        int own = flags & ~(i < count - 1 ? FIN_PSH : 0) & ~(i > 0 ? CWR : 0);
+        put32(buffer, at + cut.transport + 4, sequence + offset);
+        put8(buffer, at + cut.transport + 13, own);
+        sum += Integer.toUnsignedLong(sequence + offset) + own;
+      } else {
+        put16(buffer, at + cut.transport + 4, UDP_BYTES + bytes);
+        sum += UDP_BYTES + bytes;
+      }
+      int checksum =
+          ~Checksum.fold(sum + Checksum.sum(buffer, at + cut.headerBytes, bytes)) & 0xffff;
       put16(buffer, at + cut.checksumAt(), checksum == 0 && !cut.tcp ? 0xffff : checksum);
       batch.add(path, sa, buffer, at, cut.headerBytes + bytes);
     }
   }
 
-  private void network(int bytes, int id) {
+  private void clearWhatDiffers() {
+    put16(headers, 6, 0); // VXLAN sends no checksum
+    if (!cut.six) {
+      put32(headers, cut.ip + 2, 0); // length and identification
+      put16(headers, cut.ip + 10, 0);
+    }
+    put32(headers, cut.transport + 4, 0); // TCP's sequence number; UDP's length and checksum
+    if (cut.tcp) {
+      put8(headers, cut.transport + 13, 0);
+      put16(headers, cut.checksumAt(), 0);
+    }
+  }
+
+  private void network(MemorySegment buffer, long ip, int bytes, int id, int commonSum) {
     int length = cut.headerBytes - cut.ip + bytes;
     if (cut.six) {
-      put16(headers, cut.ip + 4, length - IPV6_BYTES);
+      put16(buffer, ip + 4, length - IPV6_BYTES);
     } else {
-      put16(headers, cut.ip + 2, length);
-      put16(headers, cut.ip + 4, id);
-      put16(headers, cut.ip + 10, 0);
-      int headerBytes = (u8(headers, cut.ip) & 0xf) * 4;
-      put16(headers, cut.ip + 10, ~Checksum.ofHeader(headers, cut.ip, headerBytes));
+      put32(buffer, ip + 2, length << 16 | id);
+      put16(buffer, ip + 10, ~Checksum.fold((long) commonSum + length + id));
     }
   }
 }

@@ -24,4 +24,10 @@ public record Tuning(String crypto, Offloads offloads, int queues) {
   int queuesOn(int processors) {
     return queues > 0 ? queues : Math.clamp(processors / 2, 1, MOST_QUEUES_BY_DEFAULT);
   }
+
+  /** How many of so many processors the kernel is to give associations of their own. */
+  public int sendersOn(int processors) {
+    int senders = Math.min(processors, queues > 0 ? queues : MOST_QUEUES_BY_DEFAULT);
+    return senders > 1 ? senders : 0;
+  }
 }

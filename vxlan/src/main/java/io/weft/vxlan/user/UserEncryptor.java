@@ -1,5 +1,6 @@
 package io.weft.vxlan.user;
 
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -23,18 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code publish} is for one thread at a time, the readers for any.
  */
-public final class UserEncryptor implements AutoCloseable {
-
-  /** What went to and came from one peer, through all its keys. Bytes are of ESP packets. */
-  public record PeerStats(
-      long txPackets,
-      long rxPackets,
-      long txBytes,
-      long rxBytes,
-      long replayDrops,
-      long authDrops,
-      @Nullable String lastError) {}
-
+public final class UserEncryptor implements Encryptor {
   private final NetworkNamespace inside;
   private final List<EncryptorQueue> queues;
   private final PeerRoutes routes;
@@ -61,15 +51,13 @@ public final class UserEncryptor implements AutoCloseable {
    * Makes the private namespace, its devices and the sockets, the latter in the calling thread's
    * namespace; starts the threads. Nothing passes before the first {@link #publish}.
    *
-   * @param local the host's underlay address, which is also the VTEP's
-   * @param espPort UDP port of the socket
-   * @param vxlanPort UDP port of the VXLAN devices; nothing else is let through
    * @param crypto what {@link CryptoLadder} has made of the tuning
    * @throws io.weft.vxlan.ffi.MissingCapabilityException when the process may not
    * @throws io.weft.vxlan.ffi.LibcException when the socket cannot be had
    */
-  public static UserEncryptor open(
-      InetAddress local, int espPort, int vxlanPort, AeadProvider crypto, Tuning tuning) {
+  public static UserEncryptor open(EncryptorSettings settings, AeadProvider crypto) {
+    InetAddress local = settings.local();
+    Tuning tuning = settings.tuning();
     int processors = Runtime.getRuntime().availableProcessors();
     Steering steering = new Steering(tuning.queuesOn(processors));
     Offloads offloads = tuning.offloads();
@@ -77,11 +65,11 @@ public final class UserEncryptor implements AutoCloseable {
     List<EncryptorQueue> queues = new ArrayList<>();
     try {
       for (int number = 0; number < steering.queues(); number++) {
-        EspSocket socket = EspSocket.open(local, espPort, steering, offloads);
+        EspSocket socket = EspSocket.open(local, settings.espPort(), steering, offloads);
         @Nullable TapDevice tap = null;
         try {
           tap = TapDevice.open(inside, number, local, offloads == Offloads.ALL);
-          queues.add(new EncryptorQueue(tap, socket, offloads, local, vxlanPort));
+          queues.add(new EncryptorQueue(tap, socket, offloads, local, settings.vxlanPort()));
         } catch (RuntimeException | Error e) {
           socket.close();
           if (tap != null) {
@@ -100,14 +88,34 @@ public final class UserEncryptor implements AutoCloseable {
     }
   }
 
-  /** The namespace in which VXLAN devices must be made; stays this object's. */
+  /**
+   * Tries whether one could be opened, but for its port; leaves nothing behind.
+   *
+   * @throws io.weft.vxlan.ffi.MissingCapabilityException when the process may not
+   */
+  public static void requireDevices(InetAddress local) {
+    try (NetworkNamespace trial = NetworkNamespace.createPrivate()) {
+      TapDevice.open(trial, 0, local, false).close();
+    }
+  }
+
+  @Override
   public NetworkNamespace inside() {
     return inside;
   }
 
-  /** The implementation of AES-GCM in use, for people. */
-  public String cryptoName() {
-    return crypto.name();
+  @Override
+  public String description() {
+    String turn =
+        queues.getFirst().hasToWait()
+            ? "; waits for its turn, as it has neither CAP_SYS_NICE nor an RTPRIO of 1"
+            : "";
+    return "AES-GCM by " + crypto.name() + "; " + offload() + turn;
+  }
+
+  @Override
+  public void apply(DesiredState desired) {
+    publish(desired.tunnels());
   }
 
   /**
@@ -123,8 +131,7 @@ public final class UserEncryptor implements AutoCloseable {
     routes.follow(tunnels);
   }
 
-  /** How packets pass the kernel, for people. */
-  public String offload() {
+  private String offload() {
     String how =
         queues.getFirst().offloads() == Offloads.ALL
             ? "super-frames through the kernel"
@@ -135,33 +142,24 @@ public final class UserEncryptor implements AutoCloseable {
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 
-  /** What went to and came from a peer of the last published tunnels. */
-  public Optional<PeerStats> stats(InetAddress peer) {
-    return Optional.ofNullable(store.counters(peer))
-        .map(
-            c ->
-                new PeerStats(
-                    c.txPackets.get(),
-                    c.rxPackets.get(),
-                    c.txBytes.get(),
-                    c.rxBytes.get(),
-                    c.replayDrops.get(),
-                    c.authDrops.get(),
-                    c.lastError));
+  /** Whether a packet has been accepted under this inbound SPI of the last published tunnels. */
+  public boolean hasReceived(int spi) {
+    return store.hasReceived(spi);
   }
 
-  /** Packets that were not passed on since the start, by cause; every cause is in it. */
-  public Map<DropCause, Long> drops() {
-    Map<DropCause, Long> all = new EnumMap<>(DropCause.class);
+  @Override
+  public Report report() {
+    Map<DropCause, Long> drops = new EnumMap<>(DropCause.class);
     for (DropCause cause : DropCause.values()) {
-      all.put(cause, queues.stream().mapToLong(queue -> queue.loop().drops(cause)).sum());
+      drops.put(cause, queues.stream().mapToLong(queue -> queue.loop().drops(cause)).sum());
     }
-    return all;
+    Optional<String> failure = queues.stream().flatMap(q -> q.failure().stream()).findFirst();
+    return new Report(store.stats(), drops, failure.orElse(null));
   }
 
-  /** Why a queue passes nothing any more; empty while all threads run. */
-  public Optional<String> failure() {
-    return queues.stream().flatMap(queue -> queue.failure().stream()).findFirst();
+  @Override
+  public boolean goesOnAlone() {
+    return false;
   }
 
   /** Stops the threads and closes everything; VXLAN devices made inside go with the namespace. */

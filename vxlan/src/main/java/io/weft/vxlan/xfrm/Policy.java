@@ -35,7 +35,7 @@ public record Policy(
   /**
    * They must be in ESP between the two addresses of the policy.
    *
-   * @param spi of the association to send with; 0 in direction IN: any of Weft's
+   * @param spi of the association to send with; 0: any of Weft's
    */
   public record Protect(int spi) implements Rule {}
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes carried so far
  * @param replayDrops packets dropped as replayed or too old
  * @param authDrops packets dropped because their ICV did not fit
+ * @param larval it has no key: the kernel has put it in the place of one that was missing
  */
 public record SaState(
     InetAddress source,
@@ -25,7 +26,8 @@ public record SaState(
     long packets,
     long bytes,
     long replayDrops,
-    long authDrops) {
+    long authDrops,
+    boolean larval) {
 
   /** By addresses, then SPI. */
   public static final Comparator<SaState> ORDER =

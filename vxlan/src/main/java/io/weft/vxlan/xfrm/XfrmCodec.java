@@ -34,6 +34,9 @@ final class XfrmCodec {
   private static final int XFRMA_ALG_AEAD = 18;
   private static final int XFRMA_REPLAY_ESN_VAL = 23;
   private static final int XFRMA_IF_ID = 31;
+  private static final int XFRMA_SA_DIR = 33;
+  private static final int XFRMA_SA_PCPU = 35;
+  private static final int SA_DIR_OUT = 2;
   private static final int STATE_ESN = 0x80;
   private static final int MODE_TRANSPORT = 0;
   private static final int IPPROTO_UDP = 17;
@@ -65,7 +68,12 @@ final class XfrmCodec {
     message.u32(0).u32(Xfrm.REQUEST_ID).u16(family(sa.source()));
     message.u8(MODE_TRANSPORT).u8(0).u8(STATE_ESN).zeros(7);
     aead(message, sa.keys());
-    replayState(message);
+    Integer sender = sa.sender();
+    if (sender != null) {
+      message.attributeU8(XFRMA_SA_DIR, SA_DIR_OUT).attributeU32(XFRMA_SA_PCPU, sender);
+    }
+    // One that is said to be outbound must have no window.
+    replayState(message, sender == null ? Xfrm.REPLAY_WINDOW_PACKETS : 0);
     UdpEncapsulation udp = sa.encapsulation();
     if (udp != null) {
       int mark = message.begin(XFRMA_ENCAP);
@@ -87,10 +95,10 @@ final class XfrmCodec {
   /**
    * {@code struct xfrm_replay_state_esn}: all counters zero, a bit for each packet of the window.
    */
-  private static void replayState(MessageWriter message) {
-    int words = Xfrm.REPLAY_WINDOW_PACKETS / 32;
+  private static void replayState(MessageWriter message, int packets) {
+    int words = packets / 32;
     int mark = message.begin(XFRMA_REPLAY_ESN_VAL);
-    message.u32(words).zeros(16).u32(Xfrm.REPLAY_WINDOW_PACKETS).zeros(4 * words).end(mark);
+    message.u32(words).zeros(16).u32(packets).zeros(4 * words).end(mark);
   }
 
   static MessageWriter removeAssociation(InetAddress destination, int spi) {
@@ -179,6 +187,7 @@ final class XfrmCodec {
   static Optional<SaState> decodeAssociation(NetlinkMessage message) {
     ByteBuffer sa = message.payload();
     if (sa.limit() < SA_BYTES
+        || sa.getInt(72) == 0 // larval, and by no SPI to be removed
         || sa.getInt(208) != Xfrm.REQUEST_ID
         || Byte.toUnsignedInt(sa.get(76)) != IPPROTO_ESP) {
       return Optional.empty();
@@ -194,7 +203,8 @@ final class XfrmCodec {
             sa.getLong(168),
             sa.getLong(160),
             Integer.toUnsignedLong(sa.getInt(196)),
-            Integer.toUnsignedLong(sa.getInt(200))));
+            Integer.toUnsignedLong(sa.getInt(200)),
+            message.attributes(SA_BYTES).find(XFRMA_ALG_AEAD) == null));
   }
 
   /** A policy of Weft's; empty for any other. */

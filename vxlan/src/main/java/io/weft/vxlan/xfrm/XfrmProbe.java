@@ -3,6 +3,7 @@ package io.weft.vxlan.xfrm;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.kernel.KernelException;
 import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether this kernel can encrypt. Found out by adding an association and deleting it: a policy
@@ -27,11 +28,24 @@ public final class XfrmProbe {
 
   /** Tries it; leaves nothing behind. */
   public static Result probe(Xfrm xfrm, int vxlanPort) {
+    return probe(xfrm, vxlanPort, null);
+  }
+
+  /**
+   * Whether an association can belong to a processor (Linux 6.13). An older kernel overlooks the
+   * attribute, and so takes a processor that no machine has.
+   */
+  public static boolean knowsProcessors(Xfrm xfrm, int vxlanPort) {
+    return probe(xfrm, vxlanPort, 0).usable()
+        && !probe(xfrm, vxlanPort, Integer.MAX_VALUE).usable();
+  }
+
+  private static Result probe(Xfrm xfrm, int vxlanPort, @Nullable Integer sender) {
     InetAddress address = InetAddress.ofLiteral(NOWHERE);
     SecurityAssociation keys = new SecurityAssociation(PROBE_SPI, new byte[32], new byte[4]);
     try {
       xfrm.removeAssociation(address, PROBE_SPI); // of a probe that was cut off
-      xfrm.add(new SaSpec(address, address, vxlanPort, keys, null));
+      xfrm.add(new SaSpec(address, address, vxlanPort, keys, null, sender));
       xfrm.removeAssociation(address, PROBE_SPI);
       return new Result(true, "the kernel has ESP with AES-GCM");
     } catch (KernelException e) {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +125,7 @@ public final class XfrmReconciler {
   public XfrmReport reconcile(List<DesiredTunnel> tunnels, Predicate<InetAddress> settled) {
     Run run = new Run();
     Set<Policy> wantedPolicies = new HashSet<>(blocks());
+    List<Policy> afterwards = new ArrayList<>();
     Map<Id, SaSpec> wanted = new LinkedHashMap<>();
     Set<Policy> presentPolicies = new HashSet<>(xfrm.policies());
     Map<Id, SaState> present = new LinkedHashMap<>();
@@ -141,10 +143,17 @@ public final class XfrmReconciler {
       }
       SecurityAssociation outbound = tunnel.outbound();
       if (outbound != null && run.add(outbound(tunnel, outbound), present, wanted)) {
-        Policy send =
+        Policy named =
             policy(Direction.OUT, local, tunnel.peer(), new Policy.Protect(outbound.spi()));
+        Policy send = outbound.processors() == 0 ? named : named.withRule(new Policy.Protect(0));
         wantedPolicies.add(send);
-        run.put(send, presentPolicies);
+        if (send.equals(named) || present.containsKey(new Id(tunnel.peer(), outbound.spi()))) {
+          run.put(send, presentPolicies);
+        } else {
+          // Left to choose, the kernel might take a former one just as that is removed.
+          run.put(named, presentPolicies);
+          afterwards.add(send);
+        }
       }
       if (run.refusals > refusalsBefore) {
         run.refusedPeers.add(tunnel.peer());
@@ -154,10 +163,17 @@ public final class XfrmReconciler {
     for (SaState sa : stillInherited(tunnels, settled, present, wanted.keySet())) {
       keep.add(new Id(sa.destination(), sa.spi()));
       Direction direction = sa.source().equals(local) ? Direction.OUT : Direction.IN;
-      wantedPolicies.add(
-          policy(direction, sa.source(), sa.destination(), new Policy.Protect(sa.spi())));
+      int spi = direction == Direction.OUT ? sa.spi() : 0;
+      Policy former = policy(direction, sa.source(), sa.destination(), new Policy.Protect(spi));
+      if (Stream.concat(presentPolicies.stream(), wantedPolicies.stream())
+          .noneMatch(other -> other.withRule(former.rule()).equals(former))) {
+        run.put(former, presentPolicies);
+      }
+      wantedPolicies.add(former);
     }
     removeStale(run, wantedPolicies, presentPolicies, keep, present);
+    afterwards.forEach(
+        send -> run.attempt(send.words() + ", was for one processor", () -> xfrm.put(send)));
     added.retainAll(wanted.keySet());
     wantedBefore = wantedPolicies;
     return new XfrmReport(run.found, run.damage, run.failures, run.lost, run.refusedPeers);
@@ -178,7 +194,11 @@ public final class XfrmReconciler {
     Map<InetAddress, DesiredTunnel> byPeer = new HashMap<>();
     tunnels.forEach(tunnel -> byPeer.put(tunnel.peer(), tunnel));
     inherited.removeIf(id -> !isNeeded(present.get(id), byPeer, settled, present));
-    return inherited.stream().map(present::get).filter(Objects::nonNull).toList();
+    return inherited.stream()
+        .map(present::get)
+        .filter(Objects::nonNull)
+        .sorted(SaState.ORDER)
+        .toList();
   }
 
   private boolean isNeeded(
@@ -202,9 +222,11 @@ public final class XfrmReconciler {
       return tunnel.outbound() == null;
     }
     for (SecurityAssociation newer : tunnel.inbound()) {
-      SaState there = present.get(new Id(local, newer.spi()));
-      if (there != null && there.packets() > 0) {
-        return false;
+      for (int i = 0; i <= newer.processors(); i++) {
+        SaState there = present.get(new Id(local, newer.spi() + i));
+        if (there != null && there.packets() > 0) {
+          return false;
+        }
       }
     }
     return true;
@@ -274,12 +296,24 @@ public final class XfrmReconciler {
       }
     }
 
-    /** Sees to it that the association is there; false when it is not. */
-    private boolean add(SaSpec spec, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
+    /**
+     * Sees to it that the association is there, and those of its processors; false if it is not.
+     */
+    private boolean add(SaSpec agreed, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
+      List<Boolean> there = new ArrayList<>();
+      for (SaSpec spec : agreed.withProcessors(local)) {
+        there.add(addOne(spec, agreed.keys().spi(), present, wanted));
+      }
+      return there.getFirst(); // it serves each processor that has none
+    }
+
+    private boolean addOne(
+        SaSpec spec, int agreedSpi, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
       Id id = new Id(spec.destination(), spec.keys().spi());
       wanted.put(id, spec);
       SaState there = present.get(id);
       if (there != null
+          && !there.larval()
           && there.source().equals(spec.source())
           && Objects.equals(there.encapsulation(), spec.encapsulation())) {
         added.add(id);
@@ -289,7 +323,7 @@ public final class XfrmReconciler {
         failures.add(
             id.words() + " was removed or changed by somebody else: new keys must be agreed");
         InetAddress peer = spec.source().equals(local) ? spec.destination() : spec.source();
-        lost.computeIfAbsent(peer, p -> new TreeSet<>()).add(spec.keys().spi());
+        lost.computeIfAbsent(peer, p -> new TreeSet<>()).add(agreedSpi);
         return false;
       }
       if (attempt(id.words() + " was not there", () -> xfrm.add(spec))) {

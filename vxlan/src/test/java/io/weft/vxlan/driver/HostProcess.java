@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 
 /** A data plane of the first of {@link TwoHosts} in a process of its own, to be killed. */
@@ -33,13 +34,16 @@ final class HostProcess {
             Integer.toString(mtu),
             hosts.two.mac().toString(),
             hosts.two.inner(false).getHostAddress());
+    if (hosts.one.encryptorFolder != null) {
+      builder.command().add(hosts.one.encryptorFolder.toString());
+    }
     return hosts.one.namespace.call(
         () -> builder.redirectError(ProcessBuilder.Redirect.INHERIT).start());
   }
 
   /**
    * Arguments: driver, encapsulation, own and peer's underlay address, endpoint id, MTU, peer's MAC
-   * and inner address.
+   * and inner address; perhaps the encryptor's folder.
    */
   public static void main(String[] args) throws IOException {
     InetAddress local = InetAddress.ofLiteral(args[2]);
@@ -62,7 +66,9 @@ final class HostProcess {
             List.of(TwoHosts.key(2, 1, 1)),
             TwoHosts.key(1, 2, 1));
     DriverChoice driver = DriverChoice.valueOf(args[0]);
-    try (DataPlane plane = DataPlane.open(DataPlaneConfig.of(driver, local))) {
+    DataPlaneConfig config = DataPlaneConfig.of(driver, local);
+    try (DataPlane plane =
+        DataPlane.open(args.length > 8 ? config.detachedAt(Path.of(args[8])) : config)) {
       ApplyReport report = plane.apply(new DesiredState(local, List.of(network), List.of(tunnel)));
       System.out.println(report.complete() ? "ready" : report.failures().toString());
       // Until it is killed, or the test that started it has ended.

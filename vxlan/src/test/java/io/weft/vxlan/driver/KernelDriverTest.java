@@ -20,6 +20,8 @@ class KernelDriverTest {
         KernelDriverCases.class,
         KernelLifeCases.class,
         KernelSabotageCases.class,
+        KernelAttackCases.class,
+        KernelProcessorCases.class,
         KernelPeerCases.class,
         LinuxXfrmCases.class);
   }

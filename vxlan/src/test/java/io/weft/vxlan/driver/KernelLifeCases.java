@@ -6,22 +6,18 @@ import static io.weft.vxlan.driver.KernelHosts.state;
 import static io.weft.vxlan.driver.KernelHosts.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Policy;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The {@code kernel} driver through rotations, ends and new starts: run by {@link
@@ -63,60 +59,22 @@ class KernelLifeCases {
       try (PingFlood pings = PingFlood.full(hosts)) {
         pings.awaitAnswers();
         hosts.one.plane().close();
-        takeOver(hosts, mtu, ESP);
+        Restarts.takeOver(hosts, DriverChoice.KERNEL, mtu, ESP);
+        assertThat(associations(hosts.one)).as("the former run's are gone").isEqualTo(2);
+
         pings.assertNoneLost();
       }
     }
   }
 
   /** In UDP there is one thing more to lose: the socket. */
-  static List<Encapsulation> killed() {
-    return List.of(Encapsulation.values());
-  }
-
   @ParameterizedTest
-  @MethodSource("killed")
+  @EnumSource(Encapsulation.class)
   void aKillUnderPingLosesNothingNorDoesANewRun(Encapsulation how) throws Exception { // INV-NET-4
     try (TwoHosts hosts = new TwoHosts(false)) {
-      int mtu = hosts.two.open(DriverChoice.KERNEL).innerMtu(1500);
-      hosts.one.attach(mtu);
-      hosts.two.attach(mtu);
-      apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(1), 1));
-      Process process = HostProcess.start(hosts, mtu, DriverChoice.KERNEL, how);
-      try {
-        assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
-        assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).isTrue();
-        try (PingFlood pings = PingFlood.full(hosts)) {
-          pings.awaitAnswers();
-          process.destroyForcibly().waitFor();
-          pings.awaitAnswers();
-          takeOver(hosts, mtu, how);
-          pings.assertNoneLost();
-        }
-      } finally {
-        process.destroyForcibly().waitFor();
-      }
+      Restarts.killUnderPing(hosts, DriverChoice.KERNEL, how);
+      assertThat(associations(hosts.one)).as("the former run's are gone").isEqualTo(2);
     }
-  }
-
-  /** A new run on the first host, up to where it and its peer have only keys of its own time. */
-  private static void takeOver(TwoHosts hosts, int mtu, Encapsulation how) throws Exception {
-    hosts.one.open(DriverChoice.KERNEL);
-    // It knows its networks first, then where endpoints are, then its peers, then keys. The probes'
-    // device of a killed run may stand in the way a moment longer.
-    DesiredState keyless = hosts.desired(hosts.one, mtu, List.of()).settled(Optional.of(List.of()));
-    DesiredState alone = alone(keyless);
-    UserDriverTest.await(() -> hosts.one.plane().apply(alone).complete());
-    assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).as("not heard of yet").isTrue();
-    UserDriverTest.await(() -> hosts.one.plane().apply(keyless).complete());
-    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(), null));
-    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(2), null));
-    apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(1, 2), 1));
-    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(2), 2));
-    apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(2), 2));
-    assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).as("under new keys").isTrue();
-    apply(hosts.one, state(hosts, hosts.one, mtu, how, List.of(2), 2));
-    assertThat(associations(hosts.one)).as("the former run's are gone").isEqualTo(2);
   }
 
   @Test
@@ -140,13 +98,6 @@ class KernelLifeCases {
         }
       }
     }
-  }
-
-  /** What a host plans before it has heard of anybody. */
-  private static DesiredState alone(DesiredState state) {
-    DesiredNetwork n = state.networks().getFirst();
-    DesiredNetwork network = new DesiredNetwork(n.vni(), n.mtu(), n.ports(), List.of(), List.of());
-    return new DesiredState(state.localVtep(), List.of(network), List.of(), state.settled());
   }
 
   @Test

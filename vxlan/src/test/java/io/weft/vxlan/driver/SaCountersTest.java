@@ -16,8 +16,8 @@ class SaCountersTest {
 
   private static List<SaState> pair(int spi, long packets) {
     return List.of(
-        new SaState(HERE, PEER, spi, null, packets, 100 * packets, 0, 0),
-        new SaState(PEER, HERE, spi, null, packets, 50 * packets, 1, 2));
+        new SaState(HERE, PEER, spi, null, packets, 100 * packets, 0, 0, false),
+        new SaState(PEER, HERE, spi, null, packets, 50 * packets, 1, 2, false));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -24,6 +25,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,9 @@ final class TwoHosts implements AutoCloseable {
     /** Set before the driver is opened. */
     Tuning tuning = Tuning.DEFAULT;
 
+    /** Set before the driver is opened, for an encryptor in a process of its own. */
+    @Nullable Path encryptorFolder;
+
     Host(int number) {
       this.number = number;
     }
@@ -100,7 +105,8 @@ final class TwoHosts implements AutoCloseable {
     }
 
     DataPlane open(DriverChoice driver) {
-      DataPlaneConfig config = DataPlaneConfig.of(driver, vtep()).with(tuning);
+      DataPlaneConfig tuned = DataPlaneConfig.of(driver, vtep()).with(tuning);
+      DataPlaneConfig config = encryptorFolder == null ? tuned : tuned.detachedAt(encryptorFolder);
       DataPlane opened = namespace.call(() -> DataPlane.open(config));
       plane = opened;
       return opened;
@@ -116,6 +122,10 @@ final class TwoHosts implements AutoCloseable {
               List.of(new IpPrefix(inner(false), 24), new IpPrefix(inner(true), 64)),
               mtu,
               VNI);
+    }
+
+    List<EncryptorProcess> encryptors() {
+      return namespace.call(EncryptorProcess::all);
     }
 
     TunnelStats stats() {
@@ -135,6 +145,7 @@ final class TwoHosts implements AutoCloseable {
         plane.close();
       }
       namespace.run(SocketHolder::endAll);
+      encryptors().forEach(EncryptorProcess::end);
       kernel.close();
       endpoint.close();
       namespace.close();

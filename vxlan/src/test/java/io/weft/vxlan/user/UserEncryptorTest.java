@@ -22,6 +22,11 @@ class UserEncryptorTest {
   private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
   private static final int SPI = 0x1234;
 
+  private static UserEncryptor open(Tuning tuning) {
+    return UserEncryptor.open(
+        new EncryptorSettings(LOCAL, 7942, 7943, tuning), AeadProvider.best());
+  }
+
   private static void send(NetworkNamespace from, byte[] data) throws IOException {
     try (DatagramSocket socket =
         from.call(() -> new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.2")))) {
@@ -30,10 +35,10 @@ class UserEncryptorTest {
   }
 
   private static void awaitDrop(UserEncryptor encryptor, DropCause cause) throws Exception {
-    for (int i = 0; i < 200 && encryptor.drops().getOrDefault(cause, 0L) == 0; i++) {
+    for (int i = 0; i < 200 && encryptor.report().drops().getOrDefault(cause, 0L) == 0; i++) {
       Thread.sleep(20);
     }
-    assertThat(encryptor.drops().get(cause)).as(cause.name()).isEqualTo(1);
+    assertThat(encryptor.report().drops().get(cause)).as(cause.name()).isEqualTo(1);
   }
 
   @Test
@@ -42,9 +47,7 @@ class UserEncryptorTest {
       try (LinuxKernel kernel = LinuxKernel.open(host)) {
         kernel.change(new KernelChange.SetUp("lo", true));
       }
-      try (UserEncryptor encryptor =
-          host.call(
-              () -> UserEncryptor.open(LOCAL, 7942, 7943, AeadProvider.best(), Tuning.DEFAULT))) {
+      try (UserEncryptor encryptor = host.call(() -> open(Tuning.DEFAULT))) {
         encryptor.publish(
             List.of(
                 new DesiredTunnel(
@@ -64,7 +67,7 @@ class UserEncryptorTest {
         // An SPI that exists, but is another host's.
         send(host, ByteBuffer.allocate(48).putInt(SPI).array());
         awaitDrop(encryptor, DropCause.WRONG_SOURCE);
-        assertThat(encryptor.failure()).isEmpty();
+        assertThat(encryptor.report().failure()).isNull();
       }
     }
   }
@@ -76,8 +79,7 @@ class UserEncryptorTest {
       try (LinuxKernel kernel = LinuxKernel.open(host)) {
         kernel.change(new KernelChange.SetUp("lo", true));
       }
-      try (UserEncryptor encryptor =
-              host.call(() -> UserEncryptor.open(LOCAL, 7942, 7943, AeadProvider.best(), two));
+      try (UserEncryptor encryptor = host.call(() -> open(two));
           LinuxKernel inside = LinuxKernel.open(encryptor.inside())) {
         assertThat(inside.links().stream().map(link -> link.name()))
             .containsExactlyInAnyOrder("lo", TapDevice.name(0), TapDevice.name(1));

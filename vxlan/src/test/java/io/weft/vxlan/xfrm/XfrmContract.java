@@ -31,7 +31,7 @@ abstract class XfrmContract {
 
   private static SaState unused(SaSpec sa) {
     return new SaState(
-        sa.source(), sa.destination(), sa.keys().spi(), sa.encapsulation(), 0, 0, 0, 0);
+        sa.source(), sa.destination(), sa.keys().spi(), sa.encapsulation(), 0, 0, 0, 0, false);
   }
 
   @Test

@@ -7,9 +7,11 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.testing.ModelXfrm;
 import java.net.InetAddress;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -153,5 +155,35 @@ class XfrmReconcilerTest {
                 .damage())
         .containsExactly(
             "the policy for what arrives, from 10.99.0.2/32 to 10.99.0.1/32, was gone or another");
+  }
+
+  @Test
+  void processorsHaveKeysOfTheirOwnAndTheLossOfOneIsThatOfWhatWasAgreed_INV_SEC_2() {
+    SecurityAssociation out = new SecurityAssociation(2000, new byte[32], new byte[4], 2);
+    assertThat(
+            Stream.of(out, out.ofProcessor(0), out.ofProcessor(1))
+                .map(sa -> HexFormat.of().formatHex(sa.key32())))
+        .doesNotHaveDuplicates();
+    List<DesiredTunnel> desired = List.of(tunnel(List.of(), out));
+    reconciler.reconcile(desired, XfrmReconcilerTest::any);
+    assertThat(xfrm.policies())
+        .extracting(Policy::rule)
+        .containsOnly(new Policy.Block(), new Policy.Protect(0));
+    assertThat(reconciler.reconcile(desired, XfrmReconcilerTest::any).found()).isEmpty();
+
+    xfrm.removeAssociation(PEER, 2001);
+    assertThat(reconciler.reconcile(desired, XfrmReconcilerTest::any).lost())
+        .isEqualTo(Map.of(PEER, Set.of(2000)));
+    assertThat(xfrm.associations()).extracting(SaState::spi).containsExactly(2000, 2002);
+  }
+
+  @Test
+  void theKeysOfAFormerRunGetTheirPoliciesBack_INV_NET_4() {
+    reconciler.reconcile(List.of(tunnel(List.of(sa(1000)), sa(2000))), XfrmReconcilerTest::any);
+    List<Policy> before = xfrm.policies();
+    before.forEach(xfrm::remove);
+
+    new XfrmReconciler(xfrm, HERE, 7943, 7942).reconcile(List.of(), peer -> false);
+    assertThat(xfrm.policies()).containsExactlyInAnyOrderElementsOf(before);
   }
 }

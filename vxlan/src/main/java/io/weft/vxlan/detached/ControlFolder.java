@@ -1,0 +1,53 @@
+package io.weft.vxlan.detached;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Where an encryptor listens. Keys go there, so it belongs to this user alone. */
+record ControlFolder(Path path) {
+  private static final String OWNER_ONLY = "rwx------";
+
+  Path socket() {
+    return path.resolve("s"); // the path of a socket has 107 bytes at most
+  }
+
+  ServerSocketChannel listen() throws IOException {
+    if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+      Files.createDirectories(path.toAbsolutePath().getParent());
+      Files.createDirectory(
+          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
+    }
+    requirePrivate();
+    Files.deleteIfExists(socket());
+    return ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+        .bind(UnixDomainSocketAddress.of(socket()));
+  }
+
+  ControlLink connect() throws IOException {
+    requirePrivate();
+    return new ControlLink(SocketChannel.open(UnixDomainSocketAddress.of(socket())));
+  }
+
+  private void requirePrivate() throws IOException {
+    PosixFileAttributes is =
+        Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (!is.isDirectory()
+        || !is.owner().equals(Files.getOwner(Path.of("/proc/self")))
+        || !PosixFilePermissions.toString(is.permissions()).equals(OWNER_ONLY)) {
+      throw new IOException(path + " is not a folder of this user alone: remove it");
+    }
+  }
+
+  /** As far as it can be: what stays is in nobody's way. */
+  void remove() {
+    boolean _ = socket().toFile().delete() && path.toFile().delete();
+  }
+}

@@ -1,0 +1,228 @@
+package io.weft.vxlan.detached;
+
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.user.DropCause;
+import io.weft.vxlan.user.Encryptor.PeerStats;
+import io.weft.vxlan.user.Encryptor.Report;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an agent and its encryptor say to each other. The encryptor greets; then the agent asks and
+ * it answers. Both are of one build, so the form has no versions. No key ever goes to the agent.
+ */
+final class ControlLink implements AutoCloseable {
+
+  /** What the agent wants. */
+  enum Request {
+    /** A state follows. Answered by a text: why it is refused, if it is. */
+    APPLY,
+    REPORT
+  }
+
+  /**
+   * The encryptor's first words.
+   *
+   * @param inside the descriptor by which it holds its private namespace
+   */
+  record Greeting(int inside, String description) {}
+
+  @FunctionalInterface
+  private interface Reader<T> {
+    T read() throws IOException;
+  }
+
+  @FunctionalInterface
+  private interface Writer<T> {
+    void write(T value) throws IOException;
+  }
+
+  private final SocketChannel channel;
+  private final DataInputStream in;
+  private final DataOutputStream out;
+
+  ControlLink(SocketChannel channel) {
+    this.channel = channel;
+    in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
+    out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+  }
+
+  /** Sends what has been written. */
+  void flush() throws IOException {
+    out.flush();
+  }
+
+  void writeGreeting(Greeting greeting) throws IOException {
+    out.writeInt(greeting.inside());
+    out.writeUTF(greeting.description());
+  }
+
+  Greeting readGreeting() throws IOException {
+    return new Greeting(in.readInt(), in.readUTF());
+  }
+
+  void writeRequest(Request request) throws IOException {
+    out.writeUTF(request.name());
+  }
+
+  Request readRequest() throws IOException {
+    return Request.valueOf(in.readUTF());
+  }
+
+  void writeText(@Nullable String text) throws IOException {
+    writeOptional(Optional.ofNullable(text), out::writeUTF);
+  }
+
+  @Nullable String readText() throws IOException {
+    return readOptional(() -> in.readUTF()).orElse(null);
+  }
+
+  /** As far as an encryptor cares: without networks and filters. */
+  void writeState(DesiredState state) throws IOException {
+    writeAddress(state.localVtep());
+    writeList(state.tunnels(), this::writeTunnel);
+    writeOptional(state.settled(), hosts -> writeList(hosts, this::writeAddress));
+  }
+
+  DesiredState readState() throws IOException {
+    return new DesiredState(
+        readAddress(),
+        List.of(),
+        readList(this::readTunnel),
+        readOptional(() -> readList(this::readAddress)));
+  }
+
+  private void writeTunnel(DesiredTunnel tunnel) throws IOException {
+    writeAddress(tunnel.peer());
+    out.writeInt(tunnel.udpPort());
+    writeList(tunnel.inbound(), this::writeKeys);
+    writeOptional(Optional.ofNullable(tunnel.outbound()), this::writeKeys);
+  }
+
+  private DesiredTunnel readTunnel() throws IOException {
+    return new DesiredTunnel(
+        readAddress(),
+        in.readInt(),
+        Encapsulation.ESP_IN_UDP,
+        readList(this::readKeys),
+        readOptional(this::readKeys).orElse(null));
+  }
+
+  private void writeKeys(SecurityAssociation sa) throws IOException {
+    out.writeInt(sa.spi());
+    writeOctets(sa.key32());
+    writeOctets(sa.salt4());
+  }
+
+  private SecurityAssociation readKeys() throws IOException {
+    return new SecurityAssociation(in.readInt(), readOctets(), readOctets());
+  }
+
+  void writeReport(Report report) throws IOException {
+    out.writeInt(report.peers().size());
+    for (var entry : report.peers().entrySet()) {
+      writeAddress(entry.getKey());
+      writeStats(entry.getValue());
+    }
+    for (DropCause cause : DropCause.values()) {
+      out.writeLong(report.drops().getOrDefault(cause, 0L));
+    }
+    writeText(report.failure());
+  }
+
+  Report readReport() throws IOException {
+    Map<InetAddress, PeerStats> peers = new HashMap<>();
+    for (int count = in.readInt(); count > 0; count--) {
+      peers.put(readAddress(), readStats());
+    }
+    Map<DropCause, Long> drops = new EnumMap<>(DropCause.class);
+    for (DropCause cause : DropCause.values()) {
+      drops.put(cause, in.readLong());
+    }
+    return new Report(peers, drops, readText());
+  }
+
+  private void writeStats(PeerStats stats) throws IOException {
+    out.writeLong(stats.txPackets());
+    out.writeLong(stats.rxPackets());
+    out.writeLong(stats.txBytes());
+    out.writeLong(stats.rxBytes());
+    out.writeLong(stats.replayDrops());
+    out.writeLong(stats.authDrops());
+    writeText(stats.lastError());
+  }
+
+  private PeerStats readStats() throws IOException {
+    return new PeerStats(
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        readText());
+  }
+
+  private void writeAddress(InetAddress address) throws IOException {
+    writeOctets(address.getAddress());
+  }
+
+  private InetAddress readAddress() throws IOException {
+    return InetAddress.getByAddress(readOctets());
+  }
+
+  private void writeOctets(byte[] octets) throws IOException {
+    out.writeByte(octets.length);
+    out.write(octets);
+  }
+
+  private byte[] readOctets() throws IOException {
+    byte[] octets = new byte[in.readUnsignedByte()];
+    in.readFully(octets);
+    return octets;
+  }
+
+  private <T> void writeOptional(Optional<T> value, Writer<T> writer) throws IOException {
+    writeList(value.stream().toList(), writer);
+  }
+
+  private <T> Optional<T> readOptional(Reader<T> reader) throws IOException {
+    return readList(reader).stream().findFirst();
+  }
+
+  private <T> void writeList(List<T> values, Writer<T> writer) throws IOException {
+    out.writeInt(values.size());
+    for (T value : values) {
+      writer.write(value);
+    }
+  }
+
+  private <T> List<T> readList(Reader<T> reader) throws IOException {
+    List<T> values = new ArrayList<>();
+    for (int count = in.readInt(); count > 0; count--) {
+      values.add(reader.read());
+    }
+    return values;
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,191 @@
+package io.weft.vxlan.detached;
+
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.user.Encryptor;
+import io.weft.vxlan.user.EncryptorSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * An agent's hold on the encryptor's process: on the one that it finds at work, or on a new one.
+ */
+public final class DetachedEncryptor implements Encryptor {
+  private static final long PATIENCE_SECONDS = 30;
+
+  private final EncryptorProcess process;
+  private final ControlFolder folder;
+  private final ControlLink link;
+  private final NetworkNamespace inside;
+  private final String description;
+
+  /** All talk is on this thread: a caller that is interrupted would close the link for good. */
+  private final ExecutorService talk =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("weft-esp-link").daemon(true).factory());
+
+  private volatile Report last;
+
+  private DetachedEncryptor(EncryptorProcess process, ControlFolder folder) throws IOException {
+    this.process = process;
+    this.folder = folder;
+    link = folder.connect();
+    try {
+      ControlLink.Greeting greeting = call(link::readGreeting);
+      description = greeting.description();
+      last = call(this::askForReport);
+      inside = NetworkNamespace.open(process.folder().resolve("fd/" + greeting.inside()));
+    } catch (IOException | LibcException e) {
+      hangUp();
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * The one that a former run left in the calling thread's network namespace, if it is of this
+   * build, has these settings and carries frames.
+   */
+  public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings) {
+    ControlFolder folder = new ControlFolder(place);
+    try {
+      for (EncryptorProcess former : EncryptorProcess.all()) {
+        if (former.command().equals(EncryptorProcess.commandFor(folder, settings))) {
+          DetachedEncryptor found = new DetachedEncryptor(former, folder);
+          if (found.goesOnAlone()) {
+            return Optional.of(found);
+          }
+          found.close();
+        }
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty(); // One that does not answer is as good as none.
+    }
+  }
+
+  /**
+   * Starts one in the calling thread's network namespace.
+   *
+   * @param place the folder that it makes for its socket
+   * @throws IOException with the words in which it says why it cannot begin
+   */
+  public static Encryptor start(Path place, EncryptorSettings settings) throws IOException {
+    ControlFolder folder = new ControlFolder(place);
+    EncryptorProcess process =
+        EncryptorProcess.start(EncryptorProcess.commandFor(folder, settings));
+    try {
+      return new DetachedEncryptor(process, folder);
+    } catch (IOException e) {
+      process.end();
+      throw e;
+    }
+  }
+
+  @Override
+  public NetworkNamespace inside() {
+    return inside;
+  }
+
+  @Override
+  public String description() {
+    return description + "; in process " + process.handle().pid();
+  }
+
+  @Override
+  public void apply(DesiredState desired) {
+    Optional<String> refusal;
+    try {
+      refusal = call(() -> askToApply(desired));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+    if (refusal.isPresent()) {
+      throw new IllegalArgumentException(refusal.get());
+    }
+  }
+
+  private Optional<String> askToApply(DesiredState desired) throws IOException {
+    link.writeRequest(ControlLink.Request.APPLY);
+    link.writeState(desired);
+    link.flush();
+    return Optional.ofNullable(link.readText());
+  }
+
+  @Override
+  public Report report() {
+    try {
+      last = call(this::askForReport);
+      return last;
+    } catch (IOException e) {
+      return new Report(last.peers(), last.drops(), e.getMessage());
+    }
+  }
+
+  private Report askForReport() throws IOException {
+    link.writeRequest(ControlLink.Request.REPORT);
+    link.flush();
+    return link.readReport();
+  }
+
+  private <T> T call(Callable<T> exchange) throws IOException {
+    try {
+      Future<T> answer = talk.submit(exchange);
+      // Second by second: the time for which this process was frozen itself counts as one.
+      for (int second = 1; ; second++) {
+        try {
+          return answer.get(1, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+          if (second == PATIENCE_SECONDS) {
+            hangUp();
+            throw new IOException(name() + " does not answer", e);
+          }
+        }
+      }
+    } catch (ExecutionException | RejectedExecutionException e) {
+      throw new IOException(name() + " is lost", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting for " + name(), e);
+    }
+  }
+
+  private String name() {
+    return "the encryptor's process " + process.handle().pid();
+  }
+
+  @Override
+  public boolean goesOnAlone() {
+    Report now = report();
+    return now.failure() == null && !now.peers().isEmpty();
+  }
+
+  @Override
+  public void close() {
+    if (!goesOnAlone()) {
+      process.end();
+      folder.remove();
+    }
+    hangUp();
+    inside.close();
+  }
+
+  private void hangUp() {
+    talk.shutdown();
+    try {
+      link.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.weft.vxlan.detached;
+
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.ffi.Processes;
+import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.user.CryptoLadder;
+import io.weft.vxlan.user.EncryptorSettings;
+import io.weft.vxlan.user.Offloads;
+import io.weft.vxlan.user.Tuning;
+import io.weft.vxlan.user.UserEncryptor;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encryptor's process (decision 0050). It serves one agent after the other, and ends when it is
+ * left alone without a tunnel, when its socket is removed, or when no agent has come for as long as
+ * keys are meant to live.
+ */
+public final class EncryptorMain {
+  /** The line by which it says that it listens. */
+  static final String READY = "ready";
+
+  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LONGEST_ALONE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final UserEncryptor encryptor;
+  private final ControlFolder folder;
+  private List<DesiredTunnel> tunnels = List.of();
+  private volatile long askedNanos = System.nanoTime();
+
+  private EncryptorMain(UserEncryptor encryptor, ControlFolder folder) {
+    this.encryptor = encryptor;
+    this.folder = folder;
+  }
+
+  /** What {@link #main} is to be called with. */
+  static List<String> arguments(ControlFolder folder, EncryptorSettings settings) {
+    return List.of(
+        folder.path().toString(),
+        settings.local().getHostAddress(),
+        Integer.toString(settings.espPort()),
+        Integer.toString(settings.vxlanPort()),
+        settings.tuning().crypto(),
+        settings.tuning().offloads().name(),
+        Integer.toString(settings.tuning().queues()));
+  }
+
+  /** Not for people. Its last line says why it could not begin. */
+  public static void main(String[] args) {
+    Processes.leaveSession(); // what a terminal sends to the agent is not meant for this one
+    ControlFolder folder = new ControlFolder(Path.of(args[0]));
+    Tuning tuning = new Tuning(args[4], Offloads.valueOf(args[5]), Integer.parseInt(args[6]));
+    EncryptorSettings settings =
+        new EncryptorSettings(
+            InetAddress.ofLiteral(args[1]),
+            Integer.parseInt(args[2]),
+            Integer.parseInt(args[3]),
+            tuning);
+    try (UserEncryptor encryptor =
+            UserEncryptor.open(settings, CryptoLadder.choose(tuning.crypto()).orElseThrow());
+        ServerSocketChannel agents = folder.listen()) {
+      System.out.println(READY);
+      if (!System.out.checkError()) { // else the agent has not lived to hear it
+        new EncryptorMain(encryptor, folder).run(agents);
+      }
+      folder.remove();
+    } catch (IOException | RuntimeException e) {
+      System.out.println(e.getMessage());
+    }
+  }
+
+  private void run(ServerSocketChannel agents) throws IOException {
+    Thread serving = Thread.currentThread();
+    Thread.ofPlatform().name("weft-watch").daemon(true).start(() -> watch(serving));
+    do {
+      SocketChannel accepted = agents.accept();
+      try (ControlLink agent = new ControlLink(accepted)) {
+        serve(agent);
+      } catch (IOException ended) {
+        // In order or not: frames go on.
+      }
+    } while (!tunnels.isEmpty());
+  }
+
+  private void serve(ControlLink agent) throws IOException {
+    FormerKeys former = new FormerKeys(tunnels);
+    agent.writeGreeting(new ControlLink.Greeting(encryptor.inside().fd(), encryptor.description()));
+    while (true) {
+      agent.flush();
+      askedNanos = System.nanoTime();
+      switch (agent.readRequest()) {
+        case APPLY ->
+            agent.writeText(publish(former.addedTo(agent.readState(), encryptor::hasReceived)));
+        case REPORT -> agent.writeReport(encryptor.report());
+      }
+    }
+  }
+
+  /** Why they are refused; null when they are not. */
+  private @Nullable String publish(List<DesiredTunnel> next) {
+    try {
+      encryptor.publish(next);
+      tunnels = next;
+      return null;
+    } catch (IllegalArgumentException | KernelException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private void watch(Thread serving) {
+    while (Files.exists(folder.socket()) && System.nanoTime() - askedNanos < LONGEST_ALONE_NANOS) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+    serving.interrupt(); // closes whatever it waits on
+  }
+}

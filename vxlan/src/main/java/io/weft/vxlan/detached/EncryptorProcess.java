@@ -1,0 +1,125 @@
+package io.weft.vxlan.detached;
+
+import io.weft.vxlan.user.EncryptorSettings;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * An encryptor's process as /proc shows it. No file tells of it, so none can be stale.
+ *
+ * @param command says all by which two differ: JDK, build and settings
+ */
+public record EncryptorProcess(ProcessHandle handle, List<String> command) {
+  /** Its first argument, followed by the installation's place; install.sh knows it too. */
+  private static final String MARK = "-Dweft.encryptor=";
+
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** Those of this user in the calling thread's network namespace. */
+  public static List<EncryptorProcess> all() {
+    return ProcessHandle.allProcesses().flatMap(process -> of(process).stream()).toList();
+  }
+
+  private static Optional<EncryptorProcess> of(ProcessHandle process) {
+    Path there = folderOf(process);
+    Path here = Path.of("/proc/thread-self");
+    try {
+      if (!Files.isSameFile(there.resolve("ns/net"), here.resolve("ns/net"))
+          || !Files.getOwner(there).equals(Files.getOwner(here))) {
+        return Optional.empty();
+      }
+      List<String> command = List.of(Files.readString(there.resolve("cmdline")).split("\0", 0));
+      return command.size() > 1 && command.get(1).startsWith(MARK)
+          ? Optional.of(new EncryptorProcess(process, command))
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty(); // Gone meanwhile, or not ours to see.
+    }
+  }
+
+  /** What starts an encryptor of this build. */
+  static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
+      throws IOException {
+    Path code =
+        Path.of(
+            URI.create(
+                EncryptorMain.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toString()));
+    CRC32 build = new CRC32();
+    if (Files.isRegularFile(code)) {
+      build.update(Files.readAllBytes(code));
+    }
+    Stream<String> java =
+        Stream.of(
+            System.getProperty("java.home") + "/bin/java",
+            MARK + System.getProperty("weft.home", ""),
+            "-Dweft.build=%08x/%s".formatted(build.getValue(), Runtime.version()),
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:+UseSerialGC",
+            "-XX:-UsePerfData",
+            "-Xms12m",
+            "-Xmn4m",
+            "-Xmx512m",
+            "-cp",
+            code.toString(),
+            EncryptorMain.class.getName());
+    return Stream.concat(java, EncryptorMain.arguments(folder, settings).stream()).toList();
+  }
+
+  /** Starts one in the calling thread's network namespace, and waits until it listens. */
+  static EncryptorProcess start(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String last = "it ended without a word";
+    try (BufferedReader lines = process.inputReader()) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.equals(EncryptorMain.READY)) {
+          return new EncryptorProcess(process.toHandle(), command);
+        }
+        last = line.startsWith("\t") ? last : line; // not the frames of a stack
+      }
+    }
+    throw new IOException(last);
+  }
+
+  /** Its folder in /proc. */
+  public Path folder() {
+    return folderOf(handle);
+  }
+
+  private static Path folderOf(ProcessHandle process) {
+    return Path.of("/proc", Long.toString(process.pid()));
+  }
+
+  /** Ends it, and waits until its port is free. */
+  public void end() {
+    handle.destroyForcibly();
+    long since = System.nanoTime();
+    while (hasDescriptors() && System.nanoTime() - since < PATIENCE_NANOS) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  /** They go with the last thread; the first stays as a zombie until a parent takes note. */
+  private boolean hasDescriptors() {
+    try {
+      String status = Files.readString(folder().resolve("status"));
+      return !status.contains("\nState:\tZ") || !status.contains("\nThreads:\t1\n");
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+}

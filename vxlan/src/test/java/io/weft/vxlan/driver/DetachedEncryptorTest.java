@@ -1,0 +1,131 @@
+package io.weft.vxlan.driver;
+
+import static io.weft.vxlan.desired.Encapsulation.ESP_IN_UDP;
+import static io.weft.vxlan.driver.DriverChoice.USER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.detached.EncryptorProcess;
+import io.weft.vxlan.user.Offloads;
+import io.weft.vxlan.user.Tuning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code user} driver with its encryptor in a process of its own, on the first host. */
+class DetachedEncryptorTest {
+  private final TwoHosts hosts = new TwoHosts(false);
+  private final Path folder;
+
+  DetachedEncryptorTest(@TempDir Path scratch) {
+    folder = scratch.resolve("esp");
+    hosts.one.encryptorFolder = folder;
+  }
+
+  @AfterEach
+  void close() {
+    hosts.close();
+  }
+
+  private boolean carries(int attempts) throws IOException {
+    return hosts.echo(false, UserDriverTest.content(64), attempts);
+  }
+
+  private int leftAlone() throws IOException {
+    int mtu = hosts.up(USER);
+    hosts.one.plane().close();
+    assertThat(carries(25)).isTrue();
+    return mtu;
+  }
+
+  @Test
+  void aKillUnderPingLosesNothingNorDoesANewRun_INV_NET_4() throws Exception {
+    Restarts.killUnderPing(hosts, USER, ESP_IN_UDP);
+    assertThat(hosts.one.encryptors()).hasSize(1);
+    assertThat(hosts.two.stats().replayDrops()).as("INV-SEC-2: no number came twice").isZero();
+
+    int mtu = hosts.one.plane().innerMtu(1500);
+    KernelHosts.apply(
+        hosts.two, KernelHosts.state(hosts, hosts.two, mtu, ESP_IN_UDP, List.of(2), 1));
+    assertThat(carries(2)).as("under the former run's key").isFalse();
+    assertThat(hosts.one.plane().drops().get("unknown_spi")).isPositive();
+  }
+
+  @Test
+  void formerKeysOfAHostThatIsGoneAreDropped() throws Exception {
+    int mtu = leftAlone();
+    hosts.one.open(USER).apply(hosts.desired(hosts.one, mtu, List.of()));
+    assertThat(carries(2)).isFalse();
+  }
+
+  @Test
+  void otherSettingsTakeAnotherProcess() throws Exception {
+    int mtu = leftAlone();
+    List<EncryptorProcess> former = hosts.one.encryptors();
+    hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 1);
+    hosts.one.open(USER);
+    assertThat(hosts.one.encryptors()).hasSize(1).doesNotContainAnyElementsOf(former);
+    KernelHosts.rekey(hosts, mtu, ESP_IN_UDP, 2);
+    assertThat(carries(25)).isTrue();
+  }
+
+  @Test
+  void aStartThatIsRefusedLeavesItAtWork() throws Exception {
+    leftAlone();
+    hosts.one.tuning = new Tuning("missing", Offloads.ALL, 0);
+    assertThatThrownBy(() -> hosts.one.open(USER)).hasMessageContaining("esp.crypto");
+    assertThat(carries(25)).isTrue();
+  }
+
+  @Test
+  void anotherDriverEndsIt() throws Exception {
+    leftAlone();
+    hosts.one.open(DriverChoice.CLEAR);
+    assertThat(hosts.one.encryptors()).isEmpty();
+    assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isEmpty();
+  }
+
+  @Test
+  void itEndsWithItsSocketAndTheDevicesWithIt_INV_SEC_1() throws Exception {
+    leftAlone();
+    Files.delete(folder.resolve("s"));
+    UserDriverTest.await(() -> hosts.one.encryptors().isEmpty());
+    UserDriverTest.await(() -> hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI)).isEmpty());
+  }
+
+  @Test
+  void anEmptyStateLeavesNothing() {
+    hosts.up(USER);
+    hosts.one.plane().apply(DesiredState.empty(hosts.one.vtep()));
+    hosts.one.plane().close();
+    assertThat(hosts.one.encryptors()).isEmpty();
+    assertThat(folder).doesNotExist();
+  }
+
+  @Test
+  void itsEndIsNoticedAndTheNextRunStartsAnother() throws Exception {
+    int mtu = hosts.up(USER);
+    hosts.one.encryptors().forEach(EncryptorProcess::end);
+    assertThat(hosts.one.plane().failure().orElseThrow()).contains("is lost");
+    assertThat(hosts.one.stats().state()).isEqualTo(TunnelState.DOWN);
+    hosts.one.plane().close();
+    hosts.one.open(USER);
+    KernelHosts.rekey(hosts, mtu, ESP_IN_UDP, 2);
+    assertThat(carries(25)).isTrue();
+  }
+
+  @Test
+  void aFolderThatOthersCanEnterIsRefused() throws Exception {
+    Files.setPosixFilePermissions(
+        Files.createDirectory(folder), PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThatThrownBy(() -> hosts.one.open(USER))
+        .hasMessageContaining(folder + " is not a folder of this user alone");
+  }
+}
