@@ -29,7 +29,7 @@ import org.testcontainers.DockerClientFactory;
 @Tag("docker")
 class PartitionChaosTest {
   /** The simulator's worst of 200 seeds is 8 s; a busy machine gets several times that. */
-  private static final long BOUND_NANOS = 45_000_000_000L;
+  private static final long BOUND_NANOS = 30_000_000_000L;
 
   /** A read takes a second, on a starved machine a minute. */
   private static final long READ_LIMIT_MILLIS = 300_000;

@@ -41,6 +41,7 @@ class ModuleRulesTest {
               "io.weft.vxlan.netns..",
               "io.weft.vxlan.reconcile..",
               "io.weft.vxlan.user..",
+              "io.weft.vxlan.detached..",
               "io.weft.vxlan.xfrm..")
           .because("the overlay says what should be; only the data plane knows how it comes to be");
 

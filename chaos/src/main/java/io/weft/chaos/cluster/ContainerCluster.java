@@ -27,6 +27,7 @@ import org.testcontainers.utility.DockerImageName;
  */
 public final class ContainerCluster implements Cluster {
   private static final String WAIT_FOR_EVER = "trap 'exit 0' TERM; while :; do sleep 1; done";
+  private static final String JAVA_FLAGS = "WEFT_JAVA_FLAGS";
   private static final String TUN = "/dev/net/tun";
 
   /** As many hosts as one machine can be asked for. */
@@ -88,6 +89,7 @@ public final class ContainerCluster implements Cluster {
             .withNetwork(network)
             .withNetworkAliases(name)
             .withLabels(labels)
+            .withEnv(JAVA_FLAGS, System.getenv().getOrDefault(JAVA_FLAGS, ""))
             .withCommand("sh", "-c", WAIT_FOR_EVER)
             .withStartupCheckStrategy(new IsRunningStartupCheckStrategy())
             .waitingFor(Wait.forSuccessfulCommand("true"))

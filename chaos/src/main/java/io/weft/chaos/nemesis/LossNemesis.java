@@ -1,6 +1,7 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.underlay.Volley;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
@@ -12,8 +13,10 @@ final class LossNemesis implements HostsNemesis {
   private static final int LEAST_PERCENT = 10;
   private static final int MOST_PERCENT = 40;
 
-  /** Of so many knocks one is lost for sure, as good as. */
-  private static final int KNOCKS = 60;
+  /** In so many one datagram is lost for sure, as good as. */
+  private static final int VOLLEYS = 10;
+
+  private static final int LISTEN_MILLIS = 500;
 
   @Override
   public String name() {
@@ -22,20 +25,25 @@ final class LossNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "lose 10 to 40 % of all packets from and to one host, the leader, a minority or all";
+    return "lose 10 to 40 % of all packets from and to one host, the leader, a minority, a majority or all";
   }
 
   @Override
   public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.ALL);
+    return List.of(Victims.values());
+  }
+
+  @Override
+  public Turn turn() {
+    return Turn.WIRES;
   }
 
   @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
     int percent = random.nextInt(LEAST_PERCENT, MOST_PERCENT + 1);
-    // Where all lose packets each is at risk twice, when it is sent and when it comes.
-    int each = victims == Victims.ALL ? percent / 2 : percent;
+    // Where most lose packets each is at risk twice, when it is sent and when it comes.
+    int each = victims == Victims.ALL || victims == Victims.MAJORITY ? percent / 2 : percent;
     return new Weather(cluster, victims, hosts, each);
   }
 
@@ -48,7 +56,7 @@ final class LossNemesis implements HostsNemesis {
 
     @Override
     public Act act() {
-      return Act.on("loss", hosts);
+      return Act.on("loss", hosts).with("percent", percent);
     }
 
     @Override
@@ -68,15 +76,26 @@ final class LossNemesis implements HostsNemesis {
 
     @Override
     public void prove() {
-      String victim = hosts.getFirst();
+      hosts.forEach(host -> expect(host, true));
+    }
+
+    @Override
+    public void awaitMended() {
+      hosts.forEach(host -> expect(host, false));
+    }
+
+    private void expect(String victim, boolean lossy) {
       String other =
           cluster.hosts().stream().filter(host -> !host.equals(victim)).findFirst().orElseThrow();
-      for (int i = 0; i < KNOCKS; i++) {
-        if (!cluster.reaches(other, victim, "tcp")) {
+      for (int i = 0; i < VOLLEYS; i++) {
+        Volley volley = Volley.between(cluster, other, victim, LISTEN_MILLIS, Volley::isWhole);
+        if (!volley.arrivals().isEmpty() && volley.isWhole() != lossy) {
           return;
         }
       }
-      throw new ApiException(ErrorKind.REFUSED, "nothing is lost on the way to " + victim);
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "'loss' " + (lossy ? "did not take hold" : "has not ended") + " on the way to " + victim);
     }
 
     @Override

@@ -20,7 +20,7 @@ final class SabotageNemesis implements HostsNemesis {
   private static final String DELETE =
       "all=\""
           + DEVICES
-          + "\"; iptables -w -F; [ -n \"$all\" ] &&"
+          + "\"; iptables -w -F; nft delete table inet weft-guard; [ -n \"$all\" ] &&"
           + " for one in $all; do ip link delete $one; done";
 
   private static final String ARE_THERE = "[ -n \"" + DEVICES + "\" ]";

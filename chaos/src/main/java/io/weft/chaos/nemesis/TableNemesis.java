@@ -79,7 +79,7 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
         for (String host : hosts) {
           struck |= table.empty(cluster, host);
         }
-        // The user driver's entries go with an agent that another fault has ended.
+        // The user driver's entries go with a host whose power another fault has cut.
         if (struck || cluster.alive(hosts).isEmpty()) {
           return;
         }

@@ -75,9 +75,7 @@ enum Victims {
         }
       }
       if (System.nanoTime() > deadlineNanos) {
-        throw new ApiException(
-            io.weft.node.api.ErrorKind.REFUSED,
-            "no host led the registry within " + LEADER_LIMIT_SECONDS + " s");
+        throw new StuckException("no host led the registry within " + LEADER_LIMIT_SECONDS + " s");
       }
       Pause.millis(POLL_MILLIS);
     }

@@ -24,6 +24,7 @@ import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import io.weft.vxlan.detached.EncryptorProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +103,11 @@ public final class ChaosRun {
           return;
         }
       }
+    } catch (RuntimeException e) {
+      if (!abandoned) {
+        folder.addError(part, String.valueOf(e.getMessage()));
+      }
+      throw e;
     } finally {
       cluster.keepLogs(folder.part(part));
       folder.draw();
@@ -234,13 +240,19 @@ public final class ChaosRun {
     lift(faults.subList(0, struck));
   }
 
+  /** Each is lifted, whatever becomes of the others. */
   private void lift(List<Disturbance> placed) {
-    placed
-        .reversed()
-        .forEach(
-            fault ->
-                byTheCluster(
-                    () -> record(named(fault.end(), FaultSpan.LIFTS, fault), fault::lift)));
+    List<RuntimeException> failures = new ArrayList<>();
+    for (Disturbance fault : placed.reversed()) {
+      try {
+        byTheCluster(() -> record(named(fault.end(), FaultSpan.LIFTS, fault), fault::lift));
+      } catch (RuntimeException e) {
+        failures.add(e);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
     placed.forEach(fault -> byTheCluster(fault::awaitMended));
   }
 
@@ -321,6 +333,9 @@ public final class ChaosRun {
     for (String host : cluster.hosts()) {
       try {
         all.put(host, cluster.footprint(host));
+        for (EncryptorProcess encryptor : cluster.network(host).encryptors()) {
+          all.put(host + " encryptor", Footprint.of(encryptor.folder()));
+        }
       } catch (IOException | RuntimeException e) {
         // It does not run.
       }

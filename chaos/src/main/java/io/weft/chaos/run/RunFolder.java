@@ -20,6 +20,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * rounds.jsonl          a line a round, over all parts
  * report.html           the same for people
  * part-N/history.jsonl  what was asked and told, and the faults
+ * part-N/error.txt      what kept a round from being done, if anything did
  * part-N/HOST.log       what the agents wrote
  * </pre>
  */
@@ -40,6 +43,7 @@ public final class RunFolder {
   private static final String ROUNDS = "rounds.jsonl";
   private static final String LOCK = ".lock";
   private static final String PART = "part-";
+  private static final String ERROR = "error.txt";
   private static final String HISTORY = "history.jsonl";
 
   private final Path path;
@@ -124,7 +128,7 @@ public final class RunFolder {
     List<RoundResult> rounds = new ArrayList<>();
     Path file = path.resolve(ROUNDS);
     if (Files.exists(file)) {
-      for (String line : Files.readAllLines(file)) {
+      for (String line : wholeLines(file).lines().toList()) {
         rounds.add(JSON.readValue(line, new TypeReference<RoundResult>() {}));
       }
     }
@@ -133,7 +137,18 @@ public final class RunFolder {
 
   /** All of it in one. */
   public RunSummary summary() throws IOException {
-    return RunSummary.of(path.toString(), plan(), rounds());
+    SortedMap<Integer, String> errors = new TreeMap<>();
+    for (int part = parts(); part > 0; part--) {
+      Path file = part(part).resolve(ERROR);
+      if (Files.exists(file)) {
+        errors.put(part, Files.readString(file).strip());
+      }
+    }
+    return RunSummary.of(path.toString(), plan(), rounds(), errors);
+  }
+
+  void addError(int part, String what) throws IOException {
+    append(part(part).resolve(ERROR), what + "\n");
   }
 
   /** How many parts there are. */
@@ -187,7 +202,18 @@ public final class RunFolder {
 
   /** Adds the line that says that a round counts, once its history is kept. */
   void add(RoundResult round) throws IOException {
-    append(path.resolve(ROUNDS), JSON.writeValueAsString(round) + "\n");
+    Path file = path.resolve(ROUNDS);
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      channel.truncate(wholeLines(file).getBytes(StandardCharsets.UTF_8).length);
+    }
+    append(file, JSON.writeValueAsString(round) + "\n");
+  }
+
+  /** A machine that went down may have left half a line. */
+  private static String wholeLines(Path file) throws IOException {
+    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    return text.substring(0, text.lastIndexOf('\n') + 1);
   }
 
   /** In one write, so that who is killed meanwhile leaves no half lines. */

@@ -62,8 +62,9 @@ public record RunSummary(
   /** What did not hold. */
   public record Violation(int round, String invariant, String detail) {}
 
-  /** Sums up what a folder keeps. */
-  static RunSummary of(String folder, RunPlan plan, List<RoundResult> rounds) {
+  /** Sums up what a folder keeps. A part's error is a gap until a later part has done a round. */
+  static RunSummary of(
+      String folder, RunPlan plan, List<RoundResult> rounds, SortedMap<Integer, String> errors) {
     SortedMap<String, List<Double>> waits = new TreeMap<>();
     List<Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
@@ -101,6 +102,10 @@ public record RunSummary(
       unknown += round.unknown();
       seconds += round.seconds();
       parts = Math.max(parts, round.part());
+    }
+    errors.tailMap(parts).forEach((part, what) -> gaps.add("part " + part + ": " + what));
+    if (!errors.isEmpty()) {
+      figures.put("errors", (long) errors.size());
     }
     SortedMap<String, Writeless> writeless = new TreeMap<>();
     waits.forEach((kind, millis) -> writeless.put(kind, Writeless.of(millis)));

@@ -62,4 +62,9 @@ public record Volley(List<Arrival> arrivals) {
       case REPLAY -> firsts.size() < arrivals.size() && arrivals.getLast().millis() >= millis;
     };
   }
+
+  /** Whether each has come. */
+  public boolean isWhole() {
+    return arrivals.stream().map(Arrival::number).distinct().count() == DATAGRAMS;
+  }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * One fault in a history, from when it began to be put in place until it was seen to be gone.
@@ -40,6 +41,10 @@ public record FaultSpan(List<Operation> lines) {
   private static final Set<String> HARMLESS =
       Set.of(
           "none", "rotate-gossip", "rotate-tunnels", "clock-wrong", "delay", "duplicate", "replay");
+
+  /** Kinds that strike agents or their links, and leave alone what carries frames (INV-NET-4). */
+  private static final Pattern SPARES_FRAMES =
+      Pattern.compile("(kill|stop|storm|pause|roll|slow|full)(-.*)?|partition-tcp");
 
   private static final int ALL_LINES = 4;
 
@@ -105,7 +110,7 @@ public record FaultSpan(List<Operation> lines) {
 
   /** Whether it may lose packets between two hosts; one that names nobody may do so anywhere. */
   boolean comesBetween(String one, String other) {
-    if (harmless()) {
+    if (harmless() || SPARES_FRAMES.matcher(kind()).matches()) {
       return false;
     }
     JsonNode value = value(lines.getFirst());

@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
  * told. A read that fails changed nothing: it is recorded as failed, and the client goes on.
  */
 public final class MembershipReaders implements AutoCloseable {
-  private static final long PAUSE_MILLIS = 1_000;
+  /** Each read starts a JVM. */
+  private static final long PAUSE_MILLIS = 3_000;
+
   private static final long STOP_LIMIT_MILLIS = 30_000;
 
   private final Agents agents;

@@ -139,4 +139,23 @@ class KeptRunTest {
         .contains("/script>said", "--hold 0s..1500ms")
         .doesNotContain("</script>said");
   }
+
+  @Test
+  void aRoundThatCouldNotBeDoneIsNoPass() throws IOException {
+    round(1, "alive");
+    counts(1);
+    run.addError(1, "nothing is lost on the way");
+    assertThat(List.of(report(run.path()), report(matrix))).containsOnly(5);
+    assertThat(out.toString()).contains("nothing is lost on the way", "errors: 1");
+  }
+
+  @Test
+  void halfALineLosesOneRound() throws IOException {
+    counts(1);
+    Path rounds = run.path().resolve("rounds.jsonl");
+    Files.writeString(rounds, Files.readString(rounds) + "{\"round\":2,");
+    assertThat(run.rounds()).hasSize(1);
+    counts(2);
+    assertThat(run.rounds()).hasSize(2);
+  }
 }

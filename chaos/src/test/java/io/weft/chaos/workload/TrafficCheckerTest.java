@@ -60,6 +60,8 @@ class TrafficCheckerTest {
       25 | crash          | {'hosts':['c']}              | INVALID
       25 | partition      | {'groups':[['a'],['b','c']]} | VALID
       25 | partition      | {'groups':[['a','b'],['c']]} | INVALID
+      25 | kill-one       | {'hosts':['b']}              | INVALID
+      25 | partition-tcp  | {'groups':[['a'],['b','c']]} | INVALID
       25 | unheard-of     | {}                           | VALID
       """)
   void oneLostDatagramNeedsAFaultBetweenThoseTwoAtThatTime(

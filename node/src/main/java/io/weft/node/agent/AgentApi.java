@@ -40,7 +40,7 @@ import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TunnelRotationView;
-import io.weft.node.api.view.TunnelView;
+import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
@@ -67,6 +67,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -139,10 +140,12 @@ final class AgentApi implements AgentService {
   }
 
   @Override
-  public List<TunnelView> tunnels() {
+  public TunnelsView tunnels() {
     // Asked of the data plane first: the control loop must not wait for it.
     List<TunnelStats> stats = plane.tunnels();
-    return calls.look(core -> TunnelViews.of(core, stats, paths));
+    SortedMap<String, Long> drops = new TreeMap<>(plane.drops());
+    drops.values().removeIf(count -> count == 0);
+    return new TunnelsView(calls.look(core -> TunnelViews.of(core, stats, paths)), drops);
   }
 
   @Override

@@ -215,8 +215,8 @@ final class DataPlaneWorker implements AutoCloseable {
   /** The key exchange wants to know how much went under a key. */
   private void tellCarried() {
     for (TunnelStats tunnel : plane.tunnels()) {
-      Sent before = told.getOrDefault(tunnel.peer(), new Sent(0, 0));
       Sent now = new Sent(tunnel.txPackets(), tunnel.txBytes());
+      Sent before = told.getOrDefault(tunnel.peer(), now); // what a former run sent does not count
       if (now.packets() > before.packets()) {
         inputs.accept(
             new HostInput.Carried(

@@ -33,7 +33,7 @@ import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TunnelRotationView;
-import io.weft.node.api.view.TunnelView;
+import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
@@ -73,7 +73,7 @@ public interface AgentService {
   VotersView voters();
 
   /** The tunnels, ordered by peer. */
-  List<TunnelView> tunnels();
+  TunnelsView tunnels();
 
   /** The networks, ordered by name. */
   List<NetworkView> networks();

@@ -20,7 +20,6 @@ import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.TokenRequest;
-import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VotersRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,7 +91,7 @@ final class ApiRoutes {
     get("/v1/peers", () -> new PeersView(service.peers()));
     get("/v1/voters", service::voters);
     post("/v1/voters", body -> service.setVoters(voters(body)));
-    get("/v1/tunnels", () -> new TunnelsView(service.tunnels()));
+    get("/v1/tunnels", service::tunnels);
     get("/v1/keys", service::keys);
     post("/v1/keys/gossip/rotate", body -> service.rotateGossipKey());
     post("/v1/keys/tunnels/rotate", body -> service.rotateTunnelKeys());

@@ -12,11 +12,15 @@ import io.weft.node.api.view.PeersView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.TunnelsView;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** The commands that show what this node believes, each as a table. */
@@ -165,6 +169,7 @@ final class QueryCommands {
               "LOSS",
               "SPI-IN",
               "SPI-OUT",
+              "KEY-AGE",
               "TX",
               "RX",
               "DROPS",
@@ -180,12 +185,22 @@ final class QueryCommands {
             t.lossPercent() < 0 ? "-" : t.lossPercent() + "%",
             spi(t.spiIn()),
             spi(t.spiOut()),
+            age(t.rekeyedAt()),
             t.txPackets(),
             t.rxPackets(),
             t.replayDrops() + t.authDrops(),
             t.lastError());
       }
-      return table.format();
+      SortedMap<String, String> drops = new TreeMap<>();
+      answer.drops().forEach((cause, count) -> drops.put(cause, count.toString()));
+      drops.remove("not_overlay"); // the kernel's own chatter on the encryptor's device
+      return table.format() + (drops.isEmpty() ? "" : "dropped here: " + labels(drops) + "\n");
+    }
+
+    private static String age(@Nullable String since) {
+      return since == null
+          ? "-"
+          : Math.max(0, Duration.between(Instant.parse(since), Instant.now()).toSeconds()) + "s";
     }
   }
 

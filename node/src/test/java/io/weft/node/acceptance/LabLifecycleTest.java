@@ -11,7 +11,10 @@ import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.lab.Partition;
+import io.weft.node.lab.PingLoop;
+import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.ffi.Processes;
+import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -305,16 +308,46 @@ final class LabLifecycleTest {
   @Order(8)
   void aKilledAgentComesBackWithItsEndpoint() throws Exception {
     String ip = ENDPOINTS.get(1).view().ip();
-    lab.lab().kill(2);
-    lab.untilState(1, 2, "failed");
-    lab.lab().start(2);
-    lab.untilAllAlive();
+    try (NetworkNamespace from = NetworkNamespace.open(ENDPOINTS.get(0).netns());
+        PingLoop pings = new PingLoop(from, ENDPOINTS.get(1).address())) {
+      lab.lab().kill(2);
+      lab.untilState(1, 2, "failed");
+      lab.lab().start(2);
+      lab.untilAllAlive();
+      AcceptanceLab.until(
+          "it has new keys",
+          () ->
+              lab.client(2).tunnels().tunnels().stream().filter(t -> t.state().equals("up")).count()
+                  == HOSTS - 1);
+      assertThat(pings.end().lost()).as("INV-NET-4: pings lost meanwhile").isZero();
+    }
+    assertThat(lab.weft(2, "tunnels").out()).containsPattern("KEY-AGE.*\\n.* \\d+s ");
     assertThat(lab.client(2).endpoints().endpoints()).extracting(EndpointView::ip).contains(ip);
     lab.untilAllPing(ENDPOINTS);
   }
 
   @Test
   @Order(9)
+  void afterARebootOnlyTheDiskIsLeftAndTheHostCarriesFramesAgain() throws Exception {
+    lab.lab().kill(3);
+    try (NetworkNamespace host = lab.hostNamespace(3)) {
+      String forget =
+          "for one in $(grep -o 'wf[^:]*' /proc/net/dev); do ip link del $one; done; ip xfrm state flush; ip xfrm policy flush";
+      assertThat(host.call(new ProcessBuilder("sh", "-ec", forget)::start).waitFor()).isZero();
+      host.call(EncryptorProcess::all).forEach(EncryptorProcess::end);
+    }
+    lab.lab().start(3);
+    AcceptanceLab.until(
+        "its endpoint is gone",
+        () ->
+            lab.client(1).endpoints().endpoints().stream()
+                .noneMatch(e -> e.id().equals(ENDPOINTS.get(2).view().id())));
+    lab.untilAllAlive();
+    lab.untilAllPing(List.of(ENDPOINTS.get(0), lab.attach(3, "blue", "again")));
+  }
+
+  @Test
+  @Order(10)
   void downLeavesNothingAlsoAfterAnAgentWasKilled() throws Exception {
     lab.lab().kill(1);
     lab.lab().stop(2);

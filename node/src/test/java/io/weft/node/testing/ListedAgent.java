@@ -46,6 +46,7 @@ import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.api.view.TunnelView;
+import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.UserEventView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
@@ -54,6 +55,7 @@ import io.weft.node.api.view.VotersView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -155,27 +157,29 @@ public final class ListedAgent implements AgentService {
   }
 
   @Override
-  public synchronized List<TunnelView> tunnels() {
-    return List.of(
-        new TunnelView(
-            "cd".repeat(32),
-            "10.0.0.2",
-            "user",
-            "up",
-            1390,
-            1390,
-            0.4,
-            0,
-            0x1234,
-            tunnelSpi,
-            null,
-            1,
-            2,
-            3,
-            4,
-            5,
-            6,
-            null));
+  public synchronized TunnelsView tunnels() {
+    return new TunnelsView(
+        List.of(
+            new TunnelView(
+                "cd".repeat(32),
+                "10.0.0.2",
+                "user",
+                "up",
+                1390,
+                1390,
+                0.4,
+                0,
+                0x1234,
+                tunnelSpi,
+                null,
+                1,
+                2,
+                3,
+                4,
+                5,
+                6,
+                null)),
+        new TreeMap<>(Map.of("clear_in", 7L)));
   }
 
   @Override

@@ -331,9 +331,9 @@ final class PeerKeys {
     ExchangeId exchange = shared.nextExchange();
     int spi = shared.spis().take();
     KeyExchange.Offer secret = shared.exchange().offer();
-    byte[] message =
-        new Offer(exchange, spi, outboundSpi, shared.config().processors(), secret.share())
-            .encode();
+    // A build that knows nothing of processors drops an offer with them unread.
+    int processors = failures < MAX_SENDS ? shared.config().processors() : 0;
+    byte[] message = new Offer(exchange, spi, outboundSpi, processors, secret.share()).encode();
     failures++;
     offering =
         new Offering(exchange, spi, secret, new Retry(message, 1, retryAt(nowNanos, failures)));

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -22,6 +24,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   /** Its first argument, followed by the installation's place; install.sh knows it too. */
   private static final String MARK = "-Dweft.encryptor=";
 
+  private static final long START_SECONDS = 120;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -74,16 +77,35 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             "-Xmn4m",
             "-Xmx512m",
             "-cp",
-            code.toString(),
+            classPath(code),
             EncryptorMain.class.getName());
     return Stream.concat(java, EncryptorMain.arguments(folder, settings).stream()).toList();
+  }
+
+  /**
+   * It needs no library; but classes in folders may stand in for ours, as they do in this process.
+   */
+  private static String classPath(Path code) {
+    Stream<Path> folders =
+        Stream.of(System.getProperty("java.class.path").split(":", -1))
+            .filter(entry -> !entry.isEmpty())
+            .map(Path::of)
+            .filter(Files::isDirectory);
+    return Stream.concat(folders, Stream.of(code))
+        .map(entry -> entry.toAbsolutePath().toString())
+        .collect(Collectors.joining(":"));
   }
 
   /** Starts one in the calling thread's network namespace, and waits until it listens. */
   static EncryptorProcess start(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    String last = "it ended without a word";
+    CompletableFuture<Process> heard = new CompletableFuture<>();
+    var _ =
+        heard
+            .orTimeout(START_SECONDS, TimeUnit.SECONDS)
+            .exceptionally(_ -> process.destroyForcibly());
+    String last = "it has not said a word";
     try (BufferedReader lines = process.inputReader()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.equals(EncryptorMain.READY)) {
@@ -91,6 +113,8 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         }
         last = line.startsWith("\t") ? last : line; // not the frames of a stack
       }
+    } finally {
+      heard.complete(process);
     }
     throw new IOException(last);
   }

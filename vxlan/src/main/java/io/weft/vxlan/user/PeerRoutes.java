@@ -6,6 +6,8 @@ import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,9 +16,11 @@ import java.util.Set;
 final class PeerRoutes {
   private final NetworkNamespace inside;
   private final Steering steering;
+  private final boolean six;
   private final Set<Route> made = new HashSet<>();
 
-  PeerRoutes(NetworkNamespace inside, Steering steering) {
+  PeerRoutes(NetworkNamespace inside, Steering steering, InetAddress local) {
+    six = local instanceof Inet6Address;
     this.inside = inside;
     this.steering = steering;
   }
@@ -25,7 +29,8 @@ final class PeerRoutes {
     Set<Route> wanted = new HashSet<>();
     for (DesiredTunnel tunnel : tunnels) {
       int queue = steering.queueOf(tunnel.peer());
-      if (queue > 0) { // the first has the default route
+      // The first has the default route; to the other family there is none at all.
+      if (queue > 0 && (tunnel.peer() instanceof Inet6Address) == six) {
         wanted.add(new Route(IpPrefix.host(tunnel.peer()), null, TapDevice.name(queue)));
       }
     }

@@ -38,12 +38,12 @@ public final class UserEncryptor implements Encryptor {
       List<EncryptorQueue> queues,
       Steering steering,
       AeadProvider crypto,
-      Offloads wanted) {
+      EncryptorSettings settings) {
     this.inside = inside;
     this.queues = List.copyOf(queues);
     this.crypto = crypto;
-    this.wanted = wanted;
-    routes = new PeerRoutes(inside, steering);
+    wanted = settings.tuning().offloads();
+    routes = new PeerRoutes(inside, steering, settings.local());
     store = new SaStore(crypto, steering);
   }
 
@@ -80,7 +80,7 @@ public final class UserEncryptor implements Encryptor {
         // Before other threads only where a processor is left for those.
         queues.getLast().start(number, steering.queues() < processors);
       }
-      return new UserEncryptor(inside, queues, steering, crypto, offloads);
+      return new UserEncryptor(inside, queues, steering, crypto, settings);
     } catch (RuntimeException | Error e) {
       queues.forEach(EncryptorQueue::close);
       inside.close();
