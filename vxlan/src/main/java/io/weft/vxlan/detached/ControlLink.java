@@ -7,6 +7,7 @@ import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.user.DropCause;
 import io.weft.vxlan.user.Encryptor.PeerStats;
 import io.weft.vxlan.user.Encryptor.Report;
+import io.weft.vxlan.user.Handover;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -25,15 +26,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What an agent and its encryptor say to each other. The encryptor greets; then the agent asks and
- * it answers. Both are of one build, so the form has no versions. No key ever goes to the agent.
+ * it answers. Both are of one build; only the greeting and the handover pass between two builds. No
+ * key ever goes to the agent.
  */
 final class ControlLink implements AutoCloseable {
 
-  /** What the agent wants. */
+  /** To be raised when the form of the greeting or of the handover changes. */
+  static final int HANDOVER_VERSION = 1;
+
+  /** What is wanted of the encryptor. */
   enum Request {
     /** A state follows. Answered by a text: why it is refused, if it is. */
     APPLY,
-    REPORT
+    REPORT,
+    /** By its successor. It stops, answers and ends. */
+    HAND_OVER
   }
 
   /**
@@ -106,6 +113,20 @@ final class ControlLink implements AutoCloseable {
         List.of(),
         readList(this::readTunnel),
         readOptional(() -> readList(this::readAddress)));
+  }
+
+  void writeHandover(List<Handover> all) throws IOException {
+    writeList(
+        all,
+        one -> {
+          writeTunnel(one.tunnel());
+          out.writeLong(one.sent());
+          writeList(one.received(), out::writeLong);
+        });
+  }
+
+  List<Handover> readHandover() throws IOException {
+    return readList(() -> new Handover(readTunnel(), in.readLong(), readList(in::readLong)));
   }
 
   private void writeTunnel(DesiredTunnel tunnel) throws IOException {

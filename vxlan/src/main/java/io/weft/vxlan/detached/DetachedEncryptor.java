@@ -8,6 +8,7 @@ import io.weft.vxlan.user.EncryptorSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -53,21 +54,26 @@ public final class DetachedEncryptor implements Encryptor {
   }
 
   /**
-   * The one that a former run left in the calling thread's network namespace, if it is of this
-   * build, has these settings and carries frames.
+   * The one that a former run left in the calling thread's network namespace, if it carries frames
+   * at this address and these ports. One of another build or tuning hands over to a new one.
    */
   public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings) {
     ControlFolder folder = new ControlFolder(place);
+    List<EncryptorProcess> all = EncryptorProcess.all();
+    // Of two, in the midst of a handover, nobody can tell which has the socket.
+    if (all.size() != 1 || !all.getFirst().handsOverTo(settings)) {
+      return Optional.empty();
+    }
     try {
-      for (EncryptorProcess former : EncryptorProcess.all()) {
-        if (former.command().equals(EncryptorProcess.commandFor(folder, settings))) {
-          DetachedEncryptor found = new DetachedEncryptor(former, folder);
-          if (found.goesOnAlone()) {
-            return Optional.of(found);
-          }
-          found.close();
-        }
+      EncryptorProcess former = all.getFirst();
+      List<String> wanted = EncryptorProcess.commandFor(folder, settings);
+      DetachedEncryptor found =
+          new DetachedEncryptor(
+              former.command().equals(wanted) ? former : former.succeededBy(wanted), folder);
+      if (found.goesOnAlone()) {
+        return Optional.of(found);
       }
+      found.close();
       return Optional.empty();
     } catch (IOException e) {
       return Optional.empty(); // One that does not answer is as good as none.
@@ -83,7 +89,7 @@ public final class DetachedEncryptor implements Encryptor {
   public static Encryptor start(Path place, EncryptorSettings settings) throws IOException {
     ControlFolder folder = new ControlFolder(place);
     EncryptorProcess process =
-        EncryptorProcess.start(EncryptorProcess.commandFor(folder, settings));
+        EncryptorProcess.start(new ProcessBuilder(EncryptorProcess.commandFor(folder, settings)));
     try {
       return new DetachedEncryptor(process, folder);
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.weft.vxlan.detached;
 
 import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.ffi.Processes;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.user.CryptoLadder;
@@ -33,7 +34,7 @@ public final class EncryptorMain {
 
   private final UserEncryptor encryptor;
   private final ControlFolder folder;
-  private List<DesiredTunnel> tunnels = List.of();
+  private boolean handedOver;
   private volatile long askedNanos = System.nanoTime();
 
   private EncryptorMain(UserEncryptor encryptor, ControlFolder folder) {
@@ -64,17 +65,25 @@ public final class EncryptorMain {
             Integer.parseInt(args[2]),
             Integer.parseInt(args[3]),
             tuning);
-    try (UserEncryptor encryptor =
-            UserEncryptor.open(settings, CryptoLadder.choose(tuning.crypto()).orElseThrow());
+    try (UserEncryptor encryptor = open(folder, settings);
         ServerSocketChannel agents = folder.listen()) {
       System.out.println(READY);
-      if (!System.out.checkError()) { // else the agent has not lived to hear it
+      boolean heard = !System.out.checkError(); // the agent may not have lived so long
+      if (heard || !encryptor.published().isEmpty()) {
         new EncryptorMain(encryptor, folder).run(agents);
       }
-      folder.remove();
     } catch (IOException | RuntimeException e) {
       System.out.println(e.getMessage());
     }
+  }
+
+  private static UserEncryptor open(ControlFolder folder, EncryptorSettings settings)
+      throws IOException {
+    AeadProvider crypto = CryptoLadder.choose(settings.tuning().crypto()).orElseThrow();
+    String former = System.getenv(Succession.VARIABLE);
+    return former == null
+        ? UserEncryptor.open(settings, crypto)
+        : Succession.takeOver(Path.of(former), folder, settings, crypto);
   }
 
   private void run(ServerSocketChannel agents) throws IOException {
@@ -87,20 +96,28 @@ public final class EncryptorMain {
       } catch (IOException ended) {
         // In order or not: frames go on.
       }
-    } while (!tunnels.isEmpty());
+    } while (!handedOver && !encryptor.published().isEmpty());
+    if (!handedOver) {
+      folder.remove();
+    }
   }
 
   private void serve(ControlLink agent) throws IOException {
-    FormerKeys former = new FormerKeys(tunnels);
+    FormerKeys former = new FormerKeys(encryptor.published());
     agent.writeGreeting(new ControlLink.Greeting(encryptor.inside().fd(), encryptor.description()));
-    while (true) {
-      agent.flush();
+    agent.flush();
+    while (!handedOver) {
       askedNanos = System.nanoTime();
       switch (agent.readRequest()) {
         case APPLY ->
             agent.writeText(publish(former.addedTo(agent.readState(), encryptor::hasReceived)));
         case REPORT -> agent.writeReport(encryptor.report());
+        case HAND_OVER -> {
+          handedOver = true;
+          agent.writeHandover(encryptor.handOver());
+        }
       }
+      agent.flush();
     }
   }
 
@@ -108,7 +125,6 @@ public final class EncryptorMain {
   private @Nullable String publish(List<DesiredTunnel> next) {
     try {
       encryptor.publish(next);
-      tunnels = next;
       return null;
     } catch (IllegalArgumentException | KernelException e) {
       return String.valueOf(e.getMessage());

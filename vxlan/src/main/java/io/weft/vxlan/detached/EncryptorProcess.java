@@ -50,6 +50,29 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     }
   }
 
+  /** Whether one of this build and with these settings can take over from it. */
+  boolean handsOverTo(EncryptorSettings settings) {
+    return command.contains(handover(settings));
+  }
+
+  private static String handover(EncryptorSettings to) {
+    return "-Dweft.handover=%s/%s/%s/%s"
+        .formatted(
+            ControlLink.HANDOVER_VERSION,
+            to.local().getHostAddress(),
+            to.espPort(),
+            to.vxlanPort());
+  }
+
+  /** Starts another, which takes over from this one. */
+  EncryptorProcess succeededBy(List<String> next) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(next);
+    builder.environment().put(Succession.VARIABLE, folder().toString());
+    EncryptorProcess successor = start(builder);
+    end();
+    return successor;
+  }
+
   /** What starts an encryptor of this build. */
   static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
       throws IOException {
@@ -70,6 +93,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             System.getProperty("java.home") + "/bin/java",
             MARK + System.getProperty("weft.home", ""),
             "-Dweft.build=%08x/%s".formatted(build.getValue(), Runtime.version()),
+            handover(settings),
             "--enable-native-access=ALL-UNNAMED",
             "-XX:+UseSerialGC",
             "-XX:-UsePerfData",
@@ -97,8 +121,8 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   }
 
   /** Starts one in the calling thread's network namespace, and waits until it listens. */
-  static EncryptorProcess start(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+  static EncryptorProcess start(ProcessBuilder builder) throws IOException {
+    Process process = builder.redirectErrorStream(true).start();
     process.getOutputStream().close();
     CompletableFuture<Process> heard = new CompletableFuture<>();
     var _ =
@@ -109,7 +133,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     try (BufferedReader lines = process.inputReader()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.equals(EncryptorMain.READY)) {
-          return new EncryptorProcess(process.toHandle(), command);
+          return new EncryptorProcess(process.toHandle(), builder.command());
         }
         last = line.startsWith("\t") ? last : line; // not the frames of a stack
       }

@@ -64,7 +64,7 @@ public final class DriverProbe {
                     "esp.crypto is '"
                         + wanted
                         + "', which this machine has not: install its library (libssl3, or on x86"
-                        + " with AVX2 libipsec-mb1), or take 'auto'"));
+                        + " with AVX2 libipsec-mb2 or -mb1), or take 'auto'"));
   }
 
   private static XfrmProbe.Result probe(DataPlaneConfig config) {

@@ -1,5 +1,7 @@
 package io.weft.vxlan.esp;
 
+import java.util.Arrays;
+
 /**
  * Which of the last sequence numbers have been seen (RFC 4303, section 3.4.3 and appendix A2; the
  * ring of words is RFC 6479's). Numbers are 64 bits, of which the wire carries the lower 32.
@@ -19,6 +21,15 @@ public final class ReplayWindow {
 
   private final long[] seen = new long[WORDS];
   private long highest;
+
+  /** One that takes nothing up to this number: which of those have come is no longer known. */
+  public static ReplayWindow after(long highest) {
+    ReplayWindow window = new ReplayWindow();
+    Arrays.fill(window.seen, -1L);
+    window.seen[word(highest)] = -1L >>> (WORD_BITS - 1 - highest % WORD_BITS);
+    window.highest = highest;
+    return window;
+  }
 
   /** The highest number accepted; 0 before the first. */
   public long highest() {

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -71,6 +72,30 @@ final class SaStore {
     Map<InetAddress, Encryptor.PeerStats> all = new HashMap<>();
     peers.forEach((peer, counted) -> all.put(peer, counted.read()));
     return all;
+  }
+
+  /** Of a tunnel of the last tables, once no thread works with those any more. */
+  synchronized Handover handOver(DesiredTunnel tunnel) {
+    SecurityAssociation out = tunnel.outbound();
+    return new Handover(
+        tunnel,
+        out == null ? 0 : Objects.requireNonNull(counters.get(fingerprint(out))).get(),
+        tunnel.inbound().stream()
+            .map(sa -> Objects.requireNonNull(windows.get(fingerprint(sa))).seen().highest())
+            .toList());
+  }
+
+  /** Before the first tables are built. */
+  synchronized void takeOver(Handover left) {
+    DesiredTunnel tunnel = left.tunnel();
+    if (tunnel.outbound() != null) {
+      counters.put(fingerprint(tunnel.outbound()), new AtomicLong(left.sent()));
+    }
+    for (int i = 0; i < tunnel.inbound().size(); i++) {
+      ReplayWindow seen = ReplayWindow.after(left.received().get(i));
+      windows.put(
+          fingerprint(tunnel.inbound().get(i)), new Window(steering.queueOf(tunnel.peer()), seen));
+    }
   }
 
   synchronized boolean hasReceived(int spi) {

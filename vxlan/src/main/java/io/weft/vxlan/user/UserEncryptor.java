@@ -31,6 +31,7 @@ public final class UserEncryptor implements Encryptor {
   private final SaStore store;
   private final AeadProvider crypto;
   private final Offloads wanted;
+  private List<DesiredTunnel> published = List.of();
   private boolean closed;
 
   private UserEncryptor(
@@ -56,12 +57,28 @@ public final class UserEncryptor implements Encryptor {
    * @throws io.weft.vxlan.ffi.LibcException when the socket cannot be had
    */
   public static UserEncryptor open(EncryptorSettings settings, AeadProvider crypto) {
+    return open(settings, crypto, NetworkNamespace.createPrivate());
+  }
+
+  /** The same in the namespace of one that has stopped, which is this one's from now on. */
+  public static UserEncryptor succeed(
+      EncryptorSettings settings,
+      AeadProvider crypto,
+      NetworkNamespace inside,
+      List<Handover> left) {
+    UserEncryptor next = open(settings, crypto, inside);
+    left.forEach(next.store::takeOver);
+    next.publish(left.stream().map(Handover::tunnel).toList());
+    return next;
+  }
+
+  private static UserEncryptor open(
+      EncryptorSettings settings, AeadProvider crypto, NetworkNamespace inside) {
     InetAddress local = settings.local();
     Tuning tuning = settings.tuning();
     int processors = Runtime.getRuntime().availableProcessors();
     Steering steering = new Steering(tuning.queuesOn(processors));
     Offloads offloads = tuning.offloads();
-    NetworkNamespace inside = NetworkNamespace.createPrivate();
     List<EncryptorQueue> queues = new ArrayList<>();
     try {
       for (int number = 0; number < steering.queues(); number++) {
@@ -125,6 +142,7 @@ public final class UserEncryptor implements Encryptor {
    */
   public void publish(List<DesiredTunnel> tunnels) {
     List<TunnelTable> tables = store.build(tunnels);
+    published = tunnels;
     for (int number = 0; number < queues.size(); number++) {
       queues.get(number).loop().publish(tables.get(number));
     }
@@ -140,6 +158,17 @@ public final class UserEncryptor implements Encryptor {
                     ? " (Linux 6.17 has what would make it faster)"
                     : ", as configured");
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
+  }
+
+  /** For the thread that publishes. */
+  public List<DesiredTunnel> published() {
+    return published;
+  }
+
+  /** Closes this one, and says where another may go on. */
+  public List<Handover> handOver() {
+    close();
+    return published.stream().map(store::handOver).toList();
   }
 
   /** Whether a packet has been accepted under this inbound SPI of the last published tunnels. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.detached.EncryptorProcess;
+import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import java.io.IOException;
@@ -66,14 +67,34 @@ class DetachedEncryptorTest {
   }
 
   @Test
-  void otherSettingsTakeAnotherProcess() throws Exception {
-    int mtu = leftAlone();
-    List<EncryptorProcess> former = hosts.one.encryptors();
-    hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 1);
-    hosts.one.open(USER);
-    assertThat(hosts.one.encryptors()).hasSize(1).doesNotContainAnyElementsOf(former);
-    KernelHosts.rekey(hosts, mtu, ESP_IN_UDP, 2);
-    assertThat(carries(25)).isTrue();
+  void aSuccessorGoesOnWithKeysAndNumbers_INV_SEC_2() throws Exception {
+    hosts.cutSuperFramesBeforeTheCable();
+    try (RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE);
+        RawLink attacker = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
+      Namespaces.sh(hosts.two.namespace, "ethtool -K eth0 tx off"); // for right checksums in copies
+      leftAlone();
+      List<byte[]> old =
+          wire.drain().stream().filter(f -> UserDriverTest.isFrom(f, hosts.two.vtep())).toList();
+      List<EncryptorProcess> former = hosts.one.encryptors();
+      hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 3);
+      DataPlane next = hosts.one.open(USER);
+      assertThat(hosts.one.encryptors()).hasSize(1).doesNotContainAnyElementsOf(former);
+
+      old.forEach(attacker::send);
+      assertThat(carries(25)).as("with nothing applied").isTrue();
+      assertThat(next.drops().get("replayed")).isPositive();
+      assertThat(hosts.two.stats().replayDrops()).isZero();
+    }
+  }
+
+  @Test
+  void anotherPortIsANewBeginning() throws Exception {
+    leftAlone();
+    DataPlaneConfig other =
+        new DataPlaneConfig(USER, hosts.one.vtep(), 4500, 7943).detachedAt(folder);
+    hosts.one.plane = hosts.one.namespace.call(() -> DataPlane.open(other));
+    assertThat(hosts.one.encryptors()).hasSize(1);
+    assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
+import io.weft.vxlan.xfrm.XfrmProbe;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -27,8 +28,10 @@ class DriverChangeTest {
           "xfrm state allocspi src 10.98.0.2 dst 10.98.0.1 proto esp reqid " + Xfrm.REQUEST_ID);
       assertThat(xfrm.associations()).hasSize(1);
 
-      CompletableFuture<DataPlane> opened =
-          CompletableFuture.supplyAsync(() -> host.open(DriverChoice.USER));
+      // On a kernel without ESP nobody has to ask for it.
+      DriverChoice next =
+          XfrmProbe.probe(xfrm, 7943).usable() ? DriverChoice.USER : DriverChoice.AUTO;
+      CompletableFuture<DataPlane> opened = CompletableFuture.supplyAsync(() -> host.open(next));
       try {
         while (!opened.isDone()) {
           // What goes last is looked at first: then the right order never looks wrong.

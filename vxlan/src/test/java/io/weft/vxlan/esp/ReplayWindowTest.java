@@ -11,6 +11,8 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplayWindowTest {
   @Test
@@ -78,6 +80,16 @@ class ReplayWindowTest {
       assertThat(inferred).isEqualTo(number);
       assertThat(window.accept(inferred)).isTrue();
       assertThat(window.accept(number - 1)).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 63, 64, 5_000, 1L << 32})
+  void oneThatGoesOnTakesAllAboveAndNothingBelow(long highest) {
+    ReplayWindow next = ReplayWindow.after(highest);
+    assertThat(next.accept(highest + 200)).isTrue();
+    for (long number = highest - 5_000; number < highest + 200; number++) {
+      assertThat(next.accept(number)).as("%d", number).isEqualTo(number > highest);
     }
   }
 }

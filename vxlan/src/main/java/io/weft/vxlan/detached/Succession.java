@@ -1,0 +1,50 @@
+package io.weft.vxlan.detached;
+
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.esp.AeadProvider;
+import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.user.EncryptorSettings;
+import io.weft.vxlan.user.Handover;
+import io.weft.vxlan.user.UserEncryptor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** How an encryptor's process takes the place of one of another build, or with another tuning. */
+final class Succession {
+  /** In the environment of a successor: the folder in /proc of the one before it. */
+  static final String VARIABLE = "ENCRYPTOR_TO_SUCCEED";
+
+  private Succession() {}
+
+  /** Frames stand still from the request until this returns. */
+  static UserEncryptor takeOver(
+      Path former, ControlFolder folder, EncryptorSettings settings, AeadProvider crypto)
+      throws IOException {
+    rehearse(settings, crypto);
+    try (ControlLink link = folder.connect()) {
+      NetworkNamespace inside =
+          NetworkNamespace.open(former.resolve("fd/" + link.readGreeting().inside()));
+      link.writeRequest(ControlLink.Request.HAND_OVER);
+      link.flush();
+      return UserEncryptor.succeed(settings, crypto, inside, link.readHandover());
+    }
+  }
+
+  /**
+   * On a free port and in an empty namespace: what can fail does so while the former one is at
+   * work, and Java has loaded and linked what it needs.
+   */
+  private static void rehearse(EncryptorSettings real, AeadProvider crypto) {
+    EncryptorSettings aside =
+        new EncryptorSettings(real.local(), 0, real.vxlanPort(), real.tuning());
+    SecurityAssociation noKey =
+        new SecurityAssociation(SecurityAssociation.MIN_SPI, new byte[32], new byte[4]);
+    DesiredTunnel nowhere =
+        new DesiredTunnel(real.local(), 1, Encapsulation.ESP_IN_UDP, List.of(), noKey);
+    List<Handover> nothing = List.of(new Handover(nowhere, 0, List.of()));
+    UserEncryptor.succeed(aside, crypto, NetworkNamespace.createPrivate(), nothing).close();
+  }
+}
