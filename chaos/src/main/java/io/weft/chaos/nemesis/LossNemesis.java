@@ -1,9 +1,8 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.underlay.Volley;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -93,8 +92,7 @@ final class LossNemesis implements HostsNemesis {
           return;
         }
       }
-      throw new ApiException(
-          ErrorKind.REFUSED,
+      throw new ClusterException(
           "'loss' " + (lossy ? "did not take hold" : "has not ended") + " on the way to " + victim);
     }
 

@@ -1,11 +1,10 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.underlay.Mischief;
 import io.weft.chaos.underlay.Shim;
 import io.weft.chaos.underlay.Volley;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -129,8 +128,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
           return;
         }
       }
-      throw new ApiException(
-          ErrorKind.REFUSED,
+      throw new ClusterException(
           "'%s' %s between %s and %s"
               .formatted(name(), disturbed ? "did not take hold" : "has not ended", from, to));
     }

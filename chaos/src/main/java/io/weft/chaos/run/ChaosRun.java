@@ -251,7 +251,11 @@ public final class ChaosRun {
       }
     }
     if (!failures.isEmpty()) {
-      throw failures.getFirst();
+      // What the cluster has failed in counts before what the run has.
+      throw failures.stream()
+          .filter(StuckException.class::isInstance)
+          .findFirst()
+          .orElse(failures.getFirst());
     }
     placed.forEach(fault -> byTheCluster(fault::awaitMended));
   }

@@ -36,6 +36,14 @@ record ControlFolder(Path path) {
     return new ControlLink(SocketChannel.open(UnixDomainSocketAddress.of(socket())));
   }
 
+  boolean isListenedAt() {
+    try (ControlLink _ = connect()) {
+      return true;
+    } catch (IOException nobody) {
+      return false;
+    }
+  }
+
   private void requirePrivate() throws IOException {
     PosixFileAttributes is =
         Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

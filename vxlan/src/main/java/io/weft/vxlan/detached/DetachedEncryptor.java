@@ -56,20 +56,30 @@ public final class DetachedEncryptor implements Encryptor {
   /**
    * The one that a former run left in the calling thread's network namespace, if it carries frames
    * at this address and these ports. One of another build or tuning hands over to a new one.
+   *
+   * @throws IOException when the new one cannot begin; the former one is still at work then
    */
-  public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings) {
+  public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings)
+      throws IOException {
     ControlFolder folder = new ControlFolder(place);
     List<EncryptorProcess> all = EncryptorProcess.all();
     // Of two, in the midst of a handover, nobody can tell which has the socket.
     if (all.size() != 1 || !all.getFirst().handsOverTo(settings)) {
       return Optional.empty();
     }
+    EncryptorProcess atWork = all.getFirst();
+    List<String> wanted = EncryptorProcess.commandFor(folder, settings);
     try {
-      EncryptorProcess former = all.getFirst();
-      List<String> wanted = EncryptorProcess.commandFor(folder, settings);
-      DetachedEncryptor found =
-          new DetachedEncryptor(
-              former.command().equals(wanted) ? former : former.succeededBy(wanted), folder);
+      atWork = atWork.command().equals(wanted) ? atWork : atWork.succeededBy(wanted);
+    } catch (IOException e) {
+      if (folder.isListenedAt()) {
+        throw new IOException(
+            e.getMessage() + " (the former one, process " + atWork.handle().pid() + ", goes on)",
+            e);
+      }
+    }
+    try {
+      DetachedEncryptor found = new DetachedEncryptor(atWork, folder);
       if (found.goesOnAlone()) {
         return Optional.of(found);
       }

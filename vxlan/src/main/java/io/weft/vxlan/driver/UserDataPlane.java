@@ -63,16 +63,19 @@ final class UserDataPlane implements DataPlane {
   static UserDataPlane open(DataPlaneConfig config, String why) {
     Kernel host = LinuxKernel.open();
     try {
+      if (!config.tuning().crypto().equals(Tuning.FASTEST)) {
+        AeadProvider _ = DriverProbe.crypto(config);
+      }
+      Optional<Path> folder = config.encryptorFolder();
       Optional<Encryptor> atWork =
-          config.encryptorFolder().flatMap(at -> DetachedEncryptor.adopt(at, config.encryptor()));
+          folder.isEmpty()
+              ? Optional.empty()
+              : DetachedEncryptor.adopt(folder.get(), config.encryptor());
       if (atWork.isPresent()) { // it got its first tunnel only after all that follows here
         return new UserDataPlane(config, why, atWork.get(), host);
       }
       // What may be refused comes before anything is taken away.
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
-      if (!config.tuning().crypto().equals(Tuning.FASTEST)) {
-        AeadProvider _ = DriverProbe.crypto(config);
-      }
       UserEncryptor.requireDevices(config.local());
       SocketHolder.endAll();
       NetworkApplier.endEncryptors(host);
@@ -88,24 +91,25 @@ final class UserDataPlane implements DataPlane {
         encryptor.close();
         throw e;
       }
+    } catch (IOException e) {
+      host.close();
+      throw new DriverUnavailableException(
+          "the encryptor's process cannot begin: "
+              + e.getMessage()
+              + "; with 'esp.detached: false' the agent does without it",
+          e);
     } catch (RuntimeException | Error e) {
       host.close();
       throw e;
     }
   }
 
-  private static Encryptor encryptor(DataPlaneConfig config) {
+  private static Encryptor encryptor(DataPlaneConfig config) throws IOException {
     Optional<Path> folder = config.encryptorFolder();
     try {
       return folder.isPresent()
           ? DetachedEncryptor.start(folder.get(), config.encryptor())
           : UserEncryptor.open(config.encryptor(), DriverProbe.crypto(config));
-    } catch (IOException e) {
-      throw new DriverUnavailableException(
-          "the encryptor's process cannot begin: "
-              + e.getMessage()
-              + "; with 'esp.detached: false' the agent does without it",
-          e);
     } catch (LibcException e) {
       if (e.errno() == Errno.EADDRINUSE) {
         throw new PortTakenException(config.espUdpPort(), "another socket", Setting.ESP_UDP_PORT);

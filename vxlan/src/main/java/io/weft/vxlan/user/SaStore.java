@@ -192,11 +192,12 @@ final class SaStore {
   }
 
   private Owned<OutboundSa> outboundFor(InetAddress peer, SecurityAssociation from) {
+    // Asked for each time, so that a key in use is never the one that is forgotten.
+    AtomicLong counter = counters.computeIfAbsent(fingerprint(from), key -> new AtomicLong());
     Owned<OutboundSa> known = outbound.get(peer);
     if (known != null && known.from().equals(from)) {
       return known;
     }
-    AtomicLong counter = counters.computeIfAbsent(fingerprint(from), key -> new AtomicLong());
     return new Owned<>(
         from, new OutboundSa(from.spi(), from.salt4(), crypto.create(from.key32()), counter));
   }

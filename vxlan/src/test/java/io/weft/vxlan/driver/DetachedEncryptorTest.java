@@ -149,4 +149,15 @@ class DetachedEncryptorTest {
     assertThatThrownBy(() -> hosts.one.open(USER))
         .hasMessageContaining(folder + " is not a folder of this user alone");
   }
+
+  @Test
+  void aSuccessorThatCannotBeginLeavesItAtWork() throws Exception {
+    leftAlone();
+    hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 1);
+    Namespaces.ip(hosts.one.namespace, "address flush eth0");
+    assertThatThrownBy(() -> hosts.one.open(USER))
+        .hasMessageContainingAll("EADDRNOTAVAIL", "goes on");
+    hosts.one.underlay();
+    assertThat(carries(25)).isTrue();
+  }
 }
