@@ -56,7 +56,7 @@ final class ApiServerTest {
     assertThat(client.members().members()).isEqualTo(agent.members());
     assertThat(client.peers().peers()).isEqualTo(agent.peers());
     assertThat(client.voters()).isEqualTo(agent.voters());
-    assertThat(client.tunnels().tunnels()).isEqualTo(agent.tunnels());
+    assertThat(client.tunnels()).isEqualTo(agent.tunnels());
     assertThat(client.leases().leases()).isEqualTo(agent.leases());
     assertThat(client.ipamCheck()).isEqualTo(agent.ipamCheck(agent.freshness()));
     assertThat(client.networks().networks()).isEmpty();
