@@ -1,8 +1,5 @@
 package io.weft.chaos.cluster;
 
-import io.weft.vxlan.detached.EncryptorProcess;
-import io.weft.vxlan.netns.NetworkNamespace;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,13 +21,6 @@ public record HostNetwork(String path) {
   /** Runs a shell's command in there; whether it ended with 0. */
   public boolean run(String command) {
     return exitCode("bash", "-c", command) == 0;
-  }
-
-  /** The one that carries its frames; none with the {@code kernel} driver. */
-  public List<EncryptorProcess> encryptors() {
-    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(path))) {
-      return namespace.call(EncryptorProcess::all);
-    }
   }
 
   private int exitCode(String... command) {

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,15 @@ public interface LiveCluster extends AutoCloseable {
 
   /** The directory of a host's agent in a /proc that this machine sees. */
   Path process(String host);
+
+  /** The same of the process that encrypts for it, if its agent tells of one. */
+  default Optional<Path> encryptor(String host) {
+    return Pattern.compile("in process (\\d+)")
+        .matcher(client(host).status().driverWhy())
+        .results()
+        .findFirst()
+        .map(found -> process(host).resolveSibling(found.group(1)));
+  }
 
   /**
    * What a host's agent takes now.

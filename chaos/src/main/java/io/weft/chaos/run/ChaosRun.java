@@ -24,12 +24,12 @@ import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
-import io.weft.vxlan.detached.EncryptorProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -337,8 +337,9 @@ public final class ChaosRun {
     for (String host : cluster.hosts()) {
       try {
         all.put(host, cluster.footprint(host));
-        for (EncryptorProcess encryptor : cluster.network(host).encryptors()) {
-          all.put(host + " encryptor", Footprint.of(encryptor.folder()));
+        Optional<Path> encryptor = cluster.encryptor(host);
+        if (encryptor.isPresent()) {
+          all.put(host + " encryptor", Footprint.of(encryptor.get()));
         }
       } catch (IOException | RuntimeException e) {
         // It does not run.
