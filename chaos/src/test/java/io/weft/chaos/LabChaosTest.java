@@ -57,6 +57,7 @@ final class LabChaosTest {
     "names, slow:one+powercut:one, 1",
     "traffic, delay:one+reorder:one+duplicate:one+replay:one+fdb+neighbours, 1",
     "addresses, clock, 1",
+    "traffic, replay:one+wreck:one, 1",
     "traffic, 'sabotage,renumber,loss,bitrot,stop', 2"
   })
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)

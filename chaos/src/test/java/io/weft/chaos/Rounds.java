@@ -43,6 +43,10 @@ final class Rounds {
               assertThat(round.gaps()).isEmpty();
               assertThat(round.answered()).isPositive();
             });
+    String first = cluster.hosts().getFirst();
+    if (cluster.client(first).status().driver().equals("user")) {
+      assertThat(results.getLast().footprints()).containsKeys(first, first + " encryptor");
+    }
     assertThat(weft("chaos", "report", report.toString(), "--check")).isZero();
   }
 

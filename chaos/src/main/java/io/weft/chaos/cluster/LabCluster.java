@@ -181,6 +181,12 @@ public final class LabCluster implements LiveCluster {
   }
 
   @Override
+  public void kill(String host, Path process) {
+    ProcessHandle.of(Long.parseLong(process.getFileName().toString()))
+        .ifPresent(ProcessHandle::destroyForcibly);
+  }
+
+  @Override
   public void terminate(List<String> names) {
     onHosts("kill", names, List.of("--term"));
   }

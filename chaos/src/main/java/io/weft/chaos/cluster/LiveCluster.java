@@ -58,6 +58,9 @@ public interface LiveCluster extends AutoCloseable {
   /** Ends these agents at once, as nothing that a process may see coming. */
   void kill(List<String> hosts);
 
+  /** The same with another process of a host, such as its {@link #encryptor}. */
+  void kill(String host, Path process);
+
   /** Has these agents end in order, as a service manager does. */
   void terminate(List<String> hosts);
 

@@ -255,6 +255,12 @@ public final class LiveContainers implements LiveCluster {
   }
 
   @Override
+  public void kill(String host, Path process) {
+    String pid = process.getFileName().toString();
+    told(() -> cluster.exec(host, "kill", "-KILL", pid).outputOrThrow("kill -KILL"));
+  }
+
+  @Override
   public void terminate(List<String> hosts) {
     signal(hosts, "TERM", State.DEAD);
   }

@@ -10,6 +10,11 @@ import java.util.stream.Stream;
 
 /** Entries that an agent keeps in the kernel, as iproute2 lists and deletes them. */
 enum KernelTable {
+  /** Bridges and VXLAN devices; the firewall is flushed with them. */
+  SABOTAGE(
+      "devices of Weft's",
+      "ip -o link show | grep -oP '^[0-9]+: \\Kwf[bx][0-9]+(?=[:@])'",
+      "iptables -w -F; nft delete table inet weft-guard; ip link delete $1"),
   FDB(
       "forwarding entries",
       "bridge fdb show | grep ' dev wfx[0-9]* dst '",
@@ -46,7 +51,7 @@ enum KernelTable {
     return words;
   }
 
-  /** Those are by peer and go all at once; the others are by endpoint and go one by one. */
+  /** Those are by peer and go all at once; the others go one by one. */
   boolean isOfIpsec() {
     return this == SAS || this == POLICIES;
   }
@@ -80,6 +85,7 @@ enum KernelTable {
   /** Texts that the list must hold. */
   private Stream<String> needed(LiveCluster cluster, String host) {
     return switch (this) {
+      case SABOTAGE -> devices(cluster.client(host));
       case FDB, NEIGHBOURS -> remote(cluster.client(host)).map(EndpointView::mac);
       case SAS ->
           cluster.hosts().stream()
@@ -89,12 +95,26 @@ enum KernelTable {
     };
   }
 
+  private static Stream<String> devices(ApiClient agent) {
+    List<String> networks = ownNetworks(agent);
+    return agent.networks().networks().stream()
+        .filter(network -> networks.contains(network.name()))
+        .flatMap(network -> Stream.of("wfb" + network.vni(), "wfx" + network.vni()));
+  }
+
   /** Others' endpoints in the networks in which this host has some. */
   private static Stream<EndpointView> remote(ApiClient agent) {
     String self = agent.status().node();
-    List<EndpointView> all = agent.endpoints().endpoints();
-    List<String> networks =
-        all.stream().filter(e -> e.host().equals(self)).map(EndpointView::network).toList();
-    return all.stream().filter(e -> !e.host().equals(self) && networks.contains(e.network()));
+    List<String> networks = ownNetworks(agent);
+    return agent.endpoints().endpoints().stream()
+        .filter(e -> !e.host().equals(self) && networks.contains(e.network()));
+  }
+
+  private static List<String> ownNetworks(ApiClient agent) {
+    String self = agent.status().node();
+    return agent.endpoints().endpoints().stream()
+        .filter(e -> e.host().equals(self))
+        .map(EndpointView::network)
+        .toList();
   }
 }

@@ -29,7 +29,7 @@ public final class Nemeses {
                   new ShimNemesis(Mischief.REPLAY),
                   new MtuNemesis(),
                   new RenumberNemesis(),
-                  new SabotageNemesis(),
+                  new TableNemesis(KernelTable.SABOTAGE),
                   new TableNemesis(KernelTable.FDB),
                   new TableNemesis(KernelTable.NEIGHBOURS),
                   new TableNemesis(KernelTable.SAS),

@@ -6,8 +6,10 @@ import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -23,6 +25,8 @@ final class ProcessNemesis implements HostsNemesis {
     STOP("orderly end", true),
     /** SIGKILL again and again, each time that it has just answered, and another start. */
     STORM("kill -9, and twice more as soon as the agent answers,", true),
+    /** SIGKILL of the encryptor, of which its agent has to end, and another start of both. */
+    WRECK("kill -9 of the encryptor, which has to end the agent,", true),
     /** SIGKILL, the disk loses what was not synced, and another start. */
     POWERCUT("power cut, which loses what was not synced,", true),
     /** SIGSTOP, and SIGCONT. */
@@ -116,15 +120,36 @@ final class ProcessNemesis implements HostsNemesis {
     @Override
     public void strike() {
       struck = cluster.alive(hosts);
-      if (struck.isEmpty()) {
+      if (struck.isEmpty() && blow != Blow.POWERCUT) {
         return;
       }
       switch (blow) {
         case KILL, STORM -> cluster.kill(struck);
-        case POWERCUT -> cluster.cutPower(struck);
+        case POWERCUT -> cluster.cutPower(hosts); // disks and encryptors are there without an agent
+        case WRECK -> wreck();
         case STOP -> cluster.terminate(struck);
         case PAUSE -> cluster.freeze(struck);
       }
+    }
+
+    /** A frozen agent tells of no encryptor, and the kernel driver has none: those are killed. */
+    private void wreck() {
+      List<String> others = new ArrayList<>(struck);
+      for (String host : cluster.in(struck, Set.of(State.RUNNING))) {
+        cluster
+            .encryptor(host)
+            .ifPresent(
+                process -> {
+                  cluster.kill(host, process);
+                  others.remove(host);
+                });
+      }
+      if (!others.isEmpty()) {
+        cluster.kill(others);
+      }
+      Insistence.until(
+          "the agents of " + String.join(", ", struck) + " have ended without their encryptors",
+          () -> cluster.alive(struck).isEmpty());
     }
 
     @Override

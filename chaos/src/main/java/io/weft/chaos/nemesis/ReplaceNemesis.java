@@ -2,6 +2,7 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.node.api.ApiException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +35,7 @@ final class ReplaceNemesis implements HostsNemesis {
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
     SortedMap<String, String> before = new TreeMap<>();
     hosts.forEach(host -> before.put(host, identity(cluster, host)));
-    return new Replacement(cluster, victims, hosts, before);
+    return new Replacement(cluster, victims, hosts, before, new ArrayList<>());
   }
 
   private static String identity(LiveCluster cluster, String host) {
@@ -45,9 +46,14 @@ final class ReplaceNemesis implements HostsNemesis {
    * Hosts that are to be others.
    *
    * @param before who they were
+   * @param refusals why the first try failed, for the history
    */
   private record Replacement(
-      LiveCluster cluster, Victims victims, List<String> hosts, SortedMap<String, String> before)
+      LiveCluster cluster,
+      Victims victims,
+      List<String> hosts,
+      SortedMap<String, String> before,
+      List<String> refusals)
       implements Disturbance {
     @Override
     public String kind() {
@@ -61,7 +67,8 @@ final class ReplaceNemesis implements HostsNemesis {
 
     @Override
     public Act end() {
-      return Act.on("replaced", hosts);
+      Act end = Act.on("replaced", hosts);
+      return refusals.isEmpty() ? end : end.with("refused", refusals.getFirst());
     }
 
     /** Who leaves in good order leaves a majority. */
@@ -76,7 +83,7 @@ final class ReplaceNemesis implements HostsNemesis {
       try {
         cluster.rejoin(hosts);
       } catch (ApiException e) {
-        return;
+        refusals.add(e.line());
       }
     }
 

@@ -40,7 +40,7 @@ final class RollingNemesis implements HostsNemesis {
 
     @Override
     public Act act() {
-      return Act.of(new Fault.Crash(hosts));
+      return Act.of(new Fault.Crash(hosts.subList(0, 1)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -74,19 +75,17 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
 
     @Override
     public void strike() {
+      List<String> left = new ArrayList<>(hosts);
       for (int i = 0; i < TRIES; i++) {
-        boolean struck = false;
-        for (String host : hosts) {
-          struck |= table.empty(cluster, host);
-        }
+        left.removeIf(host -> table.empty(cluster, host));
         // The user driver's entries go with a host whose power another fault has cut.
-        if (struck || cluster.alive(hosts).isEmpty()) {
+        if (cluster.alive(left).isEmpty()) {
           return;
         }
         Pause.millis(BETWEEN_MILLIS);
       }
       throw new ApiException(
-          ErrorKind.REFUSED, "there are no " + table.words() + " on " + String.join(", ", hosts));
+          ErrorKind.REFUSED, "there are no " + table.words() + " on " + String.join(", ", left));
     }
 
     /** The kernel has said so; an agent mends it sooner than anyone could look. */
