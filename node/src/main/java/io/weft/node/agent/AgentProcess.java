@@ -229,8 +229,11 @@ final class AgentProcess implements AutoCloseable {
       HostFiles files) {
     worker.close();
     try {
-      wiring.attached().forEach(ports::detach);
-      plane.apply(DesiredState.empty(advertised));
+      try {
+        wiring.attached().forEach(ports::detach);
+      } finally {
+        plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
+      }
       files.saveLocal(LocalState.NONE);
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=not-all-removed cause=\"{}\"", e.getMessage());

@@ -71,7 +71,7 @@ final class PlanDesk {
                 namespaces));
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
-    DesiredState desired = plan.desired().settled(takeover.settled());
+    DesiredState desired = takeover.addedTo(plan.desired());
     if (!desired.equals(last)) {
       last = desired;
       version++;

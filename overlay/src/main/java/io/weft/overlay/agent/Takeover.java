@@ -6,6 +6,7 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.AddressOrder;
+import io.weft.vxlan.desired.DesiredState;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,12 @@ final class Takeover {
   /** Who has not turned up by then may have left, or moved, long ago. */
   static final long PATIENCE_MILLIS = 45_000;
 
+  /**
+   * So long the former run's keys serve where no new ones come into use: whoever holds them may
+   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3).
+   */
+  static final long FORMER_KEYS_MILLIS = 300_000;
+
   private final HostContext context;
   private final Directory directory;
   private final RegistryMirror mirror;
@@ -31,9 +38,14 @@ final class Takeover {
 
   private final TreeMap<NodeId, Long> openSince = new TreeMap<>();
   private final TreeSet<NodeId> removedBefore = new TreeSet<>();
+
+  /** The addresses of those whose endpoints are all known; empty once that is so of everybody. */
   private Optional<List<InetAddress>> settled = Optional.of(List.of());
+
   private long giveUpNanos = Long.MAX_VALUE;
   private long lookNanos = Long.MAX_VALUE;
+  private long keysEndNanos = Long.MAX_VALUE;
+  private boolean formerKeys = true;
 
   Takeover(HostContext context, Directory directory, RegistryMirror mirror, TunnelDesk tunnels) {
     this.context = context;
@@ -48,11 +60,13 @@ final class Takeover {
         .forEach(host -> removedBefore.add(host.id()));
     giveUpNanos = context.inMillis(PATIENCE_MILLIS);
     lookNanos = context.inMillis(LOOK_MILLIS);
+    keysEndNanos = context.inMillis(FORMER_KEYS_MILLIS);
   }
 
-  /** The addresses of those whose endpoints are all known; empty once that is so of everybody. */
-  Optional<List<InetAddress>> settled() {
-    return settled;
+  /** A plan, with what of the former run's may stay beside it. */
+  DesiredState addedTo(DesiredState planned) {
+    DesiredState desired = planned.settled(settled);
+    return formerKeys ? desired : desired.withoutFormerKeys();
   }
 
   /** Somebody may have been shut out, and is to get nothing more. */
@@ -63,6 +77,11 @@ final class Takeover {
   }
 
   void runDue() {
+    if (keysEndNanos <= context.now()) {
+      keysEndNanos = Long.MAX_VALUE;
+      formerKeys = false;
+      context.planIsStale();
+    }
     if (lookNanos > context.now()) {
       return;
     }
@@ -130,6 +149,6 @@ final class Takeover {
   }
 
   long nextDeadlineNanos() {
-    return lookNanos;
+    return Math.min(lookNanos, keysEndNanos);
   }
 }

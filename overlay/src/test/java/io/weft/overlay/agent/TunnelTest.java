@@ -144,6 +144,18 @@ class TunnelTest {
     assertThat(settled(two)).isEmpty();
   }
 
+  @Test
+  void aFormerRunsKeysEndThoughNoNewOnesCome_INV_SEC_3() {
+    world.grown(3);
+    SimHost two = world.get(2);
+    List.of(1, 2, 3).forEach(host -> world.get(host).crash());
+    two.restart();
+    world.run(Takeover.FORMER_KEYS_MILLIS - 1_000);
+    assertThat(Objects.requireNonNull(two.plan).formerKeys()).isTrue();
+    world.run(2_000);
+    assertThat(Objects.requireNonNull(two.plan).formerKeys()).isFalse();
+  }
+
   private static Optional<List<InetAddress>> settled(SimHost host) {
     DesiredState plan = host.plan;
     return plan == null ? Optional.empty() : plan.settled();

@@ -112,8 +112,7 @@ final class HostKernel {
       return failures(gone);
     }
     ipsec.guard();
-    XfrmReport _ =
-        ipsec.reconcile(desired.tunnels(), desired::isSettled); // what fails there is tried again
+    XfrmReport _ = ipsec.reconcile(desired); // what fails there is tried again
     checkGuarded();
     ReconcileReport devices = reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired);
     checkGuarded();

@@ -15,20 +15,23 @@ import java.util.Optional;
  * @param settled the hosts whose endpoints are all in here, while that is not so of every host;
  *     entries that lead to any other host stay, as a former run has left them (INV-NET-4)
  * @param filters what endpoints take; one that is not named keeps the filter that it has, if any
+ * @param formerKeys whether the keys that a former run has left may serve until new ones are in
+ *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
  */
 public record DesiredState(
     InetAddress localVtep,
     List<DesiredNetwork> networks,
     List<DesiredTunnel> tunnels,
     Optional<List<InetAddress>> settled,
-    List<PortFilter> filters) {
-  /** One that says nothing of filters. */
+    List<PortFilter> filters,
+    boolean formerKeys) {
+  /** One that says nothing of filters, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
       List<DesiredTunnel> tunnels,
       Optional<List<InetAddress>> settled) {
-    this(localVtep, networks, tunnels, settled, List.of());
+    this(localVtep, networks, tunnels, settled, List.of(), true);
   }
 
   /** One that is complete. */
@@ -54,12 +57,19 @@ public record DesiredState(
   public DesiredState settled(Optional<List<InetAddress>> hosts) {
     return hosts.equals(settled)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, hosts, filters);
+        : new DesiredState(localVtep, networks, tunnels, hosts, filters, formerKeys);
   }
 
   /** The same with these filters. */
   public DesiredState filtered(List<PortFilter> by) {
-    return by.equals(filters) ? this : new DesiredState(localVtep, networks, tunnels, settled, by);
+    return by.equals(filters)
+        ? this
+        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys);
+  }
+
+  /** The same, in which a former run's keys serve no more. */
+  public DesiredState withoutFormerKeys() {
+    return new DesiredState(localVtep, networks, tunnels, settled, filters, false);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */

@@ -3,6 +3,9 @@ package io.weft.vxlan.detached;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -14,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 /** Where an encryptor listens. Keys go there, so it belongs to this user alone. */
 record ControlFolder(Path path) {
   private static final String OWNER_ONLY = "rwx------";
+  private static final long PATIENCE_MILLIS = 10_000;
 
   Path socket() {
     return path.resolve("s"); // the path of a socket has 107 bytes at most
@@ -32,13 +36,20 @@ record ControlFolder(Path path) {
   }
 
   ControlLink connect() throws IOException {
-    requirePrivate();
-    return new ControlLink(SocketChannel.open(UnixDomainSocketAddress.of(socket())));
+    return new ControlLink(channel());
   }
 
-  boolean isListenedAt() {
-    try (ControlLink _ = connect()) {
-      return true;
+  private SocketChannel channel() throws IOException {
+    requirePrivate();
+    return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
+  }
+
+  /** Whether somebody greets there; the kernel takes connections for a frozen process too. */
+  boolean isAnsweredAt() {
+    try (SocketChannel channel = channel();
+        Selector selector = Selector.open()) {
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+      return selector.select(PATIENCE_MILLIS) > 0 && channel.read(ByteBuffer.allocate(1)) > 0;
     } catch (IOException nobody) {
       return false;
     }

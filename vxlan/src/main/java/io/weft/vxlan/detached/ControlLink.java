@@ -105,6 +105,7 @@ final class ControlLink implements AutoCloseable {
     writeAddress(state.localVtep());
     writeList(state.tunnels(), this::writeTunnel);
     writeOptional(state.settled(), hosts -> writeList(hosts, this::writeAddress));
+    out.writeBoolean(state.formerKeys());
   }
 
   DesiredState readState() throws IOException {
@@ -112,7 +113,9 @@ final class ControlLink implements AutoCloseable {
         readAddress(),
         List.of(),
         readList(this::readTunnel),
-        readOptional(() -> readList(this::readAddress)));
+        readOptional(() -> readList(this::readAddress)),
+        List.of(),
+        in.readBoolean());
   }
 
   void writeHandover(List<Handover> all) throws IOException {

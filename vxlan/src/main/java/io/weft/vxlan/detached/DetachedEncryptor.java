@@ -70,9 +70,14 @@ public final class DetachedEncryptor implements Encryptor {
     EncryptorProcess atWork = all.getFirst();
     List<String> wanted = EncryptorProcess.commandFor(folder, settings);
     try {
-      atWork = atWork.command().equals(wanted) ? atWork : atWork.succeededBy(wanted);
+      if (!atWork.command().equals(wanted)) {
+        if (!folder.isAnsweredAt()) {
+          return Optional.empty();
+        }
+        atWork = atWork.succeededBy(wanted);
+      }
     } catch (IOException e) {
-      if (folder.isListenedAt()) {
+      if (folder.isAnsweredAt()) {
         throw new IOException(
             e.getMessage() + " (the former one, process " + atWork.handle().pid() + ", goes on)",
             e);

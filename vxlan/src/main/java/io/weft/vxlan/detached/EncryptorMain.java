@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The encryptor's process (decision 0050). It serves one agent after the other, and ends when it is
- * left alone without a tunnel, when its socket is removed, or when no agent has come for as long as
- * keys are meant to live.
+ * left alone without a tunnel, when its socket is removed, or when no agent has brought a plan for
+ * as long as keys are meant to live.
  */
 public final class EncryptorMain {
   /** The line by which it says that it listens. */
@@ -35,7 +35,9 @@ public final class EncryptorMain {
   private final UserEncryptor encryptor;
   private final ControlFolder folder;
   private boolean handedOver;
-  private volatile long askedNanos = System.nanoTime();
+
+  /** Only a plan counts: an agent whose start fails again and again revokes nothing. */
+  private volatile long plannedNanos = System.nanoTime();
 
   private EncryptorMain(UserEncryptor encryptor, ControlFolder folder) {
     this.encryptor = encryptor;
@@ -107,10 +109,11 @@ public final class EncryptorMain {
     agent.writeGreeting(new ControlLink.Greeting(encryptor.inside().fd(), encryptor.description()));
     agent.flush();
     while (!handedOver) {
-      askedNanos = System.nanoTime();
       switch (agent.readRequest()) {
-        case APPLY ->
-            agent.writeText(publish(former.addedTo(agent.readState(), encryptor::hasReceived)));
+        case APPLY -> {
+          agent.writeText(publish(former.addedTo(agent.readState(), encryptor::hasReceived)));
+          plannedNanos = System.nanoTime();
+        }
         case REPORT -> agent.writeReport(encryptor.report());
         case HAND_OVER -> {
           handedOver = true;
@@ -132,7 +135,8 @@ public final class EncryptorMain {
   }
 
   private void watch(Thread serving) {
-    while (Files.exists(folder.socket()) && System.nanoTime() - askedNanos < LONGEST_ALONE_NANOS) {
+    while (Files.exists(folder.socket())
+        && System.nanoTime() - plannedNanos < LONGEST_ALONE_NANOS) {
       LockSupport.parkNanos(LOOK_NANOS);
     }
     serving.interrupt(); // closes whatever it waits on

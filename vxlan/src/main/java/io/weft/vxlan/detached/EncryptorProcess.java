@@ -38,7 +38,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     Path here = Path.of("/proc/thread-self");
     try {
       if (!Files.isSameFile(there.resolve("ns/net"), here.resolve("ns/net"))
-          || !Files.getOwner(there).equals(Files.getOwner(here))) {
+          || !users(there).equals(users(here))) {
         return Optional.empty();
       }
       List<String> command = List.of(Files.readString(there.resolve("cmdline")).split("\0", 0));
@@ -48,6 +48,13 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     } catch (IOException e) {
       return Optional.empty(); // Gone meanwhile, or not ours to see.
     }
+  }
+
+  /** The real one too: anybody can start a program that runs as root, with any arguments. */
+  private static List<String> users(Path process) throws IOException {
+    return Files.readAllLines(process.resolve("status")).stream()
+        .filter(line -> line.startsWith("Uid:"))
+        .toList();
   }
 
   /** Whether one of this build and with these settings can take over from it. */

@@ -15,8 +15,8 @@ import java.util.function.IntPredicate;
 /**
  * The keys that a former agent has left, and that peers still use (INV-NET-4). They stay until new
  * ones have taken their place: outbound until there is another to send with, inbound until the peer
- * has sent with another. Those of hosts that have no tunnel go once these are settled. The kernel's
- * are treated alike.
+ * has sent with another. Those of hosts that have no tunnel go once these are settled, and all go
+ * when the plan says so. The kernel's are treated alike.
  */
 final class FormerKeys {
   private List<DesiredTunnel> left;
@@ -32,6 +32,9 @@ final class FormerKeys {
    * @param heard whether a packet has come under an inbound SPI
    */
   List<DesiredTunnel> addedTo(DesiredState desired, IntPredicate heard) {
+    if (!desired.formerKeys()) {
+      left = List.of();
+    }
     Map<InetAddress, DesiredTunnel> all = new LinkedHashMap<>();
     Set<Integer> taken = new HashSet<>();
     for (DesiredTunnel tunnel : desired.tunnels()) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * chain input  { udp dport P ipsec in reqid WEFT accept;  udp dport P drop }
  * chain early  { ipsec in reqid WEFT "with options" drop }
- * chain forward { udp dport P drop }
+ * chain forward { udp dport P ipsec out reqid WEFT drop }
  * chain output { udp dport P sport 0-1023 ipsec out reqid WEFT accept; udp dport P drop;
  *                oif lo accept; "unreachable" that quotes udp dport P drop }
  * </pre>
@@ -113,7 +113,7 @@ final class GuardTable {
       change.rule(EARLY).openedBy(Xfrm.REQUEST_ID).withOptions(ipv6).count(CLEAR_QUOTED).drop();
     }
     // The policies would seal what a stranger sends in this host's name, or a user from a socket.
-    frame(change, FORWARD).count(CLEAR_IN).drop();
+    frame(change, FORWARD).toBeSealedBy(Xfrm.REQUEST_ID).count(CLEAR_IN).drop();
     frame(change, INPUT).openedBy(Xfrm.REQUEST_ID).accept();
     frame(change, INPUT).count(CLEAR_IN).drop();
     frame(change, OUTPUT)

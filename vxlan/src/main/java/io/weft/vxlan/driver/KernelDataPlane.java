@@ -183,7 +183,7 @@ final class KernelDataPlane implements DataPlane {
     if (desired.tunnels().stream().anyMatch(t -> t.encapsulation() == Encapsulation.ESP_IN_UDP)) {
       devices = devices.and(encapsulation.keep(namespace));
     }
-    XfrmReport keys = associations.reconcile(desired.tunnels(), desired::isSettled);
+    XfrmReport keys = associations.reconcile(desired);
     List<ApplyFailure> failures = new ArrayList<>(table.failures());
     keys.failures().forEach(text -> failures.add(new ApplyFailure(null, text)));
     xfrm.rivals(config.vxlanPort()).forEach(text -> failures.add(new ApplyFailure(null, text)));

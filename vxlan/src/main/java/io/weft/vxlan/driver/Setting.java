@@ -26,6 +26,7 @@ final class Setting {
         desired.networks(),
         desired.tunnels(),
         desired.settled(),
-        desired.filters());
+        desired.filters(),
+        desired.formerKeys());
   }
 }

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns desired tunnels into tables for the encryptor's threads, and sees to INV-SEC-2 over all of
  * them: an SA that stays keeps its object, and a key that was taken away and comes back goes on
- * with its counter and its window. Of a key that is gone only a hash is kept.
+ * with its counter and its window. Of a key that is gone only a hash is kept here; the rest waits
+ * for the garbage collector.
  *
  * <p>An SA is in the table of one queue only, and a replay window stays with the queue that had it
  * first: so no two threads ever touch one.

@@ -1,5 +1,6 @@
 package io.weft.vxlan.xfrm;
 
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.IpPrefix;
@@ -112,6 +113,15 @@ public final class XfrmReconciler {
       }
     }
     return blocks;
+  }
+
+  /** Applies a state's tunnels, and what it says of a former run's keys. */
+  public XfrmReport reconcile(DesiredState desired) {
+    if (!desired.formerKeys()) {
+      inherited.clear();
+      looked = true;
+    }
+    return reconcile(desired.tunnels(), desired::isSettled);
   }
 
   /**

@@ -4,6 +4,7 @@ import static io.weft.vxlan.desired.Encapsulation.ESP_IN_UDP;
 import static io.weft.vxlan.driver.DriverChoice.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
@@ -159,5 +160,43 @@ class DetachedEncryptorTest {
         .hasMessageContainingAll("EADDRNOTAVAIL", "goes on");
     hosts.one.underlay();
     assertThat(carries(25)).isTrue();
+  }
+
+  @Test
+  void formerKeysEndWhenThePlanSaysSo_INV_SEC_3() throws Exception {
+    int mtu = leftAlone();
+    DesiredState keyless = KernelHosts.state(hosts, hosts.one, mtu, ESP_IN_UDP, List.of(), null);
+    hosts.one.open(USER).apply(keyless);
+    assertThat(carries(25)).isTrue();
+    hosts.one.plane().apply(keyless.withoutFormerKeys());
+    assertThat(carries(2)).isFalse();
+  }
+
+  @Test
+  void aFrozenOneDoesNotStandInItsSuccessorsWay() throws Exception {
+    int mtu = leftAlone();
+    List<EncryptorProcess> former = hosts.one.encryptors();
+    Namespaces.sh(hosts.one.namespace, "kill -STOP " + former.getFirst().handle().pid());
+    hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 1);
+    hosts.one.open(USER);
+    assertThat(hosts.one.encryptors()).hasSize(1).doesNotContainAnyElementsOf(former);
+    KernelHosts.rekey(hosts, mtu, ESP_IN_UDP, 2);
+    assertThat(carries(25)).isTrue();
+  }
+
+  /** As a program that is set-user-ID root, and waits for somebody to read what it prints. */
+  @Test
+  void aUserCannotPoseAsOne() throws Exception {
+    ProcessBuilder poser =
+        new ProcessBuilder(
+            "setpriv", "--ruid=65534", "echo", "-Dweft.encryptor=", "x".repeat(100_000));
+    Process process = hosts.one.namespace.call(poser::start);
+    try {
+      assumeTrue(process.getInputStream().read() > 0, "there is no other user to be here");
+      assertThat(hosts.one.encryptors()).isEmpty();
+      assertThat(process.isAlive()).isTrue();
+    } finally {
+      process.destroyForcibly().waitFor();
+    }
   }
 }

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,28 @@ class KernelGuardTest {
           .isInstanceOf(IOException.class);
       sh(host.namespace, "nft flush ruleset");
       assertThat(UserDriverTest.forgedArrives(hosts, host)).as("with policies alone").isTrue();
+    }
+  }
+
+  /** With br_netfilter, as Docker has it, the table is asked about bridged frames too. */
+  @Test
+  void containersMaySendToThatPortOfEachOther_INV_NET_3() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false);
+        TwoHosts.Host from = hosts.new Host(3);
+        TwoHosts.Host to = hosts.new Host(4)) {
+      TwoHosts.Host host = start(hosts);
+      sh(host.namespace, "ip link add others up type bridge");
+      for (TwoHosts.Host container : List.of(from, to)) {
+        container.cable("side" + container.number, host.namespace);
+        sh(host.namespace, "ip link set side" + container.number + " master others up");
+        container.underlay();
+      }
+      try (DatagramSocket sender = from.namespace.call(() -> new DatagramSocket());
+          DatagramSocket receiver = to.namespace.call(() -> new DatagramSocket(7943))) {
+        receiver.setSoTimeout(30_000);
+        sender.send(new DatagramPacket(new byte[8], 8, to.vtep(), 7943));
+        receiver.receive(new DatagramPacket(new byte[8], 8));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.weft.vxlan.xfrm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
@@ -185,5 +186,17 @@ class XfrmReconcilerTest {
 
     new XfrmReconciler(xfrm, HERE, 7943, 7942).reconcile(List.of(), peer -> false);
     assertThat(xfrm.policies()).containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  @Test
+  void theKeysOfAFormerRunGoWhenThePlanSaysSoThoughNothingCameUnderNewOnes_INV_SEC_3() {
+    reconciler.reconcile(List.of(tunnel(List.of(sa(1000)), sa(2000))), XfrmReconcilerTest::any);
+    XfrmReconciler next = new XfrmReconciler(xfrm, HERE, 7943, 7942);
+    DesiredState planned =
+        new DesiredState(HERE, List.of(), List.of(tunnel(List.of(sa(1001)), null)));
+    next.reconcile(planned);
+    assertThat(xfrm.associations()).hasSize(3);
+    next.reconcile(planned.withoutFormerKeys());
+    assertThat(xfrm.associations()).extracting(SaState::spi).containsExactly(1001);
   }
 }
