@@ -18,7 +18,7 @@ final class LabAgents {
   private static final int START_TIMEOUT_SECONDS =
       Integer.getInteger("weft.lab.patienceSeconds", 180);
 
-  private static final int STOP_TIMEOUT_MILLIS = 60_000;
+  private static final int STOP_TIMEOUT_MILLIS = 10_000;
   private static final int POLL_MILLIS = 50;
   private static final int MAX_LOG_BYTES = 1 << 20;
 
