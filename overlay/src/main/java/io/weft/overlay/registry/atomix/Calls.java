@@ -23,22 +23,43 @@ final class Calls {
 
   static final int VERSION = 1;
 
+  /** So many calls whose time is over are remembered, to learn from their answers. */
+  private static final int MAX_OVERDUE_CALLS = 256;
+
+  /** Answers that wait for nothing but the way and the peer; others wait for a commit. */
+  private static final List<Frame.BodyCase> AT_ONCE =
+      List.of(Frame.BodyCase.POLL_REPLY, Frame.BodyCase.VOTE_REPLY, Frame.BodyCase.APPEND_REPLY);
+
   private record Call(
       MemberId to,
+      long askedNanos,
       Frame.BodyCase expected,
       CompletableFuture<Frame> answer,
       RaftRuntime.Cancellable timer) {}
 
   private final RaftRuntime runtime;
+  private final Patience patience;
   private final BiConsumer<MemberId, Frame> send;
   private final TreeMap<Long, Call> open = new TreeMap<>();
+  private final TreeMap<Long, Call> overdue = new TreeMap<>();
   private long lastCall;
 
-  Calls(RaftRuntime runtime, BiConsumer<MemberId, Frame> send) {
+  Calls(RaftRuntime runtime, Patience patience, BiConsumer<MemberId, Frame> send) {
     this.runtime = runtime;
+    this.patience = patience;
     this.send = send;
     // An answer to a call of an earlier life must not match one of this life.
     this.lastCall = runtime.random().nextLong() >>> 8;
+  }
+
+  /** How long one of Raft's own messages to that peer may go unanswered. */
+  long timeoutMillis(MemberId to) {
+    return patience.millis(to);
+  }
+
+  /** As {@link Patience#led}. */
+  void leaderIsHeard() {
+    patience.led(runtime.monotonicNanos());
   }
 
   /** Sends the frame; the future fails when no valid answer of that kind comes in time. */
@@ -58,17 +79,32 @@ final class Calls {
         runtime.schedule(
             Duration.ofMillis(timeoutMillis),
             () -> {
-              open.remove(id);
+              expire(id);
               answer.completeExceptionally(
                   new TimeoutException(to + " gave no answer in " + timeoutMillis + " ms"));
             });
-    open.put(id, new Call(to, expected, answer, timer));
+    open.put(id, new Call(to, runtime.monotonicNanos(), expected, answer, timer));
     send.accept(to, frame.setVersion(VERSION).setCall(id).build());
     return answer.thenApply(read);
   }
 
+  private void expire(long id) {
+    Call call = open.remove(id);
+    if (call != null && AT_ONCE.contains(call.expected())) {
+      overdue.put(id, call);
+      if (overdue.size() > MAX_OVERDUE_CALLS) {
+        overdue.pollFirstEntry();
+      }
+    }
+  }
+
   /** Whether the frame answers an open call to that peer; if so, the call ends. */
   boolean answered(MemberId from, Frame frame) {
+    Call late = overdue.get(frame.getCall());
+    if (late != null && Frames.sameMember(late.to(), from)) {
+      overdue.remove(frame.getCall());
+      patience.late(from, late.askedNanos(), runtime.monotonicNanos());
+    }
     Call call = open.get(frame.getCall());
     if (call == null || !Frames.sameMember(call.to(), from)) {
       return false;
@@ -79,6 +115,7 @@ final class Calls {
     }
     open.remove(frame.getCall());
     call.timer().cancel();
+    patience.timely(from, call.askedNanos(), runtime.monotonicNanos());
     if (failure) {
       call.answer().completeExceptionally(new ConnectException(from + " cannot answer now"));
     } else {
@@ -89,6 +126,7 @@ final class Calls {
 
   /** Ends the calls to a peer whose link is down. */
   void fail(MemberId peer) {
+    patience.forget(peer);
     end(call -> Frames.sameMember(call.to(), peer), "the link to " + peer + " is down");
   }
 

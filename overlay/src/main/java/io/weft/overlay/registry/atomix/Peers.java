@@ -31,21 +31,18 @@ import java.util.function.LongConsumer;
 final class Peers extends ServerOnlyProtocol {
   private final Calls calls;
   private final RaftRuntime runtime;
-  private final long timeoutMillis;
   private final LongConsumer term;
 
   /**
    * Asks through these calls.
    *
    * @param runtime has this voter's clock for the log
-   * @param timeoutMillis how long one of Raft's own messages may go unanswered
    * @param term hears the term of each one that refuses a configuration; Atomix's own answer has
    *     none, and a leader of an older term would offer its configuration for ever and nothing else
    */
-  Peers(Calls calls, RaftRuntime runtime, long timeoutMillis, LongConsumer term) {
+  Peers(Calls calls, RaftRuntime runtime, LongConsumer term) {
     this.calls = calls;
     this.runtime = runtime;
-    this.timeoutMillis = timeoutMillis;
     this.term = term;
   }
 
@@ -55,7 +52,7 @@ final class Peers extends ServerOnlyProtocol {
         to,
         Frame.newBuilder().setPoll(Frames.write(request)),
         Frame.BodyCase.POLL_REPLY,
-        timeoutMillis,
+        calls.timeoutMillis(to),
         frame -> Frames.readPoll(heed(frame.getPollReply())));
   }
 
@@ -65,7 +62,7 @@ final class Peers extends ServerOnlyProtocol {
         to,
         Frame.newBuilder().setVote(Frames.write(request)),
         Frame.BodyCase.VOTE_REPLY,
-        timeoutMillis,
+        calls.timeoutMillis(to),
         frame -> Frames.readVote(heed(frame.getVoteReply())));
   }
 
@@ -81,7 +78,7 @@ final class Peers extends ServerOnlyProtocol {
         to,
         Frame.newBuilder().setAppend(Frames.write(request, runtime.leaderMillis())),
         Frame.BodyCase.APPEND_REPLY,
-        timeoutMillis,
+        calls.timeoutMillis(to),
         frame -> Frames.read(frame.getAppendReply()));
   }
 
@@ -91,7 +88,7 @@ final class Peers extends ServerOnlyProtocol {
         to,
         Frame.newBuilder().setConfigure(Frames.write(request)),
         Frame.BodyCase.CONFIGURE_REPLY,
-        timeoutMillis,
+        calls.timeoutMillis(to),
         frame -> {
           if (frame.getConfigureReply().hasRefusal()) {
             term.accept(Bounds.term(frame.getConfigureReply().getTerm()));
@@ -106,7 +103,7 @@ final class Peers extends ServerOnlyProtocol {
         to,
         Frame.newBuilder().setInstall(Frames.write(request)),
         Frame.BodyCase.INSTALL_REPLY,
-        timeoutMillis,
+        calls.timeoutMillis(to),
         frame -> Frames.readInstall(frame.getInstallReply()));
   }
 
@@ -119,7 +116,7 @@ final class Peers extends ServerOnlyProtocol {
         Frame.newBuilder()
             .setMembership(Frames.write(MembershipCall.Change.JOIN, request.member(), 0, 0)),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        timeoutMillis * 4,
+        calls.timeoutMillis(to) * 4,
         frame -> Frames.readMembership(JoinResponse.builder(), frame.getMembershipReply()));
   }
 
@@ -130,7 +127,7 @@ final class Peers extends ServerOnlyProtocol {
         Frame.newBuilder()
             .setMembership(Frames.write(MembershipCall.Change.LEAVE, request.member(), 0, 0)),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        timeoutMillis * 4,
+        calls.timeoutMillis(to) * 4,
         frame -> Frames.readMembership(LeaveResponse.builder(), frame.getMembershipReply()));
   }
 
@@ -147,7 +144,7 @@ final class Peers extends ServerOnlyProtocol {
                     request.index(),
                     request.term())),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        timeoutMillis * 4,
+        calls.timeoutMillis(to) * 4,
         frame -> Frames.readMembership(ReconfigureResponse.builder(), frame.getMembershipReply()));
   }
 

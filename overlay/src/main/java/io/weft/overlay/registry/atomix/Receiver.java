@@ -138,6 +138,7 @@ final class Receiver {
       case APPEND -> {
         var request = WeftHooks.beyondCommitted(raft, Frames.read(frame.getAppend()));
         check(from, request.leader(), request.term());
+        calls.leaderIsHeard();
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
         // 0: a voter that does not say it yet.
         if (leaderMillis > 0 && request.term() >= raft.getTerm()) {

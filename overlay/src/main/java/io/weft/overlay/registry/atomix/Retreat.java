@@ -42,8 +42,12 @@ final class Retreat {
     this.config = config;
     this.runtime = runtime;
     this.others = others;
-    calls = new Calls(runtime, (to, frame) -> listener.send(Members.node(to), frame.toByteArray()));
-    peers = new Peers(calls, runtime, config.requestTimeoutMillis(), term -> {});
+    calls =
+        new Calls(
+            runtime,
+            new Patience(config.requestTimeoutMillis(), _ -> {}),
+            (to, frame) -> listener.send(Members.node(to), frame.toByteArray()));
+    peers = new Peers(calls, runtime, term -> {});
     deadlineNanos = runtime.monotonicNanos() + config.membershipTimeoutMillis() * 1_000_000;
   }
 

@@ -66,8 +66,9 @@ final class Voter {
     this.publish = publish;
     this.listener = listener;
     self = Members.id(config.self());
-    calls = new Calls(runtime, this::send);
-    peers = new Peers(calls, runtime, config.requestTimeoutMillis(), this::othersAreInTerm);
+    calls =
+        new Calls(runtime, new Patience(config.requestTimeoutMillis(), this::waitFor), this::send);
+    peers = new Peers(calls, runtime, this::othersAreInTerm);
     RegistryService service = new RegistryService(machine, listener);
     service.reset();
     RegistryType type = new RegistryType(service);
@@ -94,6 +95,12 @@ final class Voter {
     raft.addRoleChangeListener(role -> changed());
     raft.addLeaderElectionListener(member -> changed());
     tick();
+  }
+
+  /** Elections leave twice the time for an answer; {@link EngineConfig} has the same ratio. */
+  private void waitFor(long answerMillis) {
+    long more = answerMillis - config.requestTimeoutMillis();
+    raft.setElectionTimeout(Duration.ofMillis(config.electionTimeoutMillis() + 2 * more));
   }
 
   /** A leader or candidate of an older term is none any more (Raft paper, figure 2). */

@@ -22,6 +22,7 @@ final class VirtualCluster {
   private final Set<String> cuts = new HashSet<>();
   private final TreeMap<String, Integer> deliveriesLeftByPath = new TreeMap<>();
   private int lossPercent;
+  private long delayMillis;
   private int deliveriesLeft = Integer.MAX_VALUE;
 
   VirtualCluster(long seed) {
@@ -66,7 +67,7 @@ final class VirtualCluster {
         int number = entry.getKey();
         Node target = entry.getValue();
         boolean lost = world.random().nextInt(100) < lossPercent;
-        long delay = 1L + world.random().nextInt(3);
+        long delay = delayMillis + 1 + world.random().nextInt(3);
         if (!lost && !cuts.contains(from + ">" + number)) {
           world.after(
               delay,
@@ -114,6 +115,11 @@ final class VirtualCluster {
     cuts.clear();
     deliveriesLeftByPath.clear();
     deliveriesLeft = Integer.MAX_VALUE;
+  }
+
+  /** Each message takes so much longer. */
+  void delay(long millis) {
+    delayMillis = millis;
   }
 
   void lose(int percent) {
