@@ -40,6 +40,7 @@ public final class WeftMain extends CommandGroup {
       // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
       TLS_PROVIDER.setLevel(Level.OFF);
     }
+    OldGeneration.tend();
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     int code = run(out, err, args);

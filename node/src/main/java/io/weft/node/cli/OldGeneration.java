@@ -1,0 +1,69 @@
+package io.weft.node.cli;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Keeps the memory of a process that runs for long in proportion to what it needs (decision 0051).
+ * Java 25's serial collector leaves old garbage alone until the heap has grown to its limit, which
+ * is set for the largest registry.
+ */
+final class OldGeneration {
+  /** What the serial collector calls it; other collectors need no help. */
+  private static final String POOL = "Tenured Gen";
+
+  /** Short commands are over by then, and an agent has started. */
+  private static final Duration FIRST_LOOK = Duration.ofMinutes(1);
+
+  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
+  private static final long LEAST_GROWTH_BYTES = 16L << 20;
+
+  private final MemoryPoolMXBean pool;
+  private long keptBytes;
+
+  private OldGeneration(MemoryPoolMXBean pool) {
+    this.pool = pool;
+    this.keptBytes = usedBytes();
+  }
+
+  /** That of this process, if it has the serial collector. */
+  static Optional<OldGeneration> ofThisProcess() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getName().equals(POOL))
+        .findFirst()
+        .map(OldGeneration::new);
+  }
+
+  /** Looks after it from a thread of its own, until the process ends. */
+  static void tend() {
+    Thread.ofPlatform().name("weft-heap").daemon().start(OldGeneration::lookAgainAndAgain);
+  }
+
+  private static void lookAgainAndAgain() {
+    try {
+      Thread.sleep(FIRST_LOOK);
+      Optional<OldGeneration> old = ofThisProcess();
+      while (old.isPresent()) {
+        Thread.sleep(BETWEEN_LOOKS);
+        old.get().look();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Collects when it has grown by half: the longer a collection takes, the rarer it is. */
+  void look() {
+    if (usedBytes() - keptBytes > Math.max(LEAST_GROWTH_BYTES, keptBytes / 2)) {
+      System.gc();
+      keptBytes = usedBytes();
+    }
+    keptBytes = Math.min(keptBytes, usedBytes()); // the collector may have come by itself
+  }
+
+  private long usedBytes() {
+    return pool.getUsage().getUsed();
+  }
+}
