@@ -1,12 +1,15 @@
 package io.weft.chaos;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.dockerjava.api.DockerClient;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.ContainerCluster;
 import io.weft.chaos.image.ImageBuilder;
 import io.weft.chaos.image.ImageContent;
+import io.weft.chaos.image.ImageException;
 import io.weft.chaos.nemesis.Partitioner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +48,18 @@ class ContainerWorldTest {
   }
 
   @Test
+  void a_base_that_is_named_is_built_on_and_one_that_cannot_be_had_is_refused() throws IOException {
+    String base = builder().ensure(probe());
+
+    String image = builder().ensure(probe(), base);
+
+    assertThat(layers(image)).containsAll(layers(base)).hasSizeGreaterThan(layers(base).size());
+    assertThatThrownBy(() -> builder().ensure(probe(), "127.0.0.1:9/jre:25"))
+        .isInstanceOf(ImageException.class)
+        .hasMessageContainingAll("127.0.0.1:9/jre:25 cannot be had", "WEFT_CHAOS_BASE");
+  }
+
+  @Test
   void a_partition_holds_between_the_groups_only_and_is_lifted() throws IOException {
     String image = builder().ensure(probe());
     try (ContainerCluster cluster = ContainerCluster.start(image, 3);
@@ -73,12 +88,18 @@ class ContainerWorldTest {
     }
   }
 
+  private static List<String> layers(String image) {
+    DockerClient docker = DockerClientFactory.instance().client();
+    return requireNonNull(
+        requireNonNull(docker.inspectImageCmd(image).exec().getRootFS()).getLayers());
+  }
+
   private static boolean pings(ContainerCluster cluster, String from, String to) {
     return cluster.exec(from, "ping", "-c1", "-W1", cluster.address(to)).ok();
   }
 
   private static ImageBuilder builder() {
-    return new ImageBuilder(DockerClientFactory.instance().client(), Path.of("target", "image"));
+    return new ImageBuilder(DockerClientFactory.instance().client(), dir);
   }
 
   /** An application of one class in one jar. */
@@ -91,16 +112,14 @@ class ContainerWorldTest {
         JarEntry zip = new JarEntry(entry);
         zip.setTime(0);
         out.putNextEntry(zip);
-        out.write(java.util.Objects.requireNonNull(in).readAllBytes());
+        out.write(requireNonNull(in).readAllBytes());
         out.closeEntry();
       }
     }
     Path launcher = dir.resolve("weft");
     Files.writeString(
         launcher,
-        "#!/bin/sh\nexec /usr/lib/weft/jre/bin/java -cp '/usr/lib/weft/lib/*' "
-            + ImageProbe.class.getName()
-            + "\n");
+        "#!/bin/sh\nexec java -cp '/usr/lib/weft/lib/*' " + ImageProbe.class.getName() + "\n");
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
     return new ImageContent(
         Path.of(System.getProperty("java.home")),

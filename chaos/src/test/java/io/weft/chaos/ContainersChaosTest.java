@@ -75,8 +75,9 @@ final class ContainersChaosTest {
   @CsvSource({
     "names, partition+loss, 1",
     "names, kill+bitrot, 1",
+    "names, 'replace,wipe', 1",
     "traffic, renumber, 1",
-    "traffic, 'sabotage,pause', 1"
+    "traffic, 'sabotage,pause,wreck', 1"
   })
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)
       throws IOException {

@@ -52,8 +52,9 @@ final class LabChaosTest {
     "names, 'kill,partition', 3",
     "addresses, pause+kill, 1",
     "members, rotate+full, 1",
-    "watch, roll, 1",
-    "names, replace, 1",
+    "members, roll, 1",
+    "watch, 'replace,wipe', 1",
+    "traffic, firewall, 1",
     "names, slow:one+powercut:one, 1",
     "traffic, delay:one+reorder:one+duplicate:one+replay:one+fdb+neighbours, 1",
     "addresses, clock, 1",
@@ -64,6 +65,9 @@ final class LabChaosTest {
       throws IOException {
     if (nemesis.equals("clock")) {
       Needs.clocks();
+    }
+    if (nemesis.equals("firewall")) {
+      Needs.bridgeFirewall();
     }
     if (nemesis.contains("powercut")) {
       Needs.disks();

@@ -43,6 +43,14 @@ final class Needs {
     }
   }
 
+  /** A firewall that is asked about bridged frames, as wherever a container engine runs. */
+  static void bridgeFirewall() {
+    if (!Files.exists(Path.of("/proc/sys/net/bridge"))
+        || !Files.exists(Path.of("/usr/sbin/iptables"))) {
+      missing("br_netfilter", "br_netfilter is not loaded, or the package iptables is missing");
+    }
+  }
+
   /** Whether a lab's hosts can have disks of their own. */
   static boolean hasDisks() {
     return Files.isWritable(Path.of("/dev/loop-control"))

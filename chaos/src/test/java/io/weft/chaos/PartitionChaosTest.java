@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
 
 /** INV-MEM-1, -2 and -5 with real agents in containers, seen through the public interface only. */
@@ -49,9 +50,10 @@ class PartitionChaosTest {
   }
 
   @Test
-  void a_host_that_is_cut_off_is_found_and_comes_back_when_healed() throws Exception {
+  void a_host_that_is_cut_off_is_found_and_comes_back_when_healed(@TempDir Path scratch)
+      throws Exception {
     String image =
-        new ImageBuilder(DockerClientFactory.instance().client(), Path.of("target", "image"))
+        new ImageBuilder(DockerClientFactory.instance().client(), scratch)
             .ensure(Checkout.around(Path.of("")).content(Path.of(System.getProperty("java.home"))));
     try (ContainerCluster cluster = ContainerCluster.start(image, 3);
         Partitioner partitioner = new Partitioner(cluster)) {

@@ -77,22 +77,17 @@ public final class Agents {
   }
 
   /**
-   * Has a host leave the cluster for good, if it has not yet, and join it again as a new one.
+   * Has a host whose agent has ended, and whose disk is empty, join as a new one.
    *
    * @throws ClusterException when a command fails
    */
-  public void rejoin(String host) {
+  public void joinAnew(String host) {
     String member =
         cluster.hosts().stream()
             .filter(other -> !other.equals(host) && "TtXZ".indexOf(state(other)) < 0)
             .findFirst()
             .orElseThrow(() -> new ClusterException("no other agent runs beside " + host));
-    String token = token(member, 1);
-    if (state(host) != 'X') {
-      cluster.exec(host, "weft", "leave", "--purge").outputOrThrow("weft leave on " + host);
-      await("the agent of " + host + " has ended", START_LIMIT_MILLIS, () -> state(host) == 'X');
-    }
-    join(host, member, token);
+    join(host, member, token(member, 1));
   }
 
   /**

@@ -204,7 +204,7 @@ public final class LabCluster implements LiveCluster {
   }
 
   @Override
-  public void rejoin(List<String> names) {
+  public void join(List<String> names) {
     byBuild("rejoin", names);
   }
 
@@ -335,6 +335,7 @@ public final class LabCluster implements LiveCluster {
       JsonNode packets = end.path("packets");
       return new Heard(
           packets.path("esp").asLong() + packets.path("esp-in-udp").asLong(),
+          packets.path("vxlan-in-clear").asLong(),
           end.path("found").asLong());
     };
   }

@@ -82,8 +82,8 @@ public interface LiveCluster extends AutoCloseable {
    */
   void putClocksOff(List<String> hosts, long millis);
 
-  /** Has these hosts leave for good, one after the other, and join again as new ones. */
-  void rejoin(List<String> hosts);
+  /** Has hosts whose agents have ended, and whose disks are empty, join as new ones. */
+  void join(List<String> hosts);
 
   /** The directory of a host's agent in a /proc that this machine sees. */
   Path process(String host);
@@ -174,8 +174,8 @@ public interface LiveCluster extends AutoCloseable {
     Heard end();
   }
 
-  /** How many packets of ESP were on the wires, and how many of any kind held the text in clear. */
-  record Heard(long tunnelPackets, long found) {}
+  /** How many packets on the wires were ESP, were VXLAN in clear, and held the text in clear. */
+  record Heard(long tunnelPackets, long vxlanPackets, long found) {}
 
   /** Begins to look for a text in clear on the wires between the hosts. */
   Wire listen(String text);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +27,14 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
     /** Fenced blocks are free again within a round. */
     SHORT_QUARANTINE("--quarantine=10s", "fenced blocks rest for longer than a round lasts"),
     /** Associations and policies stand in the kernel. */
-    KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen");
+    KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen"),
+    /** Agents can call iptables: any lab's can. */
+    IPTABLES(null, "agents have no iptables");
 
-    private final String labOption;
+    private final @Nullable String labOption;
     private final String without;
 
-    Part(String labOption, String without) {
+    Part(@Nullable String labOption, String without) {
       this.labOption = labOption;
       this.without = without;
     }
@@ -63,7 +66,7 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
 
   /** What {@code weft lab up} takes for the parts. */
   List<String> labOptions() {
-    return parts.stream().sorted().map(part -> part.labOption).toList();
+    return parts.stream().sorted().flatMap(part -> Stream.ofNullable(part.labOption)).toList();
   }
 
   /**

@@ -113,7 +113,7 @@ public final class LiveContainers implements LiveCluster {
     try {
       Checkout checkout = Checkout.ofThisProgram();
       String image =
-          new ImageBuilder(DockerClientFactory.instance().client(), checkout.imageCache())
+          new ImageBuilder(DockerClientFactory.instance().client(), files.folder())
               .ensure(checkout.content(Path.of(System.getProperty("java.home"))));
       cluster = ContainerCluster.start(image, hosts, Map.of(Sweeper.LABEL, name), files::of);
       LiveContainers live = new LiveContainers(files, guard, cluster, name);
@@ -305,10 +305,10 @@ public final class LiveContainers implements LiveCluster {
   }
 
   @Override
-  public void rejoin(List<String> hosts) {
+  public void join(List<String> hosts) {
     told(
         () -> {
-          hosts.forEach(agents::rejoin);
+          hosts.forEach(agents::joinAnew);
           return hosts;
         });
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Wires implements LiveCluster.Wire {
   private final byte[] sought;
   private final AtomicLong heard = new AtomicLong();
+  private final AtomicLong vxlan = new AtomicLong();
   private final AtomicLong found = new AtomicLong();
   private final List<FrameTap> taps = new ArrayList<>();
 
@@ -35,6 +36,7 @@ final class Wires implements LiveCluster.Wire {
   private void hear(FrameTap.Frame frame, int device) {
     if (frame.device() == device && frame.outgoing()) {
       heard.addAndGet(frame.isEsp() ? 1 : 0);
+      vxlan.addAndGet(frame.isVxlan() ? 1 : 0);
       found.addAndGet(frame.contains(sought) ? 1 : 0);
     }
   }
@@ -42,6 +44,6 @@ final class Wires implements LiveCluster.Wire {
   @Override
   public LiveCluster.Heard end() {
     taps.forEach(FrameTap::close);
-    return new LiveCluster.Heard(heard.get(), found.get());
+    return new LiveCluster.Heard(heard.get(), vxlan.get(), found.get());
   }
 }

@@ -7,74 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The lower layer: a linked Java runtime, the C library it loads, busybox. Changes rarely. */
+/** The base that needs no registry: a linked Java runtime, the C library it loads, a shell. */
 final class BaseLayer {
   /** Raised when this class writes other content from the same inputs. */
-  static final String FORM = "base-1";
+  static final String FORM = "base-2";
 
   /** The JDK's modules that the agent and its libraries use; no desktop, no compiler. */
   static final String MODULES =
       "java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,"
           + "java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.crypto.ec,jdk.jfr,"
           + "jdk.management,jdk.net,jdk.unsupported,jdk.zipfs";
-
-  /** The busybox tools that tests and people call in the image. */
-  private static final List<String> TOOLS =
-      List.of(
-          "sh",
-          "ash",
-          "awk",
-          "cat",
-          "chmod",
-          "cp",
-          "cut",
-          "date",
-          "df",
-          "dirname",
-          "env",
-          "find",
-          "free",
-          "grep",
-          "head",
-          "hostname",
-          "id",
-          "ip",
-          "kill",
-          "killall",
-          "ln",
-          "ls",
-          "mkdir",
-          "mv",
-          "nc",
-          "nohup",
-          "nslookup",
-          "pgrep",
-          "ping",
-          "ping6",
-          "ps",
-          "pwd",
-          "readlink",
-          "rm",
-          "sed",
-          "setsid",
-          "sleep",
-          "sort",
-          "stat",
-          "sync",
-          "tail",
-          "tee",
-          "test",
-          "timeout",
-          "top",
-          "touch",
-          "tr",
-          "true",
-          "umask",
-          "uname",
-          "wc",
-          "wget",
-          "which",
-          "xargs");
 
   private BaseLayer() {}
 
@@ -84,10 +26,7 @@ final class BaseLayer {
       link(content.jdkHome(), runtime);
       try (LayerWriter layer = new LayerWriter(file)) {
         skeleton(layer);
-        layer.copy(content.busybox(), "/bin/busybox");
-        for (String tool : TOOLS) {
-          layer.link("/bin/" + tool, "busybox");
-        }
+        layer.copy(content.busybox(), "/bin/sh");
         layer.tree(runtime, ImageContent.JRE);
         for (Path library : SharedLibraries.neededBy(runtime)) {
           layer.copy(library, library.toString());
@@ -107,6 +46,7 @@ final class BaseLayer {
             "--strip-debug",
             "--no-header-files",
             "--no-man-pages",
+            "--generate-cds-archive",
             "--output",
             runtime.toString()));
   }
@@ -115,10 +55,7 @@ final class BaseLayer {
     for (String directory : List.of("/bin", "/dev", "/etc", "/proc", "/run", "/sys", "/var/log")) {
       layer.directory(directory, LayerWriter.MODE_DIRECTORY);
     }
-    layer.directory("/etc/weft", LayerWriter.MODE_DIRECTORY);
-    layer.directory("/run/weft", LayerWriter.MODE_DIRECTORY);
     layer.directory("/root", 0700);
-    layer.directory("/var/lib/weft", 0700);
     layer.directory("/tmp", 01777);
     layer.text("/etc/passwd", "root:x:0:0:root:/root:/bin/sh\n", LayerWriter.MODE_FILE);
     layer.text("/etc/group", "root:x:0:\nweft:x:990:\n", LayerWriter.MODE_FILE);

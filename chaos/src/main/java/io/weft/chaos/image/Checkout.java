@@ -50,11 +50,6 @@ public final class Checkout {
     }
   }
 
-  /** Where layers of images are kept. */
-  public Path imageCache() {
-    return root.resolve("chaos").resolve("target").resolve("image");
-  }
-
   /** Whether the launcher has built: only then are the libraries at hand. */
   public boolean built() {
     return Files.isDirectory(lib());

@@ -48,9 +48,8 @@ final class ImageArchive {
     ObjectNode config = node.putObject("config");
     config
         .putArray("Env")
-        .add("PATH=/usr/bin:/bin:" + ImageContent.JRE + "/bin")
+        .add("PATH=" + AppLayer.TOOLS_DIRECTORY + ":/usr/bin:/bin:" + ImageContent.JRE + "/bin")
         .add("JAVA_HOME=" + ImageContent.JRE);
-    config.putArray("Cmd").add("weft").add("agent");
     config.put("WorkingDir", "/root");
     ObjectNode rootfs = node.putObject("rootfs");
     rootfs.put("type", "layers");

@@ -40,7 +40,7 @@ public record ImageContent(Path jdkHome, Path busybox, List<Path> jars, Path lau
     }
   }
 
-  /** Hash of all that decides the lower layer: the runtime and the tools. */
+  /** Hash of all that decides the base that is made here: the runtime and the shell. */
   String baseHash() {
     return new ContentHash()
         .text(BaseLayer.FORM)
@@ -51,9 +51,9 @@ public record ImageContent(Path jdkHome, Path busybox, List<Path> jars, Path lau
         .hex();
   }
 
-  /** Hash of all that decides the upper layer: the application. */
+  /** Hash of all that decides what stands on a base: the application and the tools. */
   String appHash() {
-    ContentHash hash = new ContentHash().text(AppLayer.FORM).file(launcher);
+    ContentHash hash = new ContentHash().text(AppLayer.FORM).file(launcher).file(busybox);
     jars.forEach(hash::file);
     return hash.hex();
   }

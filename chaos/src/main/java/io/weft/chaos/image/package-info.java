@@ -1,6 +1,6 @@
 /**
- * Makes the image that agents run in, without a registry: a linked Java runtime, the few shared
- * libraries it needs, busybox and the project's jars, packed as {@code docker load} takes them.
+ * Makes the image that agents run in: the project's jars and busybox, on a public base or, without
+ * a registry, on a linked Java runtime and the few shared libraries that it needs.
  */
 @NullMarked
 package io.weft.chaos.image;

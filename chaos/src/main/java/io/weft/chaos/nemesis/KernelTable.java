@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 
 /** Entries that an agent keeps in the kernel, as iproute2 lists and deletes them. */
 enum KernelTable {
-  /** Bridges and VXLAN devices; the firewall is flushed with them. */
+  /** Bridges and VXLAN devices. */
   SABOTAGE(
       "devices of Weft's",
       "ip -o link show | grep -oP '^[0-9]+: \\Kwf[bx][0-9]+(?=[:@])'",
-      "iptables -w -F; nft delete table inet weft-guard; ip link delete $1"),
+      "ip link delete $1"),
   FDB(
       "forwarding entries",
       "bridge fdb show | grep ' dev wfx[0-9]* dst '",
@@ -96,7 +96,7 @@ enum KernelTable {
   }
 
   private static Stream<String> devices(ApiClient agent) {
-    List<String> networks = ownNetworks(agent);
+    List<String> networks = networksOf(agent.status().node(), agent.endpoints().endpoints());
     return agent.networks().networks().stream()
         .filter(network -> networks.contains(network.name()))
         .flatMap(network -> Stream.of("wfb" + network.vni(), "wfx" + network.vni()));
@@ -105,16 +105,12 @@ enum KernelTable {
   /** Others' endpoints in the networks in which this host has some. */
   private static Stream<EndpointView> remote(ApiClient agent) {
     String self = agent.status().node();
-    List<String> networks = ownNetworks(agent);
-    return agent.endpoints().endpoints().stream()
-        .filter(e -> !e.host().equals(self) && networks.contains(e.network()));
+    List<EndpointView> all = agent.endpoints().endpoints();
+    List<String> networks = networksOf(self, all);
+    return all.stream().filter(e -> !e.host().equals(self) && networks.contains(e.network()));
   }
 
-  private static List<String> ownNetworks(ApiClient agent) {
-    String self = agent.status().node();
-    return agent.endpoints().endpoints().stream()
-        .filter(e -> e.host().equals(self))
-        .map(EndpointView::network)
-        .toList();
+  private static List<String> networksOf(String node, List<EndpointView> all) {
+    return all.stream().filter(e -> e.host().equals(node)).map(EndpointView::network).toList();
   }
 }

@@ -34,12 +34,14 @@ public final class Nemeses {
                   new TableNemesis(KernelTable.NEIGHBOURS),
                   new TableNemesis(KernelTable.SAS),
                   new TableNemesis(KernelTable.POLICIES),
+                  new FirewallNemesis(),
                   new DamageNemesis(FileDamage.BITROT),
                   new DamageNemesis(FileDamage.TRUNCATE),
                   new FullDiskNemesis(),
                   new SlowDiskNemesis(),
                   new RotationNemesis(),
-                  new ReplaceNemesis(),
+                  new ReplaceNemesis(ReplaceNemesis.Parting.LEAVE),
+                  new ReplaceNemesis(ReplaceNemesis.Parting.WIPE),
                   new EvictionNemesis(),
                   new ClockNemesis(),
                   new None()))
@@ -71,6 +73,12 @@ public final class Nemeses {
             .toList();
     Set<String> seen = new HashSet<>();
     for (Aim aim : aims) {
+      if (aims.size() > 1 && aim.nemesis().standsAlone()) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "'%s' takes hosts away that another fault may strike: put a comma between them"
+                .formatted(aim.nemesis().name()));
+      }
       if (!seen.add(aim.nemesis().name()) && !aim.nemesis().stacks()) {
         throw new ApiException(
             ErrorKind.USAGE,

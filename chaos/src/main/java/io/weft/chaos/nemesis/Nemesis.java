@@ -38,7 +38,7 @@ public interface Nemesis {
     /** It proves itself on a network that is whole. */
     WIRES,
     /** It needs all agents to run. */
-    BUILDS,
+    AGENTS,
     /** It needs a majority. */
     ORDERS,
     /** As the command line has them. */
@@ -53,6 +53,11 @@ public interface Nemesis {
   /** Whether two of its faults can be in place at a time. */
   default boolean stacks() {
     return turn() == Turn.ANY;
+  }
+
+  /** Whether hosts are gone while it holds, on which any other fault may count. */
+  default boolean standsAlone() {
+    return false;
   }
 
   /** Whether it has something to disturb, and leaves what it must, where there are endpoints. */

@@ -2,26 +2,53 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.node.api.ApiException;
-import java.util.ArrayList;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.LeaveRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
-/** Has hosts leave the cluster for good and join it again as new ones, with empty disks. */
-final class ReplaceNemesis implements HostsNemesis {
+/** Takes hosts away for good; when it is lifted, new ones with empty disks join in their places. */
+record ReplaceNemesis(Parting parting) implements HostsNemesis {
+  /** How they go. */
+  enum Parting {
+    /** By {@code weft leave --purge}: the cluster is smaller while it holds. */
+    LEAVE("replace", "leave for good"),
+    /** By SIGKILL, with all that they kept: they count as voters until they are removed. */
+    WIPE("wipe", "die with their disks, are removed by an operator in the end,");
+
+    private final String nemesis;
+    private final String words;
+
+    Parting(String nemesis, String words) {
+      this.nemesis = nemesis;
+      this.words = words;
+    }
+  }
+
   @Override
   public String name() {
-    return "replace";
+    return parting.nemesis;
   }
 
   @Override
   public String description() {
-    return "one host, the leader or a minority leave for good and join again as new ones";
+    return "one host, the leader or a minority " + parting.words + " and join again as new ones";
   }
 
   @Override
   public boolean endsEndpoints() {
+    return true;
+  }
+
+  @Override
+  public boolean standsAlone() {
     return true;
   }
 
@@ -33,83 +60,105 @@ final class ReplaceNemesis implements HostsNemesis {
   @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
-    SortedMap<String, String> before = new TreeMap<>();
-    hosts.forEach(host -> before.put(host, identity(cluster, host)));
-    return new Replacement(cluster, victims, hosts, before, new ArrayList<>());
-  }
-
-  private static String identity(LiveCluster cluster, String host) {
-    return cluster.client(host).status().node();
+    // Of more hosts than vote, a minority may be most of the voters; what those lose is lost.
+    List<String> voters = Victims.voters(cluster);
+    List<String> struck =
+        Victims.leaveMajority(voters, hosts) ? hosts : hosts.subList(0, (voters.size() - 1) / 2);
+    SortedMap<String, String> nodes = new TreeMap<>();
+    struck.forEach(host -> nodes.put(host, cluster.client(host).status().node()));
+    return new Replacement(cluster, parting, victims, nodes);
   }
 
   /**
    * Hosts that are to be others.
    *
-   * @param before who they were
-   * @param refusals why the first try failed, for the history
+   * @param nodes by host, who it was
    */
   private record Replacement(
-      LiveCluster cluster,
-      Victims victims,
-      List<String> hosts,
-      SortedMap<String, String> before,
-      List<String> refusals)
+      LiveCluster cluster, Parting parting, Victims victims, SortedMap<String, String> nodes)
       implements Disturbance {
+    private List<String> hosts() {
+      return List.copyOf(nodes.keySet());
+    }
+
     @Override
     public String kind() {
-      return "replace-" + victims.word();
+      return parting.nemesis + "-" + victims.word();
     }
 
     @Override
     public Act act() {
-      return Act.on("replace", hosts);
+      return Act.on(parting.nemesis, hosts());
     }
 
     @Override
     public Act end() {
-      Act end = Act.on("replaced", hosts);
-      return refusals.isEmpty() ? end : end.with("refused", refusals.getFirst());
+      return Act.on("replaced", hosts());
     }
 
-    /** Who leaves in good order leaves a majority. */
     @Override
     public boolean leavesMajority() {
       return true;
     }
 
-    /** Where another fault keeps a host from it, it is done once that is lifted. */
     @Override
     public void strike() {
-      try {
-        cluster.rejoin(hosts);
-      } catch (ApiException e) {
-        refusals.add(e.line());
+      switch (parting) {
+        case LEAVE -> hosts().forEach(this::leave);
+        case WIPE -> {
+          cluster.kill(hosts());
+          hosts().forEach(host -> empty(cluster.data(host)));
+        }
       }
     }
 
-    /** Who is still the same is looked at when all faults are lifted. */
-    @Override
-    public void prove() {}
+    private void leave(String host) {
+      try {
+        cluster.client(host).leave(new LeaveRequest(true));
+      } catch (ApiException e) {
+        throw new StuckException(host + " cannot leave a cluster that is whole: " + e.line());
+      }
+      Insistence.until(
+          "the agent of " + host + " ends", () -> cluster.alive(List.of(host)).isEmpty());
+    }
 
-    /** There is nothing to lift. */
+    private static void empty(Path directory) {
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      } catch (IOException e) {
+        throw new ApiException(ErrorKind.REFUSED, "cannot empty " + directory, e);
+      }
+    }
+
     @Override
-    public void lift() {}
+    public void prove() {
+      for (String host : hosts()) {
+        if (!cluster.alive(List.of(host)).isEmpty()
+            || Files.exists(cluster.data(host).resolve("identity").resolve("key.pem"))) {
+          throw new ApiException(ErrorKind.REFUSED, host + " still runs, or has its identity");
+        }
+      }
+    }
+
+    @Override
+    public void lift() {
+      String other =
+          cluster.hosts().stream().filter(h -> !nodes.containsKey(h)).findFirst().orElseThrow();
+      Insistence.until(
+          "the registry has a leader again", () -> !cluster.client(other).networks().stale());
+      if (parting == Parting.WIPE) {
+        nodes.forEach(
+            (host, node) ->
+                Insistence.on(host + " is removed", () -> cluster.client(other).removeNode(node)));
+      }
+      cluster.join(hosts());
+    }
 
     @Override
     public void awaitMended() {
-      List<String> left = hosts.stream().filter(this::isSame).toList();
-      if (!left.isEmpty()) {
-        cluster.rejoin(left);
-      }
       Reunion.await(cluster, kind());
-    }
-
-    private boolean isSame(String host) {
-      try {
-        return identity(cluster, host).equals(before.get(host));
-      } catch (ApiException e) {
-        return true; // it has left, and not joined again
-      }
     }
   }
 }

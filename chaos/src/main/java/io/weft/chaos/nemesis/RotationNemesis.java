@@ -151,13 +151,11 @@ final class RotationNemesis implements Nemesis {
 
     @Override
     boolean isDone() {
-      if (spis().stream().noneMatch(former::contains)) {
-        return true;
-      }
       if (!begun) {
         begin();
       }
-      return false;
+      List<Long> now = spis();
+      return now.size() >= former.size() && now.stream().noneMatch(former::contains);
     }
   }
 }

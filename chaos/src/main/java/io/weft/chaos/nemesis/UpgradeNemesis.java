@@ -57,7 +57,7 @@ record UpgradeNemesis(String launcher) implements Nemesis {
 
   @Override
   public Turn turn() {
-    return Turn.BUILDS;
+    return Turn.AGENTS;
   }
 
   @Override

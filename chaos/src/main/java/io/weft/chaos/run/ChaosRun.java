@@ -205,30 +205,29 @@ public final class ChaosRun {
       Acknowledged writes,
       SplittableRandom random,
       Judged judged) {
+    boolean writable = faults.size() == 1 && faults.getFirst().leavesMajority();
+    long beforeNanos = System.nanoTime();
     int struck = 0;
     try {
       for (Disturbance fault : faults) {
         Pause.millis(struck == 0 ? 0 : random.nextInt(GAP_MILLIS));
         struck++;
-        long[] placedNanos = new long[1];
-        long beforeNanos = System.nanoTime();
         record(
             named(fault.act(), FaultSpan.STRIKES, fault),
             () -> {
               fault.strike();
-              placedNanos[0] = System.nanoTime();
               fault.prove();
             });
-        if (faults.size() == 1 && fault.leavesMajority()) {
-          long holdsNanos = placedNanos[0];
-          Insistence.until(
-              "a write is acknowledged though a majority runs and is connected",
-              () -> writes.firstAfter(holdsNanos).isPresent());
-          judged.writelessMillis =
-              writes.longestSilence(beforeNanos, writes.firstAfter(holdsNanos).orElseThrow()) / 1e6;
-        }
       }
       Pause.millis(plan.hold().draw(number, random));
+      if (writable) { // only now: a registry may well stand still from when a failure is declared
+        long heldNanos = System.nanoTime();
+        Insistence.until(
+            "a write is acknowledged though a majority runs and is connected",
+            () -> writes.firstAfter(heldNanos).isPresent());
+        judged.writelessMillis =
+            writes.longestSilence(beforeNanos, writes.firstAfter(heldNanos).orElseThrow()) / 1e6;
+      }
     } catch (RuntimeException e) {
       try {
         lift(faults.subList(0, struck));

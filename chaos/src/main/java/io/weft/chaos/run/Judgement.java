@@ -52,6 +52,9 @@ public record Judgement(
     Workload workload = Workloads.named(run.plan().workload());
     List<RoundResult> rounds = run.rounds();
     int parts = Math.max(run.parts(), rounds.isEmpty() ? 0 : rounds.getLast().part());
+    // As in the summary: an error counts until a later part has done a round.
+    Map<Integer, String> errors =
+        run.errors().tailMap(rounds.isEmpty() ? 0 : rounds.getLast().part());
     List<Judgement> all = new ArrayList<>();
     for (int part = 1; part <= parts; part++) {
       Map<String, Verdict> byChecker = new LinkedHashMap<>();
@@ -85,6 +88,10 @@ public record Judgement(
                       List.of(),
                       List.of("round " + round + " is not in the history"),
                       0)));
+      String error = errors.get(part);
+      if (error != null) {
+        add.accept(Verdict.of("run", List.of(), List.of(error), 0));
+      }
       for (Verdict v : byChecker.values()) {
         all.add(
             new Judgement(run.path().toString(), part, v.checker(), v.outcome(), v.judged(), v));

@@ -137,6 +137,11 @@ public final class RunFolder {
 
   /** All of it in one. */
   public RunSummary summary() throws IOException {
+    return RunSummary.of(path.toString(), plan(), rounds(), errors());
+  }
+
+  /** By part, what kept a round from being done. */
+  SortedMap<Integer, String> errors() throws IOException {
     SortedMap<Integer, String> errors = new TreeMap<>();
     for (int part = parts(); part > 0; part--) {
       Path file = part(part).resolve(ERROR);
@@ -144,7 +149,7 @@ public final class RunFolder {
         errors.put(part, Files.readString(file).strip());
       }
     }
-    return RunSummary.of(path.toString(), plan(), rounds(), errors);
+    return errors;
   }
 
   void addError(int part, String what) throws IOException {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Insistence;
-import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.EndpointView;
@@ -123,7 +122,14 @@ final class AddressesWorkload implements Workload {
         throw new IllegalArgumentException("there is no host " + host);
       }
       String oldest = random.nextInt(MOST) < endpoints.size() ? endpoints.poll() : null;
-      return oldest == null ? attach(client, host, endpoints) : detach(client, host, oldest);
+      if (oldest == null) {
+        return attach(client, host, endpoints);
+      }
+      OperationType told = detach(client, host, oldest);
+      if (told == OperationType.FAIL) {
+        endpoints.add(oldest); // else a host whose agent is dead would soon have none to keep
+      }
+      return told;
     }
 
     /** Without a word to the registry, so that a host that is cut off answers, too. */
@@ -178,35 +184,37 @@ final class AddressesWorkload implements Workload {
     @Override
     public void settle() {
       cluster.hosts().forEach(host -> calls.catchUp(reader, host));
-      agree();
-      for (String host : cluster.hosts()) {
-        reader.ask(
-            AddressCalls.READ,
-            JSON.objectNode().put("network", network.name()),
-            () -> view(host, cluster.client(host)));
-        Insistence.until(
-            host + " shows its endpoints", () -> read(reader, host) == OperationType.OK);
-        calls.insistOnLeases(reader, host);
+      try {
+        agree();
+      } finally { // where they do not, the checkers say in what
+        cluster.hosts().forEach(this::readAll);
       }
       network.remove();
     }
 
-    /** Endpoints travel by gossip. Where they do not arrive in time, the checker says which. */
+    private void readAll(String host) {
+      JsonNode asked = JSON.objectNode().put("network", network.name());
+      Insistence.until(
+          host + " shows its endpoints",
+          () ->
+              reader.ask(AddressCalls.READ, asked, () -> view(host, cluster.client(host)))
+                      == OperationType.OK
+                  && read(reader, host) == OperationType.OK);
+      calls.insistOnLeases(reader, host);
+    }
+
+    /** Endpoints travel by gossip; also those of which no client knows what came. */
     private void agree() {
-      try {
-        Insistence.until(
-            "all hosts show the same endpoints",
-            () -> {
-              Set<Set<String>> views = new HashSet<>();
-              cluster.hosts().forEach(host -> views.add(shown(host)));
-              Set<String> view = views.iterator().next();
-              return views.size() == 1
-                  && live.values().stream().allMatch(view::containsAll)
-                  && gone.stream().noneMatch(view::contains);
-            });
-      } catch (StuckException e) {
-        return;
-      }
+      Insistence.until(
+          "all hosts show the same endpoints (INV-SYN-1)",
+          () -> {
+            Set<Set<String>> views = new HashSet<>();
+            cluster.hosts().forEach(host -> views.add(shown(host)));
+            Set<String> view = views.iterator().next();
+            return views.size() == 1
+                && live.values().stream().allMatch(view::containsAll)
+                && gone.stream().noneMatch(view::contains);
+          });
     }
 
     private Set<String> shown(String host) {

@@ -40,11 +40,18 @@ public record FaultSpan(List<Operation> lines) {
   /** Acts that end no agent and keep no packet from arriving. */
   private static final Set<String> HARMLESS =
       Set.of(
-          "none", "rotate-gossip", "rotate-tunnels", "clock-wrong", "delay", "duplicate", "replay");
+          "none",
+          "rotate-gossip",
+          "rotate-tunnels",
+          "clock-wrong",
+          "delay",
+          "reorder",
+          "duplicate",
+          "replay");
 
   /** Kinds that strike agents or their links, and leave alone what carries frames (INV-NET-4). */
   private static final Pattern SPARES_FRAMES =
-      Pattern.compile("(kill|stop|storm|pause|roll|slow|full)(-.*)?|partition-tcp");
+      Pattern.compile("(kill|stop|storm|pause|roll|slow|full|bitrot|truncate)(-.*)?|partition-tcp");
 
   private static final int ALL_LINES = 4;
 
@@ -106,6 +113,11 @@ public record FaultSpan(List<Operation> lines) {
 
   boolean harmless() {
     return HARMLESS.contains(f());
+  }
+
+  /** Whether it loses packets for a moment only, which a stream outlasts (decision 0050). */
+  boolean isHandover() {
+    return f().equals("upgrade") || f().equals("downgrade");
   }
 
   /** Whether it may lose packets between two hosts; one that names nobody may do so anywhere. */

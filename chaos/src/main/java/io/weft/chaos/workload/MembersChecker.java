@@ -28,7 +28,7 @@ final class MembersChecker implements Checker {
 
   /** Alone these leave gossip a way. */
   private static final Set<String> BYPASSED =
-      Set.of("partition-udp", "partition-tcp", "mtu-narrow", "reorder");
+      Set.of("partition-udp", "partition-tcp", "mtu-narrow");
 
   @Override
   public String name() {

@@ -96,7 +96,11 @@ final class RotationWorkload implements Workload {
         List<Long> former = spis(host);
         Insistence.until(host + " rotates its keys", () -> rotate(last, host) == OperationType.OK);
         Insistence.until(
-            host + " uses only new keys", () -> Collections.disjoint(former, spis(host)));
+            host + " uses only new keys",
+            () -> {
+              List<Long> now = spis(host);
+              return now.size() >= former.size() && Collections.disjoint(former, now);
+            });
       }
       traffic.settle();
     }

@@ -33,10 +33,11 @@ public record Talked(
    * @param tunnelPackets how many packets of ESP
    * @param marked how many packets held the endpoints' text in clear
    * @param controls how many such the run has sent itself, to see that they are found
+   * @param vxlanPackets how many packets of VXLAN in clear, whatever they held
    */
-  public record Capture(long tunnelPackets, long marked, long controls) {
+  public record Capture(long tunnelPackets, long marked, long controls, long vxlanPackets) {
     long inClear() {
-      return Math.max(0, marked - controls);
+      return Math.max(vxlanPackets, marked - controls);
     }
   }
 

@@ -112,7 +112,9 @@ final class TrafficChecker implements Checker {
       int[] slots =
           IntStream.range(0, talk.sent().size())
               .filter(
-                  slot -> talk.lost(slot) > 0 && !explained(talk.nanos(slot), talk.nanos(slot + 1)))
+                  slot ->
+                      talk.lost(slot) > 0
+                          && !explained(faults, talk.nanos(slot), talk.nanos(slot + 1)))
               .toArray();
       if (slots.length > 0) {
         long lost = IntStream.of(slots).mapToLong(talk::lost).sum();
@@ -121,8 +123,9 @@ final class TrafficChecker implements Checker {
             talk.nanos(slots[0]),
             lost + " datagrams were lost with no fault between them");
       }
+      List<FaultSpan> lasting = faults.stream().filter(fault -> !fault.isHandover()).toList();
       for (Talk.Break broken : talk.breaks()) {
-        if (!explained(broken.fromNanos(), broken.untilNanos())) {
+        if (!explained(lasting, broken.fromNanos(), broken.untilNanos())) {
           violated(
               invariant,
               broken.untilNanos(),
@@ -138,14 +141,14 @@ final class TrafficChecker implements Checker {
       }
     }
 
-    private boolean explained(long fromNanos, long untilNanos) {
+    private boolean explained(List<FaultSpan> causes, long fromNanos, long untilNanos) {
       Long ready = talked.readyNanos();
       Long steady = talked.steadyNanos();
       if (ready == null || fromNanos < ready) {
         return true;
       }
       return (steady == null || fromNanos < steady)
-          && faults.stream()
+          && causes.stream()
               .anyMatch(
                   fault ->
                       fault.comesBetween(talk.from(), talk.to())

@@ -112,7 +112,8 @@ final class TrafficRound implements Workload.Round {
     long controls = cluster.hosts().stream().filter(this::sendInClear).count();
     try {
       LiveCluster.Heard heard = wire.end();
-      return new Talked.Capture(heard.tunnelPackets(), heard.found(), controls);
+      return new Talked.Capture(
+          heard.tunnelPackets(), heard.found(), controls, heard.vxlanPackets());
     } catch (ApiException e) {
       return null; // the checker says so
     }

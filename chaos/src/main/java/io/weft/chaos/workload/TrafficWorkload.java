@@ -57,7 +57,7 @@ record TrafficWorkload(String name, String description, Pace pace) implements Wo
         all.put("captureTunnelPackets", capture.tunnelPackets());
         all.put("captureInClear", capture.inClear());
         all.put("captureControlsSent", capture.controls());
-        all.put("captureControlsFound", capture.marked() - capture.inClear());
+        all.put("captureControlsFound", Math.min(capture.marked(), capture.controls()));
       }
     }
     return all;

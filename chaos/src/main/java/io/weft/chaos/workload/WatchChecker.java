@@ -12,9 +12,11 @@ import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.checker.linear.NetworkNames;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,11 +24,15 @@ import java.util.TreeMap;
 
 /**
  * INV-RAFT-1, as who follows the registry sees it: an entry is the same wherever it is asked for,
- * each answer has them in order, and none is left out that anybody else was told of.
+ * each answer has them in order, and none is left out that anybody else was told of, or that was
+ * acknowledged to who wrote it.
  */
 final class WatchChecker implements Checker {
   /** The operation that asks for what has changed after an index. */
   static final String FOLLOW = "follow";
+
+  /** The same at a host that knows of all that was written before: a round's first and last. */
+  static final String CATCH_UP = "catch-up";
 
   private static final String INVARIANT = "INV-RAFT-1";
   private static final String HOST = "host";
@@ -79,11 +85,16 @@ final class WatchChecker implements Checker {
   public Verdict check(List<Operation> history) {
     List<Verdict.Violation> violations = new ArrayList<>();
     List<Told> all = new ArrayList<>();
+    List<Told> ends = new ArrayList<>();
     TreeMap<Long, String> known = new TreeMap<>();
     for (Operation operation : history) {
-      if (operation.f().equals(FOLLOW) && operation.type() == OperationType.OK) {
+      boolean caughtUp = operation.f().equals(CATCH_UP);
+      if ((caughtUp || operation.f().equals(FOLLOW)) && operation.type() == OperationType.OK) {
         Told told = read(operation, violations);
         all.add(told);
+        if (caughtUp) {
+          ends.add(told);
+        }
         told.entries().forEach((index, changes) -> same(known, index, changes, told, violations));
       }
     }
@@ -96,7 +107,42 @@ final class WatchChecker implements Checker {
                   violations.add(
                       violation(told, "left out entry %d: %s", entry.getKey(), entry.getValue())));
     }
+    if (ends.size() > 1 && toldOneByOne(all, ends.getFirst().upTo(), ends.getLast().upTo())) {
+      untold(history, String.join("; ", known.values()) + ";", violations);
+    }
     return Verdict.of(name(), violations, List.of(), all.size());
+  }
+
+  /** Whether no entry between these two is known from resets only, as after a restart of all. */
+  private static boolean toldOneByOne(List<Told> all, long after, long upTo) {
+    long reached = after;
+    for (Told told : all.stream().sorted(Comparator.comparingLong(Told::after)).toList()) {
+      reached = told.after() <= reached ? Math.max(reached, told.upTo()) : reached;
+    }
+    return reached >= upTo;
+  }
+
+  /** Followers may agree among themselves, and all be told nothing. */
+  private static void untold(
+      List<Operation> history, String changes, List<Verdict.Violation> violations) {
+    for (Operation write : history) {
+      JsonNode value = write.value();
+      boolean made = write.f().equals(NetworkNames.CREATE);
+      if (write.type() != OperationType.OK
+          || !(made || write.f().equals(NetworkNames.REMOVE))
+          || value == null
+          || !value.path(1).isTextual()) {
+        continue;
+      }
+      String change =
+          "network %s is %s"
+              .formatted(value.path(1).asText(), made ? value.path(0).asText() : "gone");
+      if (!changes.contains(change + (made ? " " : ";"))) {
+        violations.add(
+            new Verdict.Violation(
+                INVARIANT, write.timeNanos(), "no follower was told that " + change));
+      }
+    }
   }
 
   private static Told read(Operation operation, List<Verdict.Violation> violations) {

@@ -3,6 +3,7 @@ package io.weft.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.nemesis.Insistence;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.FenceChecker;
@@ -49,7 +50,9 @@ final class WatchWorkload implements Workload {
   @Override
   public Workload.Round begin(LiveCluster cluster, HistoryRecorder recorder, int number) {
     Client last = new Client(recorder, new Acknowledged(), "follower-" + number);
-    return new Round(cluster, names.begin(cluster, recorder, number), last);
+    Round round = new Round(cluster, names.begin(cluster, recorder, number), last);
+    round.begin();
+    return round;
   }
 
   private static final class Round implements Workload.Round {
@@ -63,10 +66,18 @@ final class WatchWorkload implements Workload {
     /** By host: one of its clients writes, the others follow. */
     private final Map<String, Client> writers = new ConcurrentHashMap<>();
 
+    /** The registry's index before the round's first write. */
+    private long first;
+
     Round(LiveCluster cluster, Workload.Round writing, Client last) {
       this.cluster = cluster;
       this.writing = writing;
       this.last = last;
+    }
+
+    void begin() {
+      insistOnFollowing(cluster.hosts().getFirst(), 0);
+      first = seen.getOrDefault(last, 0L);
     }
 
     @Override
@@ -80,13 +91,17 @@ final class WatchWorkload implements Workload {
         return new NetworkCalls(cluster).readLeases(client, host);
       }
       List<String> hosts = cluster.hosts();
-      return follow(client, hosts.get(random.nextInt(hosts.size())), seen.getOrDefault(client, 0L));
+      return follow(
+          client,
+          WatchChecker.FOLLOW,
+          hosts.get(random.nextInt(hosts.size())),
+          seen.getOrDefault(client, first));
     }
 
-    private OperationType follow(Client client, String host, long after) {
+    private OperationType follow(Client client, String f, String host, long after) {
       JsonNode asked = JsonNodeFactory.instance.objectNode().put("host", host).put("after", after);
       return client.ask(
-          WatchChecker.FOLLOW,
+          f,
           asked,
           () -> {
             RegistryChangesView news = cluster.client(host).registryChanges(after, 0);
@@ -95,12 +110,19 @@ final class WatchWorkload implements Workload {
           });
     }
 
-    /** Each host is asked once more by somebody who has seen nothing of the end. */
+    /** At a host that knows of all that was written before. */
+    private void insistOnFollowing(String host, long after) {
+      new NetworkCalls(cluster).catchUp(last, host);
+      Insistence.until(
+          host + " tells of the registry's changes",
+          () -> follow(last, WatchChecker.CATCH_UP, host, after) == OperationType.OK);
+    }
+
+    /** Each host is asked once more by somebody who has seen nothing of the round. */
     @Override
     public void settle() {
       writing.settle();
-      long after = seen.values().stream().mapToLong(Long::longValue).min().orElse(0);
-      cluster.hosts().forEach(host -> follow(last, host, after));
+      cluster.hosts().forEach(host -> insistOnFollowing(host, first));
       new NetworkCalls(cluster).insistOnLeases(last, cluster.hosts().getFirst());
     }
   }

@@ -26,6 +26,7 @@ final class NemesesTest {
   void wrongUseSaysHowToMendIt() {
     assertThatThrownBy(() -> Nemeses.named("partition:one+partition"))
         .hasMessageContaining("put a comma");
+    assertThatThrownBy(() -> Nemeses.named("roll+wipe")).hasMessageContaining("takes hosts away");
     assertThatThrownBy(() -> Nemeses.named("upgrade"))
         .hasMessageContaining("give the 'weft' of another build");
     assertThatThrownBy(() -> Nemeses.needs("upgrade:/bin/sh,upgrade:/bin/ls"))
@@ -34,7 +35,16 @@ final class NemesesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"clock", "powercut", "slow", "evict", "sas", "policies", "upgrade:/bin/sh"})
+      strings = {
+        "clock",
+        "powercut",
+        "slow",
+        "evict",
+        "firewall",
+        "sas",
+        "policies",
+        "upgrade:/bin/sh"
+      })
   void whatContainersCannotHaveIsRefused(String nemesis) {
     Outfit needed = Nemeses.needs("kill," + nemesis);
 

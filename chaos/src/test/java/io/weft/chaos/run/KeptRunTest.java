@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.workload.RoundMark;
 import io.weft.node.cli.WeftMain;
+import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.MembersRead;
 import java.io.IOException;
@@ -147,6 +148,9 @@ class KeptRunTest {
     run.addError(1, "nothing is lost on the way");
     assertThat(List.of(report(run.path()), report(matrix))).containsOnly(5);
     assertThat(out.toString()).contains("nothing is lost on the way", "errors: 1");
+    assertThat(Judgement.again(run))
+        .extracting(Judgement::outcome)
+        .containsExactly(Verdict.Outcome.VALID, Verdict.Outcome.UNKNOWN);
   }
 
   @Test

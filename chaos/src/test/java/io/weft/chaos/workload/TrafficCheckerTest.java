@@ -62,6 +62,9 @@ class TrafficCheckerTest {
       25 | partition      | {'groups':[['a','b'],['c']]} | INVALID
       25 | kill-one       | {'hosts':['b']}              | INVALID
       25 | partition-tcp  | {'groups':[['a'],['b','c']]} | INVALID
+      25 | reorder        | {'hosts':['b']}              | INVALID
+      25 | bitrot         | {'hosts':['b']}              | INVALID
+      25 | upgrade        | {'hosts':['b']}              | VALID
       25 | unheard-of     | {}                           | VALID
       """)
   void oneLostDatagramNeedsAFaultBetweenThoseTwoAtThatTime(
@@ -78,7 +81,7 @@ class TrafficCheckerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"crash, VALID", "rotate-tunnels, INVALID"})
+  @CsvSource({"crash, VALID", "rotate-tunnels, INVALID", "upgrade, INVALID"})
   void aBrokenStreamNeedsAFault(String f, String verdict) {
     breaks.add(new Talk.Break(20 * Script.SECOND, 35 * Script.SECOND, "reset"));
     assertThat(under(f, OF_B)).startsWith(verdict);
@@ -101,15 +104,16 @@ class TrafficCheckerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "2000, 3, 3, VALID",
-    "2000, 4, 3, INVALID; INV-SEC-1 1 packets",
-    "2000, 2, 3, UNKNOWN",
-    "2000, 0, 0, UNKNOWN",
-    "100, 3, 3, UNKNOWN"
+    "2000, 3, 3, 0, VALID",
+    "2000, 4, 3, 0, INVALID; INV-SEC-1 1 packets",
+    "2000, 3, 3, 2, INVALID; INV-SEC-1 2 packets",
+    "2000, 2, 3, 0, UNKNOWN",
+    "2000, 0, 0, 0, UNKNOWN",
+    "100, 3, 3, 0, UNKNOWN"
   })
   void aCaptureCountsIfItHeardTheTunnelsAndFoundItsControls(
-      long heard, long marked, long controls, String verdict) {
-    capture = new Talked.Capture(heard, marked, controls);
+      long heard, long marked, long controls, long vxlan, String verdict) {
+    capture = new Talked.Capture(heard, marked, controls, vxlan);
     assertThat(under("none", "{}")).isEqualTo("VALID");
     assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);
   }

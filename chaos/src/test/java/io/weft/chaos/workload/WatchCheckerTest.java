@@ -7,6 +7,7 @@ import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.checker.linear.NetworkNames;
 import io.weft.simulator.history.HistoryRecorder;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -91,5 +92,37 @@ class WatchCheckerTest {
     told("a", 7, 5, new RegistryEntryView[0]);
 
     assertInvalid("a goes back to entry 5, from 7");
+  }
+
+  private void caughtUp(long after, long upTo, RegistryEntryView... entries) {
+    recorder.invoke("c", WatchChecker.CATCH_UP, JsonNodeFactory.instance.objectNode());
+    recorder.ok(
+        "c",
+        WatchChecker.CATCH_UP,
+        WatchChecker.value("a", after, new RegistryChangesView(upTo, List.of(entries), false, 0)));
+  }
+
+  private void removed(String id) {
+    recorder.invoke("w", NetworkNames.REMOVE, NetworkCalls.keyed("blue", null));
+    recorder.ok("w", NetworkNames.REMOVE, NetworkCalls.keyed("blue", id));
+  }
+
+  @Test
+  void aWriteOfWhichNobodyIsToldIsFound() {
+    caughtUp(0, 3, entry(3, true, "all"));
+    removed("n4");
+    removed("n5");
+    caughtUp(3, 5, entry(4, false, "n4"));
+
+    assertInvalid("no follower was told that network n5 is gone");
+  }
+
+  @Test
+  void aWriteMayBeInAReset() {
+    caughtUp(0, 3, entry(3, true, "all"));
+    removed("n4");
+    caughtUp(3, 5, entry(5, true, "all"));
+
+    assertThat(new WatchChecker().check(recorder.history()).violations()).isEmpty();
   }
 }

@@ -35,6 +35,11 @@ public final class FrameTap implements AutoCloseable {
       return WireCount.kind(bytes).startsWith("esp");
     }
 
+    /** Whether it is a packet of Weft's VXLAN, in clear. */
+    public boolean isVxlan() {
+      return WireCount.kind(bytes).equals(WireCount.VXLAN);
+    }
+
     /** Whether these bytes stand in it, in a row. */
     public boolean contains(byte[] run) {
       for (int at = 0; at + run.length <= bytes.length; at++) {

@@ -6,8 +6,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Sorts what passes between the hosts of a lab by what it is, and looks for bytes in clear. */
 final class WireCount {
+  /** The kind that must never be there. */
+  static final String VXLAN = "vxlan-in-clear";
+
   private static final int ETHERNET_BYTES = 14;
   private static final int IPV4 = 0x0800;
+  private static final int FRAGMENT_OFFSET = 0x1fff;
   private static final int IPV6 = 0x86dd;
   private static final int IPV6_BYTES = 40;
   private static final int TCP = 6;
@@ -38,6 +42,9 @@ final class WireCount {
 
   static String kind(byte[] frame) {
     int type = u16(frame, 12);
+    if (type == IPV4 && (u16(frame, ETHERNET_BYTES + 6) & FRAGMENT_OFFSET) != 0) {
+      return "other"; // where the first fragment has its ports, this has any bytes
+    }
     if (type == IPV4) {
       return kind(frame, u8(frame, ETHERNET_BYTES + 9), 4 * (u8(frame, ETHERNET_BYTES) & 0xf));
     }
@@ -53,7 +60,7 @@ final class WireCount {
       case UDP ->
           to == ESP_PORT || from == ESP_PORT
               ? "esp-in-udp"
-              : to == VXLAN_PORT ? "vxlan-in-clear" : to == GOSSIP_PORT ? "gossip" : "other";
+              : to == VXLAN_PORT ? VXLAN : to == GOSSIP_PORT ? "gossip" : "other";
       case TCP -> to == GOSSIP_PORT || from == GOSSIP_PORT ? "links" : "other";
       default -> "other";
     };

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>INV-IPAM-1: an endpoint surely has its address from the answer to its attaching until
- *       somebody asks for its detaching; no two have one at a time. No block has two holders, in
- *       what one host reads or in what two do.
+ *       somebody asks for its detaching and is not refused; no two have one at a time. No block has
+ *       two holders, in what one host reads or in what two do.
  *   <li>INV-IPAM-2: an endpoint's address lies in a block that its host holds.
  *   <li>INV-SYN-1 and -2: after the heal every host shows what was acknowledged, and nothing that
  *       was detached. What nobody knows the outcome of may be either way.
@@ -35,7 +35,7 @@ public final class AddressChecker implements Checker {
   public Verdict check(List<Operation> history) {
     Judgement judgement = new Judgement();
     Map<String, Operation> open = new TreeMap<>();
-    for (Operation operation : history) {
+    for (Operation operation : Refusals.without(history)) {
       if (operation.type() == OperationType.INVOKE) {
         open.put(operation.process(), operation);
         if (operation.f().equals(AddressCalls.DETACH)) {

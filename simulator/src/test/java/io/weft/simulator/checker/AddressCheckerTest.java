@@ -201,4 +201,16 @@ class AddressCheckerTest {
 
     assertInvalid("INV-SYN-2", "b shows e1, which was detached");
   }
+
+  @Test
+  void aDetachThatWasRefusedExcusesNoLoss() {
+    attach("e1", "10.0.0.1", "a");
+    recorder.invoke("d", "detach", json("{'id':'e1'}"));
+    recorder.fail("d", "detach", "no agent is running");
+    shows("a", "");
+    read("a", LEASES);
+
+    assertInvalid("INV-SYN-1", "a does not show e1, which was acknowledged, at 10.0.0.1");
+    assertThat(new SetFullChecker().check(recorder.history()).outcome()).isEqualTo(Outcome.INVALID);
+  }
 }

@@ -1,0 +1,124 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Gives hosts a firewall that forwards nothing, as Docker does, and flushes it once Weft has put
+ * its rule in (decision 0028); the {@code kernel} driver's guard goes with it (decision 0040).
+ */
+final class FirewallNemesis implements HostsNemesis {
+  private static final String SEES_BRIDGES =
+      "iptables -w -S FORWARD && grep -qx 1 /proc/sys/net/bridge/bridge-nf-call-iptables";
+  private static final String HAS_RULE = "iptables -w -S FORWARD | grep weft-bridged";
+  private static final String HAS_GUARD = "nft list table inet weft-guard";
+
+  @Override
+  public String name() {
+    return "firewall";
+  }
+
+  @Override
+  public String description() {
+    return "flush a firewall that forwards nothing else, on one host, a minority or all";
+  }
+
+  @Override
+  public List<Victims> victims() {
+    return List.of(Victims.ONE, Victims.MINORITY, Victims.ALL);
+  }
+
+  @Override
+  public boolean needsEndpoints() {
+    return true;
+  }
+
+  @Override
+  public Outfit needs() {
+    return Outfit.of(Outfit.Part.IPTABLES);
+  }
+
+  @Override
+  public Turn turn() {
+    return Turn.AGENTS;
+  }
+
+  @Override
+  public Disturbance draw(
+      LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
+    for (String host : hosts) {
+      if (!cluster.run(host, SEES_BRIDGES)) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "no firewall is asked about bridged frames: install iptables, and load br_netfilter");
+      }
+      Insistence.until(host + " has a network", () -> KernelTable.SABOTAGE.hasAny(cluster, host));
+    }
+    return new Flush(
+        cluster, victims, hosts, hosts.stream().filter(h -> cluster.run(h, HAS_GUARD)).toList());
+  }
+
+  private record Flush(
+      LiveCluster cluster, Victims victims, List<String> hosts, List<String> guarded)
+      implements Disturbance {
+    @Override
+    public String kind() {
+      return "firewall-" + victims.word();
+    }
+
+    @Override
+    public Act act() {
+      return Act.on("sabotage", hosts).with("of", "firewall");
+    }
+
+    @Override
+    public Act end() {
+      return Act.on("mended", hosts);
+    }
+
+    @Override
+    public boolean leavesMajority() {
+      return true;
+    }
+
+    @Override
+    public void strike() {
+      hosts.forEach(host -> must(host, "iptables -w -P FORWARD DROP"));
+      awaitRules();
+      hosts.forEach(host -> must(host, "iptables -w -F"));
+      guarded.forEach(host -> must(host, "nft delete table inet weft-guard"));
+    }
+
+    /** The rules were there, and the kernel has said that they went. */
+    @Override
+    public void prove() {}
+
+    /** There is nothing to lift. */
+    @Override
+    public void lift() {}
+
+    @Override
+    public void awaitMended() {
+      awaitRules();
+      hosts.forEach(host -> must(host, "iptables -w -P FORWARD ACCEPT"));
+    }
+
+    private void awaitRules() {
+      for (String host : hosts) {
+        String check = guarded.contains(host) ? HAS_RULE + " && " + HAS_GUARD : HAS_RULE;
+        Insistence.until(
+            host + " has its rules in the firewall (INV-NET-2)", () -> cluster.run(host, check));
+      }
+    }
+
+    private void must(String host, String command) {
+      if (!cluster.run(host, command)) {
+        throw new ApiException(ErrorKind.REFUSED, "'" + command + "' failed on " + host);
+      }
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.weft.simulator.checker;
+
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Calls that ended in {@code fail}: they surely had no effect, and so excuse nothing. */
+final class Refusals {
+  private Refusals() {}
+
+  /** The history as if they had never been made. */
+  static List<Operation> without(List<Operation> history) {
+    Map<String, Long> open = new TreeMap<>();
+    Set<Long> refused = new TreeSet<>();
+    for (Operation line : history) {
+      if (line.type() == OperationType.INVOKE) {
+        open.put(line.process(), line.index());
+      } else if (line.type() == OperationType.FAIL) {
+        refused.add(open.getOrDefault(line.process(), line.index()));
+        refused.add(line.index());
+      }
+    }
+    return history.stream().filter(line -> !refused.contains(line.index())).toList();
+  }
+}
