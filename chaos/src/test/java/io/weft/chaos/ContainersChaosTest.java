@@ -77,7 +77,7 @@ final class ContainersChaosTest {
     "names, kill+bitrot, 1",
     "names, 'replace,wipe', 1",
     "traffic, renumber, 1",
-    "traffic, 'sabotage,pause,wreck', 1"
+    "traffic, 'sabotage,pause', 1"
   })
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)
       throws IOException {

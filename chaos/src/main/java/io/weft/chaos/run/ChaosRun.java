@@ -219,14 +219,12 @@ public final class ChaosRun {
               fault.prove();
             });
       }
+      if (writable) {
+        long _ = nextWrite(writes);
+      }
       Pause.millis(plan.hold().draw(number, random));
-      if (writable) { // only now: a registry may well stand still from when a failure is declared
-        long heldNanos = System.nanoTime();
-        Insistence.until(
-            "a write is acknowledged though a majority runs and is connected",
-            () -> writes.firstAfter(heldNanos).isPresent());
-        judged.writelessMillis =
-            writes.longestSilence(beforeNanos, writes.firstAfter(heldNanos).orElseThrow()) / 1e6;
+      if (writable) { // again: a registry may well stand still from when a failure is declared
+        judged.writelessMillis = writes.longestSilence(beforeNanos, nextWrite(writes)) / 1e6;
       }
     } catch (RuntimeException e) {
       try {
@@ -237,6 +235,15 @@ public final class ChaosRun {
       throw e;
     }
     lift(faults.subList(0, struck));
+  }
+
+  /** Waits for a write that is asked for from now on, and says when it was acknowledged. */
+  private static long nextWrite(Acknowledged writes) {
+    long nowNanos = System.nanoTime();
+    Insistence.until(
+        "a write is acknowledged though a majority runs and is connected",
+        () -> writes.firstAfter(nowNanos).isPresent());
+    return writes.firstAfter(nowNanos).orElseThrow();
   }
 
   /** Each is lifted, whatever becomes of the others. */

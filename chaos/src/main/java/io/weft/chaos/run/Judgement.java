@@ -51,10 +51,10 @@ public record Judgement(
   public static List<Judgement> again(RunFolder run) throws IOException {
     Workload workload = Workloads.named(run.plan().workload());
     List<RoundResult> rounds = run.rounds();
-    int parts = Math.max(run.parts(), rounds.isEmpty() ? 0 : rounds.getLast().part());
+    int lastDone = rounds.isEmpty() ? 0 : rounds.getLast().part();
+    int parts = Math.max(run.parts(), lastDone);
     // As in the summary: an error counts until a later part has done a round.
-    Map<Integer, String> errors =
-        run.errors().tailMap(rounds.isEmpty() ? 0 : rounds.getLast().part());
+    Map<Integer, String> errors = run.errors().tailMap(lastDone);
     List<Judgement> all = new ArrayList<>();
     for (int part = 1; part <= parts; part++) {
       Map<String, Verdict> byChecker = new LinkedHashMap<>();
