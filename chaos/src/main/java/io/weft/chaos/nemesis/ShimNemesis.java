@@ -16,7 +16,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
   /** A busy machine may spoil a volley, but not so many. */
   private static final int VOLLEYS = 10;
 
-  /** What all other shims may add to a datagram's way. */
+  /** What all other shims may add to a datagram's way; more with each volley, for a backlog. */
   private static final int SLACK_MILLIS = 300;
 
   @Override
@@ -121,9 +121,9 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
       String from = mischief.copies() ? host : other;
       String to = mischief.copies() ? other : host;
       for (int i = 0; i < VOLLEYS; i++) {
+        int listenMillis = millis + SLACK_MILLIS * (1 + i * i);
         Volley volley =
-            Volley.between(
-                cluster, from, to, millis + SLACK_MILLIS, sofar -> sofar.shows(mischief, millis));
+            Volley.between(cluster, from, to, listenMillis, sofar -> sofar.shows(mischief, millis));
         if (!volley.arrivals().isEmpty() && volley.shows(mischief, millis) == disturbed) {
           return;
         }

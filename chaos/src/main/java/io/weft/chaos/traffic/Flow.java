@@ -2,12 +2,13 @@ package io.weft.chaos.traffic;
 
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.Closeable;
-import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -15,6 +16,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Both ends of the datagrams and of the TCP stream from one endpoint to another. */
 final class Flow implements Closeable {
@@ -22,7 +24,10 @@ final class Flow implements Closeable {
   private static final int CONNECT_MILLIS = 2_000;
   private static final int RETRY_MILLIS = 250;
 
-  /** A stream that stands still for so long is given up: TCP would try again ever more rarely. */
+  /**
+   * A stream whose block takes so long is given up, also if a segment comes now and then: TCP would
+   * try again ever more rarely, and what is measured after the heal would be its waiting.
+   */
   private static final int STILL_MILLIS = 15_000;
 
   /** An endpoint. A socket stays in the namespace in which it was made, whoever uses it. */
@@ -82,9 +87,7 @@ final class Flow implements Closeable {
       writer.bind(from.anyPort()).socket().connect(server.getLocalAddress(), CONNECT_MILLIS);
       try (Socket reader = server.socket().accept()) {
         reader.setSoLinger(true, 0);
-        reader.setSoTimeout(STILL_MILLIS);
-        carry(
-            writer.socket().getOutputStream(), new DataInputStream(reader.getInputStream()), pace);
+        carry(writer.socket().getOutputStream(), reader, pace);
       }
     } catch (IOException e) {
       // None came about: the slots show that nothing was carried.
@@ -92,15 +95,14 @@ final class Flow implements Closeable {
     Thread.sleep(RETRY_MILLIS);
   }
 
-  private void carry(OutputStream writer, DataInputStream reader, Pace pace)
-      throws InterruptedException {
+  private void carry(OutputStream writer, Socket reader, Pace pace) throws InterruptedException {
     byte[] sent = new byte[pace.blockBytes()];
     byte[] arrived = new byte[sent.length];
     try {
       while (true) {
         ledger.fill(sent);
         writer.write(sent);
-        reader.readFully(arrived);
+        readWithin(STILL_MILLIS, reader, arrived);
         ledger.streamed(sent, arrived);
         Thread.sleep(pace.blockMillis());
       }
@@ -108,6 +110,23 @@ final class Flow implements Closeable {
       if (!Thread.currentThread().isInterrupted()) {
         ledger.broke(Objects.requireNonNullElse(e.getMessage(), "it ended"));
       }
+    }
+  }
+
+  /** Fills the block; the time is for all of it, where a socket's own is for each read. */
+  static void readWithin(int millis, Socket reader, byte[] block) throws IOException {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    for (int filled = 0; filled < block.length; ) {
+      long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
+      if (leftMillis <= 0) {
+        throw new SocketTimeoutException("Read timed out");
+      }
+      reader.setSoTimeout((int) leftMillis);
+      int read = reader.getInputStream().read(block, filled, block.length - filled);
+      if (read < 0) {
+        throw new EOFException();
+      }
+      filled += read;
     }
   }
 

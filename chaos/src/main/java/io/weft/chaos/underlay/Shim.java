@@ -28,6 +28,9 @@ public final class Shim implements AutoCloseable {
   /** No more copies than these wait for their time. */
   private static final int MOST_WAITING = 16_384;
 
+  /** Smaller ones wait all the same: a flood must not crowd out those that prove the fault. */
+  private static final int SMALL_BYTES = 48;
+
   /** The first so many are replayed in the end: the oldest. */
   private static final int MOST_KEPT = 1_000;
 
@@ -111,7 +114,8 @@ public final class Shim implements AutoCloseable {
           case DELAY, REPLAY -> millis;
           case REORDER, DUPLICATE -> random.nextInt(ONE_IN) == 0 ? 1 + random.nextInt(millis) : 0;
         };
-    boolean struck = afterMillis > 0 && waiting.size() < MOST_WAITING;
+    boolean room = waiting.size() < MOST_WAITING || packet.bytes().remaining() < SMALL_BYTES;
+    boolean struck = afterMillis > 0 && room;
     if (struck) {
       waiting.add(new Due(System.nanoTime() + afterMillis * 1_000_000L, packet));
     }

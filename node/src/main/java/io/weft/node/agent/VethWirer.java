@@ -55,7 +55,7 @@ final class VethWirer implements PortWirer {
 
   @Override
   public ApplyReport filter(DesiredState desired) {
-    ApplyReport report = filters.apply(desired.filters(), desired.settled().isEmpty());
+    ApplyReport report = filters.apply(desired.filters(), !desired.formerSources());
     for (ApplyFailure failure : report.failures()) {
       if (!told.contains(failure)) {
         inputs.accept(new HostInput.Unenforced(failure.text()));

@@ -22,12 +22,13 @@ final class Takeover {
   /** How often it is looked, and so long a host's tunnel must have been open for it to count. */
   static final long LOOK_MILLIS = 5_000;
 
-  /** Who has not turned up by then may have left, or moved, long ago. */
-  static final long PATIENCE_MILLIS = 45_000;
+  /** So long filters allow what they did: an address may be another endpoint's by now. */
+  static final long FORMER_SOURCES_MILLIS = 45_000;
 
   /**
    * So long the former run's keys serve where no new ones come into use: whoever holds them may
-   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3).
+   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3). The way
+   * to a host that is not heard out stays for as long: its agent may only be slow, or down.
    */
   static final long FORMER_KEYS_MILLIS = 300_000;
 
@@ -42,10 +43,11 @@ final class Takeover {
   /** The addresses of those whose endpoints are all known; empty once that is so of everybody. */
   private Optional<List<InetAddress>> settled = Optional.of(List.of());
 
-  private long giveUpNanos = Long.MAX_VALUE;
   private long lookNanos = Long.MAX_VALUE;
   private long keysEndNanos = Long.MAX_VALUE;
+  private long sourcesEndNanos = Long.MAX_VALUE;
   private boolean formerKeys = true;
+  private boolean formerSources = true;
 
   Takeover(HostContext context, Directory directory, RegistryMirror mirror, TunnelDesk tunnels) {
     this.context = context;
@@ -58,14 +60,17 @@ final class Takeover {
     mirror.view().hosts().stream()
         .filter(host -> host.state() == HostState.FENCED)
         .forEach(host -> removedBefore.add(host.id()));
-    giveUpNanos = context.inMillis(PATIENCE_MILLIS);
     lookNanos = context.inMillis(LOOK_MILLIS);
     keysEndNanos = context.inMillis(FORMER_KEYS_MILLIS);
+    sourcesEndNanos = context.inMillis(FORMER_SOURCES_MILLIS);
   }
 
   /** A plan, with what of the former run's may stay beside it. */
   DesiredState addedTo(DesiredState planned) {
     DesiredState desired = planned.settled(settled);
+    if (formerSources && settled.isPresent()) {
+      desired = desired.withFormerSources();
+    }
     return formerKeys ? desired : desired.withoutFormerKeys();
   }
 
@@ -77,9 +82,16 @@ final class Takeover {
   }
 
   void runDue() {
+    if (sourcesEndNanos <= context.now()) {
+      sourcesEndNanos = Long.MAX_VALUE;
+      formerSources = false;
+      context.planIsStale();
+    }
     if (keysEndNanos <= context.now()) {
       keysEndNanos = Long.MAX_VALUE;
       formerKeys = false;
+      lookNanos = Long.MAX_VALUE;
+      settled = Optional.empty();
       context.planIsStale();
     }
     if (lookNanos > context.now()) {
@@ -129,9 +141,7 @@ final class Takeover {
             && mirror.view().hosts().stream()
                 .filter(host -> host.state() == HostState.ACTIVE)
                 .allMatch(host -> host.id().equals(context.self) || heard.contains(host.id()));
-    return all || giveUpNanos <= context.now()
-        ? Optional.empty()
-        : Optional.of(List.copyOf(addresses));
+    return all ? Optional.empty() : Optional.of(List.copyOf(addresses));
   }
 
   private boolean isGone(NodeId id) {
@@ -149,6 +159,6 @@ final class Takeover {
   }
 
   long nextDeadlineNanos() {
-    return Math.min(lookNanos, keysEndNanos);
+    return Math.min(lookNanos, Math.min(sourcesEndNanos, keysEndNanos));
   }
 }

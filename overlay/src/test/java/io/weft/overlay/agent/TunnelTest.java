@@ -123,6 +123,7 @@ class TunnelTest {
     world.until("it has planned", () -> two.plan != null);
     assertThat(settled(two)).as("of nobody is all known yet").contains(List.of());
     world.until("it has heard everybody out", () -> settled(two).isEmpty());
+    assertThat(Objects.requireNonNull(two.plan).formerSources()).isFalse();
     assertThat(two.reachable()).isNotEmpty();
     assertThat(one.reachable()).isEqualTo(before);
   }
@@ -140,7 +141,25 @@ class TunnelTest {
     DesiredState plan = Objects.requireNonNull(two.plan);
     assertThat(plan.isSettled(world.get(3).address.ip())).isTrue();
     assertThat(plan.isSettled(world.get(4).address.ip())).as("4 may come back").isFalse();
-    world.run(Takeover.PATIENCE_MILLIS);
+  }
+
+  /** Found by the chaos suite, where agents were slow to start: the way went after 45 s. */
+  @Test
+  void theWayToASilentHostStaysAsLongAsTheFormerKeysButNotItsSources_INV_NET_4() {
+    world.grown(3);
+    SimHost two = world.get(2);
+    InetAddress three = world.get(3).address.ip();
+    two.crash();
+    world.get(3).crash();
+    two.restart();
+    world.run(Takeover.FORMER_SOURCES_MILLIS - 1_000);
+    assertThat(Objects.requireNonNull(two.plan).formerSources()).isTrue();
+    world.run(2_000);
+    assertThat(Objects.requireNonNull(two.plan).formerSources()).isFalse();
+
+    world.run(Takeover.FORMER_KEYS_MILLIS - Takeover.FORMER_SOURCES_MILLIS - 2_000);
+    assertThat(Objects.requireNonNull(two.plan).isSettled(three)).isFalse();
+    world.run(2_000);
     assertThat(settled(two)).isEmpty();
   }
 

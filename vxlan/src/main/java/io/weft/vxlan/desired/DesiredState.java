@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param filters what endpoints take; one that is not named keeps the filter that it has, if any
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
  *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
+ * @param formerSources whether the sources that a former run's filters allow stay allowed beside
+ *     those in here
  */
 public record DesiredState(
     InetAddress localVtep,
@@ -24,14 +26,15 @@ public record DesiredState(
     List<DesiredTunnel> tunnels,
     Optional<List<InetAddress>> settled,
     List<PortFilter> filters,
-    boolean formerKeys) {
+    boolean formerKeys,
+    boolean formerSources) {
   /** One that says nothing of filters, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
       List<DesiredTunnel> tunnels,
       Optional<List<InetAddress>> settled) {
-    this(localVtep, networks, tunnels, settled, List.of(), true);
+    this(localVtep, networks, tunnels, settled, List.of(), true, false);
   }
 
   /** One that is complete. */
@@ -57,19 +60,24 @@ public record DesiredState(
   public DesiredState settled(Optional<List<InetAddress>> hosts) {
     return hosts.equals(settled)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, hosts, filters, formerKeys);
+        : new DesiredState(localVtep, networks, tunnels, hosts, filters, formerKeys, formerSources);
   }
 
   /** The same with these filters. */
   public DesiredState filtered(List<PortFilter> by) {
     return by.equals(filters)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys);
+        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys, formerSources);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
-    return new DesiredState(localVtep, networks, tunnels, settled, filters, false);
+    return new DesiredState(localVtep, networks, tunnels, settled, filters, false, formerSources);
+  }
+
+  /** The same, in which a former run's filters go on allowing what they did. */
+  public DesiredState withFormerSources() {
+    return new DesiredState(localVtep, networks, tunnels, settled, filters, formerKeys, true);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */

@@ -115,7 +115,8 @@ final class ControlLink implements AutoCloseable {
         readList(this::readTunnel),
         readOptional(() -> readList(this::readAddress)),
         List.of(),
-        in.readBoolean());
+        in.readBoolean(),
+        false);
   }
 
   void writeHandover(List<Handover> all) throws IOException {

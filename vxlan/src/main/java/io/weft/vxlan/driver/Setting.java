@@ -27,6 +27,7 @@ final class Setting {
         desired.tunnels(),
         desired.settled(),
         desired.filters(),
-        desired.formerKeys());
+        desired.formerKeys(),
+        desired.formerSources());
   }
 }

@@ -57,7 +57,7 @@ public final class PortFilters {
   /**
    * Brings each of these filters about, in one transaction each; what is so already is not touched.
    *
-   * @param settled whether the endpoints of all other hosts are known, and so all sources
+   * @param settled whether no more sources are waited for: those that only a former run allowed go
    * @return which filters somebody else had changed, and which could not be set
    */
   public ApplyReport apply(List<PortFilter> filters, boolean settled) {
