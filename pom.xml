@@ -61,6 +61,7 @@
     <atomix.version>3.1.12</atomix.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <errorprone.version>2.49.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <guava.version>33.5.0-jre</guava.version>
@@ -174,11 +175,16 @@
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
       </dependency>
-      <!-- The version that Testcontainers brings. -->
+      <!-- The versions that Testcontainers brings. -->
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>

@@ -28,6 +28,7 @@ import org.testcontainers.DockerClientFactory;
 
 /** The rounds of {@link LabChaosTest} in containers: the other backend holds what it promises. */
 @Tag("chaos")
+@Tag("smoke")
 @Tag("docker")
 final class ContainersChaosTest {
   private static final int HOSTS = 3;

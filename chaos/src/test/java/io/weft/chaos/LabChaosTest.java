@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Some rounds of each workload against real agents: INV-RAFT-1, INV-IPAM-1 and -2, INV-SYN-1. */
 @Tag("chaos")
+@Tag("smoke")
 @Tag("netns")
 final class LabChaosTest {
   private static final int HOSTS = 3;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 
 /**
  * What this machine and the containers both see: of each agent its socket, what it keeps, and its
@@ -72,7 +73,7 @@ record SharedFiles(Path folder) {
 
   void remove() {
     try {
-      Sweeper.remove(folder);
+      FileUtils.deleteDirectory(folder.toFile());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot remove " + folder, e);
     }

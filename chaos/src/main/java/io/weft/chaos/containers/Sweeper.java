@@ -3,13 +3,11 @@ package io.weft.chaos.containers;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Network;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.testcontainers.DockerClientFactory;
 
 /** Removes the containers, the networks and the folder of a run whose process is gone. */
@@ -37,17 +35,6 @@ public final class Sweeper {
         docker.removeNetworkCmd(network.getId()).exec();
       }
     }
-    remove(Path.of(arguments[1]));
-  }
-
-  /** Removes a folder and all in it. */
-  static void remove(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.deleteIfExists(file);
-        }
-      }
-    }
+    FileUtils.deleteDirectory(new File(arguments[1]));
   }
 }

@@ -1,11 +1,9 @@
 package io.weft.chaos.image;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 
 /** The base that needs no registry: a linked Java runtime, the C library it loads, a shell. */
 final class BaseLayer {
@@ -33,7 +31,7 @@ final class BaseLayer {
         }
       }
     } finally {
-      deleteTree(runtime);
+      FileUtils.deleteDirectory(runtime.toFile());
     }
   }
 
@@ -60,16 +58,5 @@ final class BaseLayer {
     layer.text("/etc/passwd", "root:x:0:0:root:/root:/bin/sh\n", LayerWriter.MODE_FILE);
     layer.text("/etc/group", "root:x:0:\nweft:x:990:\n", LayerWriter.MODE_FILE);
     layer.text("/etc/nsswitch.conf", "hosts: files dns\n", LayerWriter.MODE_FILE);
-  }
-
-  static void deleteTree(Path tree) throws IOException {
-    if (!Files.exists(tree)) {
-      return;
-    }
-    try (Stream<Path> walk = Files.walk(tree)) {
-      for (Path path : walk.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
   }
 }

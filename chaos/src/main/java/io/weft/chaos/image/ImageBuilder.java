@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.commons.io.FileUtils;
 import org.testcontainers.utility.DockerImageName;
 
 /**
@@ -132,7 +133,7 @@ public final class ImageBuilder {
       try {
         making.make(tag, scratch);
       } finally {
-        BaseLayer.deleteTree(scratch);
+        FileUtils.deleteDirectory(scratch.toFile());
       }
     } catch (IOException e) {
       throw new ImageException("cannot make the image " + tag + ": " + e.getMessage(), e);

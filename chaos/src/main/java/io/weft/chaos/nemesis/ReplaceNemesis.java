@@ -7,12 +7,11 @@ import io.weft.node.api.view.LeaveRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 
 /** Takes hosts away for good; when it is lifted, new ones with empty disks join in their places. */
 record ReplaceNemesis(Parting parting) implements HostsNemesis {
@@ -123,10 +122,8 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
     }
 
     private static void empty(Path directory) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.skip(1).sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
+      try {
+        FileUtils.cleanDirectory(directory.toFile());
       } catch (IOException e) {
         throw new ApiException(ErrorKind.REFUSED, "cannot empty " + directory, e);
       }
