@@ -31,18 +31,12 @@ final class ClockNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "wall clocks of one host, the leader, a minority or all jump by 5 to 120 seconds, once or"
-        + " to and fro";
+    return "wall clocks of " + ANY + " jump by 5 to 120 seconds, once or to and fro";
   }
 
   @Override
   public Outfit needs() {
     return Outfit.of(Outfit.Part.CLOCKS);
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.ALL);
   }
 
   @Override

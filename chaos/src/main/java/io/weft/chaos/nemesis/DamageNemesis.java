@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Damages what one host's registry has on disk, while its agent is dead. Only of one at a time:
+ * Damages what voters' registries have on disk, while their agents are dead. Of a minority at most:
  * what a majority has lost nobody can give back.
  */
 record DamageNemesis(FileDamage damage) implements Nemesis {
@@ -21,14 +21,14 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
 
   @Override
   public String description() {
-    return "kill -9 of one host or the leader, and "
+    return "kill -9 of one host, the leader or a minority, and "
         + (damage == FileDamage.BITROT ? "a bit flipped in" : "the end cut off one of")
-        + " its registry's files";
+        + " the registry's files";
   }
 
   @Override
   public List<String> targets() {
-    return Victims.words(List.of(Victims.ONE, Victims.LEADER));
+    return Victims.words(List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY));
   }
 
   @Override
@@ -36,10 +36,13 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
     // Only who votes has files to lose, and the leader says who that is.
     String leader = Victims.leader(cluster);
     int voters = reachable(cluster, leader);
-    List<String> others = Victims.voters(cluster);
-    boolean first = Victims.named(target) == Victims.LEADER;
-    String victim = first ? leader : Victims.some(others, 1, random).getFirst();
-    return new Rot(cluster, victim, voters, damage, random.nextLong());
+    Victims victims = Victims.named(target);
+    int count = victims == Victims.MINORITY ? Math.max(1, (voters - 1) / 2) : 1;
+    List<String> hosts =
+        victims == Victims.LEADER
+            ? List.of(leader)
+            : Victims.some(Victims.voters(cluster), count, random);
+    return new Rot(cluster, hosts, voters, damage, random.nextLong());
   }
 
   /** How many vote and are alive. */
@@ -48,7 +51,8 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
         cluster.client(asked).voters().voters().stream().filter(VoterView::reachable).count();
   }
 
-  private record Rot(LiveCluster cluster, String host, int voters, FileDamage damage, long seed)
+  private record Rot(
+      LiveCluster cluster, List<String> hosts, int voters, FileDamage damage, long seed)
       implements Disturbance {
     @Override
     public String kind() {
@@ -57,12 +61,12 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
 
     @Override
     public Act act() {
-      return Act.on(damage.word(), List.of(host));
+      return Act.on(damage.word(), hosts);
     }
 
     @Override
     public Act end() {
-      return Act.of(new Fault.Restart(List.of(host)));
+      return Act.of(new Fault.Restart(hosts));
     }
 
     @Override
@@ -72,14 +76,17 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
 
     @Override
     public void strike() {
-      cluster.kill(List.of(host));
+      cluster.kill(hosts);
     }
 
     /** The damage is done only now: that another write takes its place cannot be. */
     @Override
     public void prove() {
       try {
-        damage.strike(cluster.data(host).resolve("raft"), new SplittableRandom(seed));
+        SplittableRandom random = new SplittableRandom(seed);
+        for (String host : hosts) {
+          damage.strike(cluster.data(host).resolve("raft"), random);
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -87,15 +94,17 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
 
     @Override
     public void lift() {
-      cluster.start(List.of(host));
+      cluster.start(hosts);
     }
 
-    /** It joins the voters anew: until then no other may be lost. */
+    /** They join the voters anew: until then no other may be lost. */
     @Override
     public void awaitMended() {
-      Insistence.until(
-          "all hosts vote again since a file was damaged on " + host,
-          () -> Victims.isVoter(cluster, host) && reachable(cluster, host) >= voters);
+      for (String host : hosts) {
+        Insistence.until(
+            "all hosts vote again since a file was damaged on " + host,
+            () -> Victims.isVoter(cluster, host) && reachable(cluster, host) >= voters);
+      }
     }
   }
 }

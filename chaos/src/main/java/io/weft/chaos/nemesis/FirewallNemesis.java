@@ -24,12 +24,7 @@ final class FirewallNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "flush a firewall that forwards nothing else, on one host, a minority or all";
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.MINORITY, Victims.ALL);
+    return "flush a firewall that forwards nothing else, on " + ANY;
   }
 
   @Override

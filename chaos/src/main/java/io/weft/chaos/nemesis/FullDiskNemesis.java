@@ -23,13 +23,7 @@ final class FullDiskNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "no room on the disk of one host, the leader, a minority or all; who ends of it is"
-        + " started again";
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.ALL);
+    return "no room on the disk of " + ANY + "; who ends of it is started again";
   }
 
   @Override

@@ -6,8 +6,13 @@ import java.util.random.RandomGenerator;
 
 /** One whose targets are hosts. */
 interface HostsNemesis extends Nemesis {
+  /** For a description: whom it strikes unless it says otherwise. */
+  String ANY = "one host, the leader, a minority, a majority or all";
+
   /** Whom it can strike. */
-  List<Victims> victims();
+  default List<Victims> victims() {
+    return List.of(Victims.values());
+  }
 
   /** Draws a fault of these hosts. */
   Disturbance draw(

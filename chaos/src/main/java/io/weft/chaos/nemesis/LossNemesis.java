@@ -24,12 +24,7 @@ final class LossNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "lose 10 to 40 % of all packets from and to one host, the leader, a minority, a majority or all";
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.values());
+    return "lose 10 to 40 % of all packets from and to " + ANY;
   }
 
   @Override

@@ -20,12 +20,7 @@ final class MtuNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "lower the MTU to %d bytes on one host, the leader or a minority".formatted(NARROW);
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY);
+    return "lower the MTU to %d bytes on %s".formatted(NARROW, ANY);
   }
 
   @Override

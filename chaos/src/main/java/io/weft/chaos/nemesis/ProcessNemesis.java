@@ -59,7 +59,9 @@ final class ProcessNemesis implements HostsNemesis {
   @Override
   public String description() {
     return blow.words
-        + " of one host, the leader, a minority, a majority or all; "
+        + " of "
+        + ANY
+        + "; "
         + (blow.deadly ? "started again" : "let go on")
         + " after a drawn time";
   }
@@ -67,11 +69,6 @@ final class ProcessNemesis implements HostsNemesis {
   @Override
   public Outfit needs() {
     return blow == Blow.POWERCUT ? Outfit.of(Outfit.Part.DISKS) : Outfit.PLAIN;
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.values());
   }
 
   @Override

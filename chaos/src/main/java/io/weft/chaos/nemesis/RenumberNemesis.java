@@ -15,12 +15,13 @@ final class RenumberNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "give one host, the leader or a minority another address, as a DHCP server may";
+    return "give one host, the leader, a minority or a majority another address, as a DHCP server may";
   }
 
+  /** Not all: somebody must be where the others look for it. */
   @Override
   public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY);
+    return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.MAJORITY);
   }
 
   @Override

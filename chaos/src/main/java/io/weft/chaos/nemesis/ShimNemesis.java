@@ -32,12 +32,8 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
           case DUPLICATE -> "send twice a third of the packets of";
           case REPLAY -> "send again, a second later and when all else is lifted, the datagrams of";
         }
-        + " one host, the leader, a minority, a majority or all";
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.values());
+        + " "
+        + ANY;
   }
 
   @Override

@@ -28,13 +28,7 @@ final class SlowDiskNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "the disk of one host, the leader, a minority, a majority or all stalls again and again,"
-        + " for 0.3 to 2 s";
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.values());
+    return "the disk of " + ANY + " stalls again and again," + " for 0.3 to 2 s";
   }
 
   @Override

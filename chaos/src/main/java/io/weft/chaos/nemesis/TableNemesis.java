@@ -17,12 +17,7 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
 
   @Override
   public String description() {
-    return "delete the " + table.words() + " on one host, a minority or all";
-  }
-
-  @Override
-  public List<Victims> victims() {
-    return List.of(Victims.ONE, Victims.MINORITY, Victims.ALL);
+    return "delete the " + table.words() + " on " + ANY;
   }
 
   @Override

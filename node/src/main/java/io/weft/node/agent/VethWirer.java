@@ -55,7 +55,7 @@ final class VethWirer implements PortWirer {
 
   @Override
   public ApplyReport filter(DesiredState desired) {
-    ApplyReport report = filters.apply(desired.filters(), !desired.formerSources());
+    ApplyReport report = filters.apply(desired.filters(), desired.settled().byDefault());
     for (ApplyFailure failure : report.failures()) {
       if (!told.contains(failure)) {
         inputs.accept(new HostInput.Unenforced(failure.text()));

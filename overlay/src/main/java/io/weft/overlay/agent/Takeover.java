@@ -7,9 +7,9 @@ import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.Settled;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -22,13 +22,15 @@ final class Takeover {
   /** How often it is looked, and so long a host's tunnel must have been open for it to count. */
   static final long LOOK_MILLIS = 5_000;
 
-  /** So long filters allow what they did: an address may be another endpoint's by now. */
-  static final long FORMER_SOURCES_MILLIS = 45_000;
+  /**
+   * Whom nobody has told of by then may have left, or moved, long ago. After it only the ways to
+   * known hosts stay, whose agents may be down or slow, for as long as the former keys serve.
+   */
+  static final long PATIENCE_MILLIS = 45_000;
 
   /**
    * So long the former run's keys serve where no new ones come into use: whoever holds them may
-   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3). The way
-   * to a host that is not heard out stays for as long: its agent may only be slow, or down.
+   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3).
    */
   static final long FORMER_KEYS_MILLIS = 300_000;
 
@@ -40,14 +42,11 @@ final class Takeover {
   private final TreeMap<NodeId, Long> openSince = new TreeMap<>();
   private final TreeSet<NodeId> removedBefore = new TreeSet<>();
 
-  /** The addresses of those whose endpoints are all known; empty once that is so of everybody. */
-  private Optional<List<InetAddress>> settled = Optional.of(List.of());
-
+  private Settled settled = Settled.only(List.of());
+  private long giveUpNanos = Long.MAX_VALUE;
   private long lookNanos = Long.MAX_VALUE;
   private long keysEndNanos = Long.MAX_VALUE;
-  private long sourcesEndNanos = Long.MAX_VALUE;
   private boolean formerKeys = true;
-  private boolean formerSources = true;
 
   Takeover(HostContext context, Directory directory, RegistryMirror mirror, TunnelDesk tunnels) {
     this.context = context;
@@ -60,17 +59,14 @@ final class Takeover {
     mirror.view().hosts().stream()
         .filter(host -> host.state() == HostState.FENCED)
         .forEach(host -> removedBefore.add(host.id()));
+    giveUpNanos = context.inMillis(PATIENCE_MILLIS);
     lookNanos = context.inMillis(LOOK_MILLIS);
     keysEndNanos = context.inMillis(FORMER_KEYS_MILLIS);
-    sourcesEndNanos = context.inMillis(FORMER_SOURCES_MILLIS);
   }
 
   /** A plan, with what of the former run's may stay beside it. */
   DesiredState addedTo(DesiredState planned) {
     DesiredState desired = planned.settled(settled);
-    if (formerSources && settled.isPresent()) {
-      desired = desired.withFormerSources();
-    }
     return formerKeys ? desired : desired.withoutFormerKeys();
   }
 
@@ -82,34 +78,30 @@ final class Takeover {
   }
 
   void runDue() {
-    if (sourcesEndNanos <= context.now()) {
-      sourcesEndNanos = Long.MAX_VALUE;
-      formerSources = false;
-      context.planIsStale();
-    }
     if (keysEndNanos <= context.now()) {
       keysEndNanos = Long.MAX_VALUE;
       formerKeys = false;
       lookNanos = Long.MAX_VALUE;
-      settled = Optional.empty();
+      settled = Settled.ALL;
       context.planIsStale();
     }
     if (lookNanos > context.now()) {
       return;
     }
-    Optional<List<InetAddress>> now = look();
-    lookNanos = now.isEmpty() ? Long.MAX_VALUE : context.inMillis(LOOK_MILLIS);
+    Settled now = look();
+    lookNanos = now.equals(Settled.ALL) ? Long.MAX_VALUE : context.inMillis(LOOK_MILLIS);
     if (!now.equals(settled)) {
       settled = now;
       context.planIsStale();
     }
   }
 
-  private Optional<List<InetAddress>> look() {
+  private Settled look() {
     removedBefore.removeIf(id -> !isGone(id) || mirror.view().revoked(id));
     TreeSet<InetAddress> addresses = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<NodeId> heard = new TreeSet<>();
+    TreeSet<NodeId> members = new TreeSet<>();
     for (Member member : directory.everybody()) {
       NodeId id = member.id();
       boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
@@ -119,29 +111,42 @@ final class Takeover {
       if (host != null) {
         where.add(host.vtep());
       }
+      members.add(id);
       if (done) {
         heard.add(id);
       }
     }
+    boolean patient = context.now() < giveUpNanos;
     // A host that was installed anew is where its former self was, also before gossip tells of it.
     for (KnownPeer peer : context.options.former()) {
       NodeId id = peer.id();
       if (id != null && isGone(id)) {
         // A removed host may have come back just before the end, unknown to the copy on the disk.
-        if (!removedBefore.contains(id)) {
+        if (!patient || !removedBefore.contains(id)) {
           addresses.add(peer.address().ip());
         }
-      } else if (id != null && !heard.contains(id)) {
+      } else if (id != null && !(patient ? heard : members).contains(id)) {
         awaited.add(peer.address().ip());
       }
     }
-    addresses.removeAll(awaited);
-    boolean all =
-        mirror.view().created()
-            && mirror.view().hosts().stream()
-                .filter(host -> host.state() == HostState.ACTIVE)
-                .allMatch(host -> host.id().equals(context.self) || heard.contains(host.id()));
-    return all ? Optional.empty() : Optional.of(List.copyOf(addresses));
+    if (areAll(heard)) {
+      return Settled.ALL;
+    }
+    // Of two at one address the awaited one counts at first, and then the one that is done with.
+    if (patient) {
+      addresses.removeAll(awaited);
+      return Settled.only(addresses);
+    }
+    awaited.removeAll(addresses);
+    awaited.remove(context.options.address().ip());
+    return Settled.allBut(awaited);
+  }
+
+  private boolean areAll(TreeSet<NodeId> heard) {
+    return mirror.view().created()
+        && mirror.view().hosts().stream()
+            .filter(host -> host.state() == HostState.ACTIVE)
+            .allMatch(host -> host.id().equals(context.self) || heard.contains(host.id()));
   }
 
   private boolean isGone(NodeId id) {
@@ -159,6 +164,6 @@ final class Takeover {
   }
 
   long nextDeadlineNanos() {
-    return Math.min(lookNanos, Math.min(sourcesEndNanos, keysEndNanos));
+    return Math.min(lookNanos, keysEndNanos);
   }
 }

@@ -8,11 +8,10 @@ import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
-import java.net.InetAddress;
+import io.weft.vxlan.desired.Settled;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,9 +120,8 @@ class TunnelTest {
 
     two.restart();
     world.until("it has planned", () -> two.plan != null);
-    assertThat(settled(two)).as("of nobody is all known yet").contains(List.of());
-    world.until("it has heard everybody out", () -> settled(two).isEmpty());
-    assertThat(Objects.requireNonNull(two.plan).formerSources()).isFalse();
+    assertThat(settled(two)).as("of nobody is all known yet").isEqualTo(Settled.only(List.of()));
+    world.until("it has heard everybody out", () -> settled(two).equals(Settled.ALL));
     assertThat(two.reachable()).isNotEmpty();
     assertThat(one.reachable()).isEqualTo(before);
   }
@@ -131,7 +129,7 @@ class TunnelTest {
   @Test
   void whoWasShutOutWhileAHostWasDownGetsNothingMoreFromIt_INV_SEC_3() {
     world.grown(4);
-    world.until("1 has heard all of them out", () -> settled(world.get(1)).isEmpty());
+    world.until("1 has heard all of them out", () -> settled(world.get(1)).equals(Settled.ALL));
     SimHost two = world.get(2);
     two.crash();
     world.get(4).crash();
@@ -141,26 +139,38 @@ class TunnelTest {
     DesiredState plan = Objects.requireNonNull(two.plan);
     assertThat(plan.isSettled(world.get(3).address.ip())).isTrue();
     assertThat(plan.isSettled(world.get(4).address.ip())).as("4 may come back").isFalse();
+    world.run(Takeover.PATIENCE_MILLIS);
+    assertThat(settled(two)).isEqualTo(Settled.allBut(List.of(world.get(4).address.ip())));
   }
 
   /** Found by the chaos suite, where agents were slow to start: the way went after 45 s. */
   @Test
-  void theWayToASilentHostStaysAsLongAsTheFormerKeysButNotItsSources_INV_NET_4() {
+  void theWayToASilentHostStaysAsLongAsTheFormerKeys_INV_NET_4() {
     world.grown(3);
+    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
     SimHost two = world.get(2);
-    InetAddress three = world.get(3).address.ip();
     two.crash();
     world.get(3).crash();
     two.restart();
-    world.run(Takeover.FORMER_SOURCES_MILLIS - 1_000);
-    assertThat(Objects.requireNonNull(two.plan).formerSources()).isTrue();
-    world.run(2_000);
-    assertThat(Objects.requireNonNull(two.plan).formerSources()).isFalse();
 
-    world.run(Takeover.FORMER_KEYS_MILLIS - Takeover.FORMER_SOURCES_MILLIS - 2_000);
-    assertThat(Objects.requireNonNull(two.plan).isSettled(three)).isFalse();
+    world.run(Takeover.FORMER_KEYS_MILLIS - 1_000);
+    assertThat(settled(two)).isEqualTo(Settled.allBut(List.of(world.get(3).address.ip())));
     world.run(2_000);
-    assertThat(settled(two)).isEmpty();
+    assertThat(settled(two)).isEqualTo(Settled.ALL);
+  }
+
+  @Test
+  void aSilentHostIsNotWaitedForWhereAnotherHasItsAddress_INV_NET_2() {
+    world.grown(4);
+    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
+    SimHost two = world.get(2);
+    world.get(4).crash();
+    world.joinedAt(5, 1, world.get(4).address);
+    two.crash();
+    two.restart();
+
+    world.run(Takeover.PATIENCE_MILLIS + Takeover.LOOK_MILLIS);
+    assertThat(settled(two)).isEqualTo(Settled.ALL);
   }
 
   @Test
@@ -175,9 +185,8 @@ class TunnelTest {
     assertThat(Objects.requireNonNull(two.plan).formerKeys()).isFalse();
   }
 
-  private static Optional<List<InetAddress>> settled(SimHost host) {
-    DesiredState plan = host.plan;
-    return plan == null ? Optional.empty() : plan.settled();
+  private static Settled settled(SimHost host) {
+    return Objects.requireNonNull(host.plan).settled();
   }
 
   /**

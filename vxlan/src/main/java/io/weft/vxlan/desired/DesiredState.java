@@ -3,7 +3,6 @@ package io.weft.vxlan.desired;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * All that one host's data plane should be: a pure function of membership, registry and endpoints
@@ -12,35 +11,31 @@ import java.util.Optional;
  * @param localVtep this host's address on the underlay
  * @param networks the networks present on this host, each VNI once
  * @param tunnels one for each peer host with which frames may be exchanged
- * @param settled the hosts whose endpoints are all in here, while that is not so of every host;
- *     entries that lead to any other host stay, as a former run has left them (INV-NET-4)
+ * @param settled the hosts whose endpoints are all in here
  * @param filters what endpoints take; one that is not named keeps the filter that it has, if any
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
  *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
- * @param formerSources whether the sources that a former run's filters allow stay allowed beside
- *     those in here
  */
 public record DesiredState(
     InetAddress localVtep,
     List<DesiredNetwork> networks,
     List<DesiredTunnel> tunnels,
-    Optional<List<InetAddress>> settled,
+    Settled settled,
     List<PortFilter> filters,
-    boolean formerKeys,
-    boolean formerSources) {
+    boolean formerKeys) {
   /** One that says nothing of filters, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
       List<DesiredTunnel> tunnels,
-      Optional<List<InetAddress>> settled) {
-    this(localVtep, networks, tunnels, settled, List.of(), true, false);
+      Settled settled) {
+    this(localVtep, networks, tunnels, settled, List.of(), true);
   }
 
   /** One that is complete. */
   public DesiredState(
       InetAddress localVtep, List<DesiredNetwork> networks, List<DesiredTunnel> tunnels) {
-    this(localVtep, networks, tunnels, Optional.empty());
+    this(localVtep, networks, tunnels, Settled.ALL);
   }
 
   /** Copies the lists. */
@@ -49,40 +44,34 @@ public record DesiredState(
     networks = List.copyOf(networks);
     tunnels = List.copyOf(tunnels);
     filters = List.copyOf(filters);
-    settled = settled.map(List::copyOf);
     long distinct = networks.stream().mapToInt(DesiredNetwork::vni).distinct().count();
     if (distinct != networks.size()) {
       throw new IllegalArgumentException("a VNI appears twice in the desired state");
     }
   }
 
-  /** The same, complete about these hosts only; empty: about all. */
-  public DesiredState settled(Optional<List<InetAddress>> hosts) {
+  /** The same, complete about these hosts only. */
+  public DesiredState settled(Settled hosts) {
     return hosts.equals(settled)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, hosts, filters, formerKeys, formerSources);
+        : new DesiredState(localVtep, networks, tunnels, hosts, filters, formerKeys);
   }
 
   /** The same with these filters. */
   public DesiredState filtered(List<PortFilter> by) {
     return by.equals(filters)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys, formerSources);
+        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
-    return new DesiredState(localVtep, networks, tunnels, settled, filters, false, formerSources);
-  }
-
-  /** The same, in which a former run's filters go on allowing what they did. */
-  public DesiredState withFormerSources() {
-    return new DesiredState(localVtep, networks, tunnels, settled, filters, formerKeys, true);
+    return new DesiredState(localVtep, networks, tunnels, settled, filters, false);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */
   public boolean isSettled(InetAddress vtep) {
-    return settled.isEmpty() || settled.get().contains(vtep);
+    return settled.contains(vtep);
   }
 
   /** Nothing at all: what a host looks like after Weft has left it. */

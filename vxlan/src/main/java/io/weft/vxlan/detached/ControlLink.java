@@ -4,6 +4,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.user.DropCause;
 import io.weft.vxlan.user.Encryptor.PeerStats;
 import io.weft.vxlan.user.Encryptor.Report;
@@ -104,7 +105,8 @@ final class ControlLink implements AutoCloseable {
   void writeState(DesiredState state) throws IOException {
     writeAddress(state.localVtep());
     writeList(state.tunnels(), this::writeTunnel);
-    writeOptional(state.settled(), hosts -> writeList(hosts, this::writeAddress));
+    out.writeBoolean(state.settled().byDefault());
+    writeList(state.settled().exceptions(), this::writeAddress);
     out.writeBoolean(state.formerKeys());
   }
 
@@ -113,10 +115,9 @@ final class ControlLink implements AutoCloseable {
         readAddress(),
         List.of(),
         readList(this::readTunnel),
-        readOptional(() -> readList(this::readAddress)),
+        new Settled(in.readBoolean(), readList(this::readAddress)),
         List.of(),
-        in.readBoolean(),
-        false);
+        in.readBoolean());
   }
 
   void writeHandover(List<Handover> all) throws IOException {

@@ -27,7 +27,6 @@ final class Setting {
         desired.tunnels(),
         desired.settled(),
         desired.filters(),
-        desired.formerKeys(),
-        desired.formerSources());
+        desired.formerKeys());
   }
 }

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.Settled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 
 /** What both drivers must bear without losing a frame (INV-NET-4). */
 final class Restarts {
@@ -44,7 +44,8 @@ final class Restarts {
     hosts.one.open(driver);
     // It knows its networks first, then where endpoints are, then its peers, then keys. The probes'
     // device of a killed run may stand in the way a moment longer.
-    DesiredState keyless = hosts.desired(hosts.one, mtu, List.of()).settled(Optional.of(List.of()));
+    DesiredState keyless =
+        hosts.desired(hosts.one, mtu, List.of()).settled(Settled.only(List.of()));
     DesiredState alone = alone(keyless);
     UserDriverTest.await(() -> hosts.one.plane().apply(alone).complete());
     assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).as("not heard of yet").isTrue();

@@ -7,6 +7,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.RemoteEndpoint;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelChange;
@@ -20,7 +21,6 @@ import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -68,7 +68,7 @@ class ReconcilerPropertyTest {
     RandomGenerator random = new Random(heard);
     DesiredState desired =
         desired(new Random(after))
-            .settled(Optional.of(random.nextBoolean() ? List.of(vtep(random)) : List.of()));
+            .settled(Settled.only(random.nextBoolean() ? List.of(vtep(random)) : List.of()));
 
     ReconcileReport report = reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired);
 
@@ -104,20 +104,20 @@ class ReconcilerPropertyTest {
         new RemoteEndpoint(
             mac(1), List.of(InetAddress.ofLiteral("10.0.1.7")), InetAddress.ofLiteral("10.99.0.2"));
     reconciler.reconcile(
-        kernel, VxlanFactory.IN_PLACE, one(List.of(port(2)), List.of(there), Optional.empty()));
+        kernel, VxlanFactory.IN_PLACE, one(List.of(port(2)), List.of(there), Settled.ALL));
     assertThat(kernel.dump().fdb()).anyMatch(entry -> entry.mac().equals(mac(1)));
 
     LocalPort here = new LocalPort(port(1).endpointId(), mac(1));
     reconciler.reconcile(
         kernel,
         VxlanFactory.IN_PLACE,
-        one(List.of(here, port(2)), List.of(), Optional.of(List.of())));
+        one(List.of(here, port(2)), List.of(), Settled.only(List.of())));
     assertThat(kernel.dump().fdb()).noneMatch(entry -> entry.mac().equals(mac(1)));
     assertThat(kernel.dump().bridgeFdb()).noneMatch(entry -> entry.mac().equals(mac(1)));
   }
 
   private static DesiredState one(
-      List<LocalPort> ports, List<RemoteEndpoint> remotes, Optional<List<InetAddress>> settled) {
+      List<LocalPort> ports, List<RemoteEndpoint> remotes, Settled settled) {
     DesiredNetwork network = new DesiredNetwork(1, 1400, ports, remotes, List.of());
     return new DesiredState(HERE, List.of(network), List.of()).settled(settled);
   }
