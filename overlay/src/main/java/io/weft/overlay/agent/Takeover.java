@@ -10,6 +10,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Settled;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -142,7 +143,7 @@ final class Takeover {
     return Settled.allBut(awaited);
   }
 
-  private boolean areAll(TreeSet<NodeId> heard) {
+  private boolean areAll(Set<NodeId> heard) {
     return mirror.view().created()
         && mirror.view().hosts().stream()
             .filter(host -> host.state() == HostState.ACTIVE)
