@@ -25,7 +25,7 @@ final class Takeover {
 
   /**
    * Whom nobody has told of by then may have left, or moved, long ago. After it only the ways to
-   * known hosts stay, whose agents may be down or slow, for as long as the former keys serve.
+   * members stay, whose agents may be down or slow, for as long as the former keys serve.
    */
   static final long PATIENCE_MILLIS = 45_000;
 
@@ -102,7 +102,6 @@ final class Takeover {
     TreeSet<InetAddress> addresses = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
     TreeSet<NodeId> heard = new TreeSet<>();
-    TreeSet<NodeId> members = new TreeSet<>();
     for (Member member : directory.everybody()) {
       NodeId id = member.id();
       boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
@@ -112,7 +111,6 @@ final class Takeover {
       if (host != null) {
         where.add(host.vtep());
       }
-      members.add(id);
       if (done) {
         heard.add(id);
       }
@@ -126,7 +124,7 @@ final class Takeover {
         if (!patient || !removedBefore.contains(id)) {
           addresses.add(peer.address().ip());
         }
-      } else if (id != null && !(patient ? heard : members).contains(id)) {
+      } else if (patient && id != null && !heard.contains(id)) {
         awaited.add(peer.address().ip());
       }
     }

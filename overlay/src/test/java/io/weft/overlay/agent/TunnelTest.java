@@ -159,6 +159,18 @@ class TunnelTest {
     assertThat(settled(two)).isEqualTo(Settled.ALL);
   }
 
+  /** Who hears nobody cannot learn that one of them was revoked. */
+  @Test
+  void hostsThatNobodyTellsOfAreGivenUpSooner_INV_SEC_3() {
+    world.grown(3);
+    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
+    List.of(1, 2, 3).forEach(host -> world.get(host).crash());
+    world.get(2).restart();
+
+    world.run(Takeover.PATIENCE_MILLIS + Takeover.LOOK_MILLIS);
+    assertThat(settled(world.get(2))).isEqualTo(Settled.ALL);
+  }
+
   @Test
   void aSilentHostIsNotWaitedForWhereAnotherHasItsAddress_INV_NET_2() {
     world.grown(4);
