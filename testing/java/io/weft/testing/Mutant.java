@@ -53,6 +53,14 @@ public record Mutant(String name, List<Edit> edits) {
   /** The method does nothing; what it answers is 0, false or an empty list. */
   public record DoesNothing(String type, String method) implements Edit {}
 
+  /**
+   * The method, which answers nothing, does nothing while a condition holds.
+   *
+   * @param condition a static boolean method of the owner's, without parameters
+   */
+  public record DoesNothingWhen(String type, String method, Class<?> owner, String condition)
+      implements Edit {}
+
   /** The method answers this number. */
   public record Answers(String type, String method, long number) implements Edit {}
 
@@ -133,6 +141,15 @@ public record Mutant(String name, List<Edit> edits) {
   private static int write(Edit edit, MethodModel method, CodeModel code, CodeBuilder builder) {
     return switch (edit) {
       case DoesNothing e -> answer(method, builder, 0);
+      case DoesNothingWhen e -> {
+        builder.invokestatic(
+            e.owner().describeConstable().orElseThrow(),
+            e.condition(),
+            MethodTypeDesc.of(ConstantDescs.CD_boolean));
+        builder.ifThen(CodeBuilder::return_);
+        code.forEach(builder::with);
+        yield 1;
+      }
       case Answers e -> answer(method, builder, e.number());
       case RunsInstead e -> {
         MethodTypeDesc type = method.methodTypeSymbol();

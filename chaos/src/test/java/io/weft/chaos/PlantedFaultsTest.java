@@ -9,6 +9,7 @@ import io.weft.testing.Mutant;
 import io.weft.testing.Mutant.CallAnswers;
 import io.weft.testing.Mutant.CallGoesTo;
 import io.weft.testing.Mutant.DoesNothing;
+import io.weft.testing.Mutant.DoesNothingWhen;
 import io.weft.testing.Mutant.RunsInstead;
 import java.io.File;
 import java.io.IOException;
@@ -121,10 +122,11 @@ final class PlantedFaultsTest {
             "refutation",
             Mutant.of(
                 "who lives does not say so when others hold it dead",
-                new DoesNothing("io.weft.gossip.core.OwnMember", "refute")),
+                new DoesNothingWhen(
+                    "io.weft.gossip.core.OwnMember", "refute", PlantedMethods.class, "hasStarted")),
             "members",
             "partition:one",
-            "--rounds 1 --rate 10 --hold 20s",
+            "--rounds 1 --rate 10 --hold 45s",
             "INV-MEM-[25]"),
         new Plant(
             "addresses",
