@@ -38,6 +38,9 @@ final class Convergence {
   /** What users write while it is looked has so many looks' time to reach every host. */
   private static final int LOOKS_TO_FOLLOW = 5;
 
+  /** So long an agent that has started again may keep what its former run left. */
+  private static final long FORMER_KEYS_NANOS = 300_000_000_000L;
+
   private final Fleet fleet;
   private final SortedSet<Integer> gone;
   private final PacketWalk walk;
@@ -262,7 +265,7 @@ final class Convergence {
       SortedSet<String> actual = new TreeSet<>();
       SortedSet<InetAddress> vteps = new TreeSet<>(AddressOrder.BY_OCTETS);
       core.forEach(h -> vteps.add(h.address().ip()));
-      SortedSet<InetAddress> silent = silent(running);
+      SortedSet<InetAddress> silent = silent(host, running);
       for (FdbEntry entry : host.kernel().dump().fdb()) {
         if (ForeignDevices.owns(entry.device())) {
           continue;
@@ -286,14 +289,19 @@ final class Convergence {
 
   /**
    * Where those are that this host holds failed, and has not heard to be gone for good. Nobody can
-   * tell that their kernels carry nothing any more, so the way to them stays (INV-NET-4).
+   * tell that their kernels carry nothing any more, so the way to them stays (INV-NET-4). An agent
+   * that started after such a one had failed has none of its records: there the way is what the
+   * former run left, and must go with that run's keys (decision 0027).
    */
-  private static SortedSet<InetAddress> silent(HostCore core) {
+  private SortedSet<InetAddress> silent(FleetHost at, HostCore core) {
+    boolean takingOver = fleet.judge().restartedWithin(at, FORMER_KEYS_NANOS);
     SortedSet<InetAddress> silent = new TreeSet<>(AddressOrder.BY_OCTETS);
     for (Member member : core.members()) {
       HostRecord host = core.host(member.id());
       if (member.state() == MemberState.FAILED && host != null) {
         silent.add(host.vtep());
+      } else if (member.state() == MemberState.FAILED && takingOver) {
+        silent.add(member.address().ip());
       }
     }
     return silent;

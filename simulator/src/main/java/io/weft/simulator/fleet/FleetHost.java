@@ -304,6 +304,10 @@ final class FleetHost {
         });
   }
 
+  boolean wasInstalledAnew() {
+    return wipes > 0;
+  }
+
   /** The disk is emptied and the machine installed anew. */
   void wipe() {
     crash(true);

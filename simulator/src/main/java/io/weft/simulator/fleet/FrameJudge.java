@@ -1,5 +1,7 @@
 package io.weft.simulator.fleet;
 
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.HostCore;
 import io.weft.simulator.fleet.FrameWays.Broken;
 import io.weft.simulator.fleet.FrameWays.Way;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ final class FrameJudge {
 
   /**
    * An agent that has started again takes over what its former self had told the kernel, and gives
-   * up a little later than this what leads to hosts of which it has not heard all by then (decision
+   * up a little later than this what leads to hosts of which gossip has not told it (decision
    * 0027).
    */
   private static final long PATIENCE_NANOS = 40_000_000_000L;
@@ -99,13 +101,24 @@ final class FrameJudge {
     }
   }
 
-  /** Whether the other end may never have heard all of the host before that stopped. */
+  /** Whether the other end has started since, or just before, and has long heard nothing of it. */
   private boolean isGivenUp(Watched watched, long now) {
     Way way = watched.way();
     FleetHost other = watched.stopped() == way.from() ? way.to() : way.from();
     long restarted = ways.restartedNanos(other);
     return restarted >= 0
         && now - restarted > PATIENCE_NANOS
-        && watched.stoppedNanos() - restarted < SETTLED_NANOS;
+        && watched.stoppedNanos() - restarted < SETTLED_NANOS
+        && !knows(other, watched.stopped());
+  }
+
+  /** Of one that was installed anew it may know the former self too, and that this is gone. */
+  private static boolean knows(FleetHost host, FleetHost other) {
+    HostCore core = host.core();
+    return core != null
+        && !other.wasInstalledAnew()
+        && core.members().stream()
+            .filter(member -> member.state() != MemberState.LEFT)
+            .anyMatch(m -> m.id().equals(other.identity()) && m.address().equals(other.address()));
   }
 }

@@ -148,6 +148,12 @@ final class Judge {
         .event(fleet.world().nowNanos(), "engine-task-failed", host.number, error.toString());
   }
 
+  /** Whether the host's present process is not its first, and younger than this. */
+  boolean restartedWithin(FleetHost host, long nanos) {
+    long restarted = ways.restartedNanos(host);
+    return restarted >= 0 && fleet.world().nowNanos() - restarted < nanos;
+  }
+
   // --- what happens ---
 
   void started(FleetHost host) {
