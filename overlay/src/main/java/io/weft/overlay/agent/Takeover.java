@@ -99,46 +99,66 @@ final class Takeover {
 
   private Settled look() {
     removedBefore.removeIf(id -> !isGone(id) || mirror.view().revoked(id));
-    TreeSet<InetAddress> addresses = new TreeSet<>(AddressOrder.BY_OCTETS);
-    TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
-    TreeSet<NodeId> heard = new TreeSet<>();
+    Roll roll = callTheRoll();
+    if (areAll(roll.heard)) {
+      return Settled.ALL;
+    }
+    return context.now() < giveUpNanos ? whilePatient(roll) : afterwards(roll);
+  }
+
+  /** Who is done with, where those are, and where the others are. An address may be in both. */
+  private static final class Roll {
+    final TreeSet<NodeId> heard = new TreeSet<>();
+    final TreeSet<InetAddress> done = new TreeSet<>(AddressOrder.BY_OCTETS);
+    final TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
+  }
+
+  private Roll callTheRoll() {
+    Roll roll = new Roll();
     for (Member member : directory.everybody()) {
       NodeId id = member.id();
       boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
-      TreeSet<InetAddress> where = done ? addresses : awaited;
+      TreeSet<InetAddress> where = done ? roll.done : roll.awaited;
       where.add(member.address().ip());
       HostRecord host = directory.host(id);
       if (host != null) {
         where.add(host.vtep());
       }
       if (done) {
-        heard.add(id);
+        roll.heard.add(id);
       }
     }
-    boolean patient = context.now() < giveUpNanos;
+    return roll;
+  }
+
+  /** Only those who are done with; of two at one address the awaited one counts. */
+  private Settled whilePatient(Roll roll) {
     // A host that was installed anew is where its former self was, also before gossip tells of it.
     for (KnownPeer peer : context.options.former()) {
       NodeId id = peer.id();
       if (id != null && isGone(id)) {
         // A removed host may have come back just before the end, unknown to the copy on the disk.
-        if (!patient || !removedBefore.contains(id)) {
-          addresses.add(peer.address().ip());
+        if (!removedBefore.contains(id)) {
+          roll.done.add(peer.address().ip());
         }
-      } else if (patient && id != null && !heard.contains(id)) {
-        awaited.add(peer.address().ip());
+      } else if (id != null && !roll.heard.contains(id)) {
+        roll.awaited.add(peer.address().ip());
       }
     }
-    if (areAll(heard)) {
-      return Settled.ALL;
+    roll.done.removeAll(roll.awaited);
+    return Settled.only(roll.done);
+  }
+
+  /** All but the members that are awaited; of two at one address the one done with counts. */
+  private Settled afterwards(Roll roll) {
+    for (KnownPeer peer : context.options.former()) {
+      if (peer.id() != null && isGone(peer.id())) {
+        roll.done.add(peer.address().ip());
+      }
     }
-    // Of two at one address the awaited one counts at first, and then the one that is done with.
-    if (patient) {
-      addresses.removeAll(awaited);
-      return Settled.only(addresses);
-    }
-    awaited.removeAll(addresses);
-    awaited.remove(context.options.address().ip());
-    return Settled.allBut(awaited);
+    roll.awaited.removeAll(roll.done);
+    roll.awaited.remove(context.options.address().ip());
+    return Settled.allBut(roll.awaited);
   }
 
   private boolean areAll(Set<NodeId> heard) {
