@@ -21,8 +21,12 @@ final class DialPlan {
 
   static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** A dial without answer is given up after this time, whatever the transport does. */
-  static final long DIAL_TIMEOUT_MILLIS = 10_000;
+  /**
+   * A dial without answer is given up after this time, whatever the transport does. It is longer
+   * than the transport takes for connecting and the handshake: a dial that is given up and succeeds
+   * all the same is closed here, after the peer has put it in the place of the link that it had.
+   */
+  static final long DIAL_TIMEOUT_MILLIS = 25_000;
 
   /** Doubling stops here; the maximum is reached long before. */
   private static final int MAX_EXPONENT = 20;

@@ -216,9 +216,18 @@ class LinkCoreTest {
   void aDialThatIsNeverAnsweredIsGivenUp() {
     LinkCore core = core(1, 6);
     step(core, 0, new LinkInput.Want(id(2), THERE));
-    assertThat(step(core, 10 * SECOND, new LinkInput.Timer())).contains("close 2");
-    assertThat(step(core, 12 * SECOND, new LinkInput.Timer())).containsExactly("dial 4 " + THERE);
-    assertThat(step(core, 12 * SECOND, new LinkInput.Dialed(2, id(2)))).containsExactly("close 2");
+    assertThat(step(core, 25 * SECOND, new LinkInput.Timer())).contains("close 2");
+    assertThat(step(core, 27 * SECOND, new LinkInput.Timer())).containsExactly("dial 4 " + THERE);
+    assertThat(step(core, 27 * SECOND, new LinkInput.Dialed(2, id(2)))).containsExactly("close 2");
+  }
+
+  /** The transport allows 5 s for connecting and 15 s for the handshake. */
+  @Test
+  void aSlowHandshakeIsWaitedFor() {
+    LinkCore core = core(1, 6);
+    step(core, 0, new LinkInput.Want(id(2), THERE));
+    assertThat(step(core, 20 * SECOND, new LinkInput.Timer())).isEmpty();
+    assertThat(step(core, 20 * SECOND, new LinkInput.Dialed(2, id(2)))).containsExactly("up 2");
   }
 
   @Test
