@@ -24,8 +24,8 @@ final class Takeover {
   static final long LOOK_MILLIS = 5_000;
 
   /**
-   * Whom nobody has told of by then may have left, or moved, long ago. After it only the ways to
-   * members stay, whose agents may be down or slow, for as long as the former keys serve.
+   * Until then all stays that the former run has left. After it only the ways to hosts that are
+   * awaited do, whose agents may be down or slow, for as long as the former keys serve.
    */
   static final long PATIENCE_MILLIS = 45_000;
 
@@ -106,8 +106,12 @@ final class Takeover {
     return context.now() < giveUpNanos ? whilePatient(roll) : afterwards(roll);
   }
 
-  /** Who is done with, where those are, and where the others are. An address may be in both. */
+  /**
+   * Of whom gossip tells, and who of those is done with; where the latter are, and where the
+   * others. An address may be in both.
+   */
   private static final class Roll {
+    final TreeSet<NodeId> told = new TreeSet<>();
     final TreeSet<NodeId> heard = new TreeSet<>();
     final TreeSet<InetAddress> done = new TreeSet<>(AddressOrder.BY_OCTETS);
     final TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
@@ -117,6 +121,7 @@ final class Takeover {
     Roll roll = new Roll();
     for (Member member : directory.everybody()) {
       NodeId id = member.id();
+      roll.told.add(id);
       boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
       TreeSet<InetAddress> where = done ? roll.done : roll.awaited;
       where.add(member.address().ip());
@@ -149,11 +154,14 @@ final class Takeover {
     return Settled.only(roll.done);
   }
 
-  /** All but the members that are awaited; of two at one address the one done with counts. */
+  /** All but those who are awaited; of two at one address the one done with counts. */
   private Settled afterwards(Roll roll) {
     for (KnownPeer peer : context.options.former()) {
-      if (peer.id() != null && isGone(peer.id())) {
+      NodeId id = peer.id();
+      if (id != null && isGone(id)) {
         roll.done.add(peer.address().ip());
+      } else if (id != null && !roll.told.contains(id)) {
+        roll.awaited.add(peer.address().ip());
       }
     }
     roll.awaited.removeAll(roll.done);

@@ -146,8 +146,7 @@ class TunnelTest {
   /** Found by the chaos suite, where agents were slow to start: the way went after 45 s. */
   @Test
   void theWayToASilentHostStaysAsLongAsTheFormerKeys_INV_NET_4() {
-    world.grown(3);
-    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
+    heardOutBy2(3);
     SimHost two = world.get(2);
     two.crash();
     world.get(3).crash();
@@ -159,22 +158,23 @@ class TunnelTest {
     assertThat(settled(two)).isEqualTo(Settled.ALL);
   }
 
-  /** Who hears nobody cannot learn that one of them was revoked. */
+  /** Found by the chaos suite, where all agents were stopped and one took a minute longer. */
   @Test
-  void hostsThatNobodyTellsOfAreGivenUpSooner_INV_SEC_3() {
-    world.grown(3);
-    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
+  void soDoesTheWayToHostsThatOnlyTheDiskTellsOf_INV_NET_4() {
+    heardOutBy2(3);
     List.of(1, 2, 3).forEach(host -> world.get(host).crash());
     world.get(2).restart();
 
-    world.run(Takeover.PATIENCE_MILLIS + Takeover.LOOK_MILLIS);
+    world.run(Takeover.FORMER_KEYS_MILLIS - 1_000);
+    assertThat(settled(world.get(2)))
+        .isEqualTo(Settled.allBut(List.of(world.get(1).address.ip(), world.get(3).address.ip())));
+    world.run(2_000);
     assertThat(settled(world.get(2))).isEqualTo(Settled.ALL);
   }
 
   @Test
   void aSilentHostIsNotWaitedForWhereAnotherHasItsAddress_INV_NET_2() {
-    world.grown(4);
-    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
+    heardOutBy2(4);
     SimHost two = world.get(2);
     world.get(4).crash();
     world.joinedAt(5, 1, world.get(4).address);
@@ -195,6 +195,11 @@ class TunnelTest {
     assertThat(Objects.requireNonNull(two.plan).formerKeys()).isTrue();
     world.run(2_000);
     assertThat(Objects.requireNonNull(two.plan).formerKeys()).isFalse();
+  }
+
+  private void heardOutBy2(int hosts) {
+    world.grown(hosts);
+    world.until("2 has heard all of them out", () -> settled(world.get(2)).equals(Settled.ALL));
   }
 
   private static Settled settled(SimHost host) {

@@ -3,10 +3,12 @@ package io.weft.simulator.fleet;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.KnownPeer;
 import io.weft.overlay.agent.LocalEndpoint;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.AddressOrder;
@@ -290,8 +292,8 @@ final class Convergence {
   /**
    * Where those are that this host holds failed, and has not heard to be gone for good. Nobody can
    * tell that their kernels carry nothing any more, so the way to them stays (INV-NET-4). An agent
-   * that started after such a one had failed has none of its records: there the way is what the
-   * former run left, and must go with that run's keys (decision 0027).
+   * that started after such a one had failed has none of its records, or no word of it: there the
+   * way is what the former run left, and must go with that run's keys (decision 0027).
    */
   private SortedSet<InetAddress> silent(FleetHost at, HostCore core) {
     boolean takingOver = fleet.judge().restartedWithin(at, FORMER_KEYS_NANOS);
@@ -302,6 +304,13 @@ final class Convergence {
         silent.add(host.vtep());
       } else if (member.state() == MemberState.FAILED && takingOver) {
         silent.add(member.address().ip());
+      }
+    }
+    for (KnownPeer peer : takingOver ? at.untoldPeers() : List.<KnownPeer>of()) {
+      NodeId id = peer.id();
+      if (id != null
+          && core.registry().host(id).filter(h -> h.state() != HostState.ACTIVE).isEmpty()) {
+        silent.add(peer.address().ip());
       }
     }
     return silent;

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
@@ -302,6 +303,16 @@ final class FleetHost {
           crash(false);
           supervise();
         });
+  }
+
+  /** The peers of its last life of which gossip has told this one nothing. */
+  List<KnownPeer> untoldPeers() {
+    HostCore running = core;
+    List<NodeId> told =
+        running == null ? List.of() : running.members().stream().map(Member::id).toList();
+    return disk.peersAtStart.stream()
+        .filter(p -> p.id() != null && !told.contains(p.id()))
+        .toList();
   }
 
   boolean wasInstalledAnew() {

@@ -2,12 +2,14 @@ package io.weft.simulator.fleet;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.KnownPeer;
 import io.weft.simulator.fleet.FrameWays.Broken;
 import io.weft.simulator.fleet.FrameWays.Way;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * INV-NET-4: frames go on while a host's agent is away, and while it starts again. Whenever a
@@ -21,8 +23,8 @@ final class FrameJudge {
 
   /**
    * An agent that has started again takes over what its former self had told the kernel, and gives
-   * up a little later than this what leads to hosts of which gossip has not told it (decision
-   * 0027).
+   * up a little later than this what leads to hosts of which neither gossip nor its disk tells it
+   * (decision 0027).
    */
   private static final long PATIENCE_NANOS = 40_000_000_000L;
 
@@ -101,7 +103,7 @@ final class FrameJudge {
     }
   }
 
-  /** Whether the other end has started since, or just before, and has long heard nothing of it. */
+  /** Whether the other end has started since, or just before, and does not know where it is. */
   private boolean isGivenUp(Watched watched, long now) {
     Way way = watched.way();
     FleetHost other = watched.stopped() == way.from() ? way.to() : way.from();
@@ -117,8 +119,11 @@ final class FrameJudge {
     HostCore core = host.core();
     return core != null
         && !other.wasInstalledAnew()
-        && core.members().stream()
-            .filter(member -> member.state() != MemberState.LEFT)
-            .anyMatch(m -> m.id().equals(other.identity()) && m.address().equals(other.address()));
+        && Stream.concat(
+                host.untoldPeers().stream(),
+                core.members().stream()
+                    .filter(member -> member.state() != MemberState.LEFT)
+                    .map(member -> new KnownPeer(member.address(), member.id())))
+            .anyMatch(new KnownPeer(other.address(), other.identity())::equals);
   }
 }

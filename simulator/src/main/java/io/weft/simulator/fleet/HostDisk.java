@@ -18,6 +18,10 @@ final class HostDisk {
   Identities.@Nullable Made identity;
   long generation;
   boolean ranBefore;
+
+  /** The peers that the last start has read. */
+  List<KnownPeer> peersAtStart = List.of();
+
   LocalState local = LocalState.NONE;
   HostOptions.@Nullable SavedRegistry registry;
 

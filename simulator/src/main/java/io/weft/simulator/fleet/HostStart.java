@@ -82,6 +82,7 @@ final class HostStart {
    */
   HostCore core(Identities.Made made, EraEngine engine, long life) {
     RandomGenerator random = random("core", life);
+    disk.peersAtStart = disk.peers == null ? List.of() : disk.peers;
     try {
       return new HostCore(
           options(made, engine),
@@ -162,7 +163,7 @@ final class HostStart {
         madeEngine.hasState(),
         disk.ranBefore,
         List.of(),
-        disk.peers == null ? List.of() : disk.peers,
+        disk.peersAtStart,
         disk.registry,
         disk.local,
         "simulated");
