@@ -54,7 +54,7 @@ final class LabChaosTest {
     "addresses, pause+kill, 1",
     "members, rotate+full, 1",
     "watch, roll, 1",
-    "names, replace, 1",
+    "addresses, replace, 1",
     "watch, wipe, 1",
     "traffic, firewall, 1",
     "names, slow:one+powercut:one, 1",

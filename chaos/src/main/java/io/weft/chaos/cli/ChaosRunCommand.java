@@ -176,12 +176,6 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   /** Refuses a nemesis that would have nothing to disturb. */
   private static void fit(Aim aim, Workload clients) {
-    if (aim.nemesis().endsEndpoints() && clients.hasEndpoints()) {
-      throw new ApiException(
-          ErrorKind.USAGE,
-          "with '%s' endpoints end, and '%s' has some: take the workload 'names', 'members' or 'watch'"
-              .formatted(aim.nemesis().name(), clients.name()));
-    }
     if (!aim.nemesis().fits(clients.hasEndpoints())) {
       throw new ApiException(
           ErrorKind.USAGE,

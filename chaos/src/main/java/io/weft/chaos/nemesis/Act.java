@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.Fault;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -26,6 +28,13 @@ public record Act(String f, JsonNode value) {
   /** The same, with one number more. */
   Act with(String key, int number) {
     return new Act(f, ((ObjectNode) value).deepCopy().put(key, number));
+  }
+
+  /** The same, by which the hosts with these identities leave or are removed. */
+  Act parting(Collection<String> nodes) {
+    ObjectNode said = ((ObjectNode) value).deepCopy();
+    nodes.forEach(said.putArray(AddressCalls.PARTING)::add);
+    return new Act(f, said);
   }
 
   static Act on(String f, List<String> hosts) {

@@ -1,5 +1,7 @@
 package io.weft.chaos.nemesis;
 
+import java.util.List;
+
 /** One fault, drawn but not yet in place. */
 public interface Disturbance {
   /** What sort it is, such as "leader": faults of one kind are measured together. */
@@ -13,6 +15,11 @@ public interface Disturbance {
 
   /** Whether a majority of the voters runs on and can be reached, so that writes must go on. */
   boolean leavesMajority();
+
+  /** The hosts that leave or are removed by it, and may come back without their endpoints. */
+  default List<String> parted() {
+    return List.of();
+  }
 
   /** Puts it in place, and returns as soon as it is. */
   void strike();

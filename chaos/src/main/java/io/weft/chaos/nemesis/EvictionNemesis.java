@@ -1,6 +1,8 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Namespace;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
@@ -35,11 +37,6 @@ final class EvictionNemesis implements HostsNemesis {
   }
 
   @Override
-  public boolean endsEndpoints() {
-    return true;
-  }
-
-  @Override
   public Outfit needs() {
     return Outfit.of(Outfit.Part.SHORT_QUARANTINE);
   }
@@ -63,17 +60,22 @@ final class EvictionNemesis implements HostsNemesis {
     cluster
         .client(host)
         .createNetwork(new CreateNetworkRequest(network, subnet, null, null, null, PREFIX, null));
-    return new Eviction(
-        cluster, victims, host, heir, cluster.client(host).attach(request(cluster, host, network)));
+    Namespace place = cluster.newNamespace(host);
+    EndpointView stale = cluster.client(host).attach(request(place, network));
+    return new Eviction(cluster, victims, host, heir, stale, place);
   }
 
-  private static AttachRequest request(LiveCluster cluster, String host, String network) {
-    return new AttachRequest(
-        network, cluster.newNamespace(host).there().toString(), null, null, null, null);
+  private static AttachRequest request(Namespace place, String network) {
+    return new AttachRequest(network, place.there().toString(), null, null, null, null);
   }
 
   private record Eviction(
-      LiveCluster cluster, Victims victims, String host, String heir, EndpointView stale)
+      LiveCluster cluster,
+      Victims victims,
+      String host,
+      String heir,
+      EndpointView stale,
+      Namespace place)
       implements Disturbance {
     @Override
     public String kind() {
@@ -82,7 +84,15 @@ final class EvictionNemesis implements HostsNemesis {
 
     @Override
     public Act act() {
-      return Act.on("evict", List.of(host)).with("heir", heir).with("ip", stale.ip());
+      return Act.on("evict", List.of(host))
+          .with("heir", heir)
+          .with("ip", stale.ip())
+          .parting(List.of(stale.host()));
+    }
+
+    @Override
+    public List<String> parted() {
+      return List.of(host);
     }
 
     @Override
@@ -100,7 +110,7 @@ final class EvictionNemesis implements HostsNemesis {
       cluster.freeze(List.of(host));
       ApiClient agent = cluster.client(heir);
       Insistence.on(host + " is removed", () -> agent.removeNode(stale.host()));
-      AttachRequest request = request(cluster, heir, stale.network());
+      AttachRequest request = request(cluster.newNamespace(heir), stale.network());
       Insistence.on(heir + " is given the block of " + host, () -> agent.attach(request));
     }
 
@@ -121,7 +131,7 @@ final class EvictionNemesis implements HostsNemesis {
     public void awaitMended() {
       Insistence.until(
           "%s gives up %s, which %s has now (INV-IPAM-1)".formatted(host, stale.ip(), heir),
-          () -> shown(host).stream().noneMatch(e -> e.id().equals(stale.id())) && !hasPort());
+          () -> shown(host).stream().noneMatch(e -> e.id().equals(stale.id())) && !hasAddress());
       Reunion.await(cluster, kind());
       ApiClient agent = cluster.client(heir);
       Insistence.on(
@@ -135,9 +145,10 @@ final class EvictionNemesis implements HostsNemesis {
           });
     }
 
-    /** Whatever the agent says; no workload beside this has endpoints. */
-    private boolean hasPort() {
-      return cluster.run(host, "ip -o link show | grep ': wfe'");
+    /** Whatever the agent says. */
+    private boolean hasAddress() {
+      return !new HostNetwork(place.here().toString())
+          .run("all=$(ip -o address show) && [[ $all != *' %s/'* ]]".formatted(stale.ip()));
     }
 
     private List<EndpointView> shown(String observer) {

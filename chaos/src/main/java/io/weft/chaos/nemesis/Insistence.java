@@ -13,7 +13,7 @@ public final class Insistence {
   private Insistence() {}
 
   /** Asks an agent for something until it does not refuse; else as {@link #until}. */
-  static void on(String what, Runnable asking) {
+  public static void on(String what, Runnable asking) {
     until(
         what,
         () -> {

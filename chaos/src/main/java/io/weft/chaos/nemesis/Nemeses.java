@@ -27,6 +27,7 @@ public final class Nemeses {
                   new ShimNemesis(Mischief.REORDER),
                   new ShimNemesis(Mischief.DUPLICATE),
                   new ShimNemesis(Mischief.REPLAY),
+                  new NetemNemesis(),
                   new MtuNemesis(),
                   new RenumberNemesis(),
                   new TableNemesis(KernelTable.SABOTAGE),

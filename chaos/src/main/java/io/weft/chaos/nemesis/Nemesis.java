@@ -18,11 +18,6 @@ public interface Nemesis {
     return false;
   }
 
-  /** Whether endpoints end with what it does, so that no workload may have any. */
-  default boolean endsEndpoints() {
-    return false;
-  }
-
   /** What a cluster must be built with for it. */
   default Outfit needs() {
     return Outfit.PLAIN;
@@ -60,9 +55,9 @@ public interface Nemesis {
     return false;
   }
 
-  /** Whether it has something to disturb, and leaves what it must, where there are endpoints. */
+  /** Whether it has something to disturb where there are endpoints, or none. */
   default boolean fits(boolean endpoints) {
-    return endpoints ? !endsEndpoints() : !needsEndpoints();
+    return endpoints || !needsEndpoints();
   }
 
   /** Whom or how it can strike, such as "leader"; at least one. */

@@ -42,11 +42,6 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
   }
 
   @Override
-  public boolean endsEndpoints() {
-    return true;
-  }
-
-  @Override
   public boolean standsAlone() {
     return true;
   }
@@ -87,7 +82,12 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
 
     @Override
     public Act act() {
-      return Act.on(parting.nemesis, hosts());
+      return Act.on(parting.nemesis, hosts()).parting(nodes.values());
+    }
+
+    @Override
+    public List<String> parted() {
+      return hosts();
     }
 
     @Override

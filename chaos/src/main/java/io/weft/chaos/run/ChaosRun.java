@@ -155,6 +155,7 @@ public final class ChaosRun {
     List<Aim> chosen = nemeses.get(random.nextInt(nemeses.size()));
     try (Workload.Round work = workload.begin(cluster, recorder, number)) {
       disturb(work, number, chosen, random, judged);
+      judged.faults.forEach(fault -> fault.parted().forEach(work::cameBack));
       work.settle();
     }
   }

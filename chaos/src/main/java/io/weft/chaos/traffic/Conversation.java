@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /** Each of some endpoints sends numbered datagrams and a TCP stream to each other one. */
@@ -31,14 +32,14 @@ public final class Conversation implements AutoCloseable {
    *
    * @param mark a text that all they send holds
    * @param clockNanos the history's
-   * @throws ApiException when an endpoint does not have its address
+   * @throws ApiException when no socket can be had
    */
   public void begin(List<Party> parties, String mark, Pace pace, LongSupplier clockNanos) {
     for (Party party : parties) {
       ends.add(
           new Flow.End(
               party.host(),
-              InetAddress.ofLiteral(party.address()),
+              new AtomicReference<>(InetAddress.ofLiteral(party.address())),
               NetworkNamespace.open(party.namespace())));
     }
     for (Flow.End from : ends) {
@@ -76,6 +77,13 @@ public final class Conversation implements AutoCloseable {
           }
         };
     threads.add(Thread.ofPlatform().name("chaos-traffic").daemon().start(loop));
+  }
+
+  /** A host's endpoint has this address from now on, in the same namespace. */
+  public void moved(String host, String address) {
+    ends.stream()
+        .filter(end -> end.host().equals(host))
+        .forEach(end -> end.address().set(InetAddress.ofLiteral(address)));
   }
 
   /** Whether each has reached each other one since this time, by datagram and by stream. */

@@ -17,6 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Both ends of the datagrams and of the TCP stream from one endpoint to another. */
 final class Flow implements Closeable {
@@ -31,9 +32,9 @@ final class Flow implements Closeable {
   private static final int STILL_MILLIS = 15_000;
 
   /** An endpoint. A socket stays in the namespace in which it was made, whoever uses it. */
-  record End(String host, InetAddress address, NetworkNamespace namespace) {
-    InetSocketAddress anyPort() {
-      return new InetSocketAddress(address, 0);
+  record End(String host, AtomicReference<InetAddress> address, NetworkNamespace namespace) {
+    InetSocketAddress port(int number) {
+      return new InetSocketAddress(address.get(), number);
     }
   }
 
@@ -55,8 +56,9 @@ final class Flow implements Closeable {
   void bind() throws IOException {
     out.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
     in.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
-    out.bind(from.anyPort()).configureBlocking(false);
-    in.bind(to.anyPort()).configureBlocking(false);
+    // To no address: an endpoint may get another.
+    out.bind(null).configureBlocking(false);
+    in.bind(null).configureBlocking(false);
   }
 
   /** Takes the datagrams that have come and sends one; never waits. */
@@ -67,7 +69,7 @@ final class Flow implements Closeable {
       }
       Optional<ByteBuffer> next = ledger.next();
       if (next.isPresent()) {
-        out.send(next.get(), in.getLocalAddress());
+        out.send(next.get(), to.port(in.socket().getLocalPort()));
       }
     } catch (IOException e) {
       // No way leads there: it is lost as any other.
@@ -78,13 +80,13 @@ final class Flow implements Closeable {
   void stream(Pace pace) throws InterruptedException {
     try (ServerSocketChannel server = to.namespace().call(ServerSocketChannel::open);
         SocketChannel writer = from.namespace().call(SocketChannel::open)) {
-      server.bind(to.anyPort()).socket().setSoTimeout(CONNECT_MILLIS);
+      server.bind(to.port(0)).socket().setSoTimeout(CONNECT_MILLIS);
       // A block fits, so that the thread which writes it can read it, too.
       writer.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
       writer.setOption(StandardSocketOptions.TCP_NODELAY, true);
       // Nothing of it is sent again once it is closed.
       writer.setOption(StandardSocketOptions.SO_LINGER, 0);
-      writer.bind(from.anyPort()).socket().connect(server.getLocalAddress(), CONNECT_MILLIS);
+      writer.bind(from.port(0)).socket().connect(server.getLocalAddress(), CONNECT_MILLIS);
       try (Socket reader = server.socket().accept()) {
         reader.setSoLinger(true, 0);
         carry(writer.socket().getOutputStream(), reader, pace);

@@ -181,6 +181,12 @@ final class AddressesWorkload implements Workload {
           .put("host", endpoint.host());
     }
 
+    /** Which of its endpoints it must still have is for the checkers to say. */
+    @Override
+    public void cameBack(String host) {
+      live.put(host, new ConcurrentLinkedQueue<>());
+    }
+
     @Override
     public void settle() {
       cluster.hosts().forEach(host -> calls.catchUp(reader, host));

@@ -86,6 +86,11 @@ final class RotationWorkload implements Workload {
           });
     }
 
+    @Override
+    public void cameBack(String host) {
+      traffic.cameBack(host);
+    }
+
     /** Each host once more, and seen to have other keys: doing nothing loses nothing either. */
     @Override
     public void settle() {

@@ -3,7 +3,6 @@ package io.weft.chaos.workload;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
 import io.weft.chaos.nemesis.Insistence;
-import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
@@ -69,14 +68,16 @@ final class RoundNetwork {
         .toList();
   }
 
+  /** Those of them that are the host's own. */
+  List<EndpointView> ownedBy(String host) {
+    String self = cluster.client(host).status().node();
+    return shownBy(host).stream().filter(endpoint -> endpoint.host().equals(self)).toList();
+  }
+
   /** With its endpoints. That is no longer judged, and so not written down. */
   void remove() {
     for (String host : cluster.hosts()) {
-      ApiClient agent = cluster.client(host);
-      String self = agent.status().node();
-      shownBy(host).stream()
-          .filter(endpoint -> endpoint.host().equals(self))
-          .forEach(endpoint -> agent.detach(endpoint.id()));
+      ownedBy(host).forEach(endpoint -> cluster.client(host).detach(endpoint.id()));
     }
     Insistence.until("the network of the round is removed", this::removed);
   }

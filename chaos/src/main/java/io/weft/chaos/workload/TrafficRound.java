@@ -8,6 +8,7 @@ import io.weft.chaos.traffic.Conversation;
 import io.weft.chaos.traffic.Pace;
 import io.weft.chaos.traffic.Talk;
 import io.weft.node.api.ApiException;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.OperationType;
@@ -78,6 +79,18 @@ final class TrafficRound implements Workload.Round {
   @Override
   public OperationType ask(Client client, String host, RandomGenerator random) {
     return new NetworkCalls(cluster).writeNothing(client, host);
+  }
+
+  /** It gets a new endpoint, as a container that is started anew does, unless it has kept its. */
+  @Override
+  public void cameBack(String host) {
+    Insistence.on(
+        host + " has an endpoint again",
+        () -> {
+          EndpointView endpoint =
+              network.ownedBy(host).stream().findFirst().orElseGet(() -> network.attach(host));
+          conversation.moved(host, endpoint.ip());
+        });
   }
 
   @Override

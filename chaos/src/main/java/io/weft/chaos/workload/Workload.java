@@ -54,6 +54,9 @@ public interface Workload {
      */
     OperationType ask(Client client, String host, RandomGenerator random);
 
+    /** Before {@link #settle}: this host had left or was removed, and is a member again. */
+    default void cameBack(String host) {}
+
     /**
      * When nobody asks any more and no fault is in place: reads at every host what is there now,
      * and removes it.

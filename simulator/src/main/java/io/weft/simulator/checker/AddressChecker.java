@@ -35,7 +35,7 @@ public final class AddressChecker implements Checker {
   public Verdict check(List<Operation> history) {
     Judgement judgement = new Judgement();
     Map<String, Operation> open = new TreeMap<>();
-    for (Operation operation : Refusals.without(history)) {
+    for (Operation operation : Partings.asDetaching(Refusals.without(history))) {
       if (operation.type() == OperationType.INVOKE) {
         open.put(operation.process(), operation);
         if (operation.f().equals(AddressCalls.DETACH)) {

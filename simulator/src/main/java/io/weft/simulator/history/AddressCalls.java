@@ -27,5 +27,11 @@ public final class AddressCalls {
    */
   public static final String LEASES = "leases";
 
+  /**
+   * The key, in the value of a nemesis' act, of the hosts that leave or are removed by it: their
+   * endpoints may end from then on.
+   */
+  public static final String PARTING = "parting";
+
   private AddressCalls() {}
 }

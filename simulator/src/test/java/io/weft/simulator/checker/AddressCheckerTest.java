@@ -155,6 +155,43 @@ class AddressCheckerTest {
     assertThat(verdict.outcome()).isEqualTo(Outcome.VALID);
   }
 
+  private void parts(String host) {
+    JsonNode act = json("{'parting':['" + host + "']}");
+    recorder.invoke("nemesis", "wipe", act);
+    recorder.ok("nemesis", "wipe", act);
+  }
+
+  @Test
+  void theEndpointsOfAHostThatPartsAreOwedToNobody() {
+    attach("e1", "10.0.0.1", "c");
+    parts("c");
+    attach("e2", "10.0.0.2", "c");
+    attach("e3", "10.0.0.1", "a");
+    read("b", LEASES, endpoint("e3", "10.0.0.1", "a"));
+    shows("b", "'e3'");
+
+    assertThat(new AddressChecker().check(recorder.history()).violations()).isEmpty();
+    assertThat(new SetFullChecker().check(recorder.history()).violations()).isEmpty();
+  }
+
+  @Test
+  void aHostThatPartsExcusesNoOthersLossINVSYN1() {
+    attach("e1", "10.0.0.1", "a");
+    parts("c");
+    read("b", LEASES);
+
+    assertInvalid("INV-SYN-1", "b does not show e1, which was acknowledged, at 10.0.0.1");
+  }
+
+  @Test
+  void anEndpointThatOutlivesItsHostsBlocksIsFoundINVIPAM2() {
+    attach("e1", "10.0.0.1", "c");
+    parts("c");
+    read("b", LEASES, endpoint("e1", "10.0.0.1", "c"));
+
+    assertInvalid("INV-IPAM-2", "b shows e1 at 10.0.0.1, in no block that c holds");
+  }
+
   @Test
   void anAddressOfTwoAtATimeIsFoundINVIPAM1() {
     attach("e1", "10.0.0.1", "a");

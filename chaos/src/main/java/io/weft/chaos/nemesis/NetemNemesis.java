@@ -1,0 +1,110 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.underlay.Netem;
+import io.weft.chaos.underlay.Volley;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** Has the kernel lose, double, delay and reorder what some hosts send (decision 0048). */
+final class NetemNemesis implements HostsNemesis {
+  /** Each mark is in most volleys; that one is in none of so many is no chance. */
+  private static final int VOLLEYS = 20;
+
+  private static final int SLACK_MILLIS = 300;
+
+  @Override
+  public String name() {
+    return "netem";
+  }
+
+  @Override
+  public String description() {
+    return "have the kernel's netem lose, double, delay and reorder the packets of " + ANY;
+  }
+
+  /** Not every kernel has it. */
+  @Override
+  public boolean worksAnywhere() {
+    return false;
+  }
+
+  @Override
+  public Turn turn() {
+    return Turn.WIRES;
+  }
+
+  @Override
+  public Disturbance draw(
+      LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
+    return new BadWire(cluster, victims, hosts, new Netem(random.nextInt(20, 81)));
+  }
+
+  private record BadWire(LiveCluster cluster, Victims victims, List<String> hosts, Netem netem)
+      implements Disturbance {
+    @Override
+    public String kind() {
+      return "netem-" + victims.word();
+    }
+
+    @Override
+    public Act act() {
+      return Act.on("netem", hosts).with("millis", netem.millis()).with("means", "netem");
+    }
+
+    @Override
+    public Act end() {
+      return Act.on("netem-ends", hosts);
+    }
+
+    @Override
+    public boolean leavesMajority() {
+      return true;
+    }
+
+    @Override
+    public void strike() {
+      hosts.forEach(host -> netem.putOn(cluster.network(host)));
+    }
+
+    @Override
+    public void prove() {
+      for (String host : hosts) {
+        Set<Netem.Mark> unseen = EnumSet.allOf(Netem.Mark.class);
+        for (int i = 0; i < VOLLEYS && !unseen.isEmpty(); i++) {
+          unseen.removeAll(marks(host));
+        }
+        if (!unseen.isEmpty()) {
+          throw new ClusterException("'netem' did not take hold at " + host + ": no " + unseen);
+        }
+      }
+    }
+
+    @Override
+    public void lift() {
+      hosts.forEach(host -> Netem.takeOff(cluster.network(host)));
+    }
+
+    /** Only now: other faults leave such marks, too. */
+    @Override
+    public void awaitMended() {
+      for (String host : hosts) {
+        for (int i = 1; !marks(host).isEmpty(); i++) {
+          if (i == VOLLEYS) {
+            throw new ClusterException("'netem' has not ended at " + host);
+          }
+        }
+      }
+    }
+
+    private Set<Netem.Mark> marks(String host) {
+      List<String> all = cluster.hosts();
+      String other = all.get((all.indexOf(host) + 1) % all.size());
+      return netem.marks(
+          Volley.between(cluster, host, other, netem.millis() + SLACK_MILLIS, _ -> false));
+    }
+  }
+}
