@@ -12,14 +12,14 @@ import java.util.TreeSet;
 final class Refusals {
   private Refusals() {}
 
-  /** The history as if they had never been made. */
+  /** The history as if they had never been made. A fault that failed may have struck in part. */
   static List<Operation> without(List<Operation> history) {
     Map<String, Long> open = new TreeMap<>();
     Set<Long> refused = new TreeSet<>();
     for (Operation line : history) {
       if (line.type() == OperationType.INVOKE) {
         open.put(line.process(), line.index());
-      } else if (line.type() == OperationType.FAIL) {
+      } else if (line.type() == OperationType.FAIL && !line.process().equals(Operation.NEMESIS)) {
         refused.add(open.getOrDefault(line.process(), line.index()));
         refused.add(line.index());
       }

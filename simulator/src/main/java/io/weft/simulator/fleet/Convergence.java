@@ -8,7 +8,6 @@ import io.weft.overlay.agent.LocalEndpoint;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.AddressOrder;
@@ -308,8 +307,7 @@ final class Convergence {
     }
     for (KnownPeer peer : takingOver ? at.untoldPeers() : List.<KnownPeer>of()) {
       NodeId id = peer.id();
-      if (id != null
-          && core.registry().host(id).filter(h -> h.state() != HostState.ACTIVE).isEmpty()) {
+      if (id != null && at.holdsActive(id)) {
         silent.add(peer.address().ip());
       }
     }

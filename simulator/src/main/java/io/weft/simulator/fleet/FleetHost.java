@@ -7,6 +7,7 @@ import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.KnownPeer;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -313,6 +314,13 @@ final class FleetHost {
     return disk.peersAtStart.stream()
         .filter(p -> p.id() != null && !told.contains(p.id()))
         .toList();
+  }
+
+  /** Whether its copy of the registry does not say that this host has left or was removed. */
+  boolean holdsActive(NodeId other) {
+    HostCore running = core;
+    return running != null
+        && running.registry().host(other).filter(h -> h.state() != HostState.ACTIVE).isEmpty();
   }
 
   boolean wasInstalledAnew() {

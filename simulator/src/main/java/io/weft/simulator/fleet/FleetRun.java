@@ -31,6 +31,7 @@ public final class FleetRun {
   private final long seed;
   private final Fleet fleet;
   private final Rivals rivals;
+  private final AddressHistory addresses;
   private final Workload workload;
   private final Nemesis nemesis;
   private final Convergence convergence;
@@ -40,7 +41,8 @@ public final class FleetRun {
     this.seed = seed;
     this.fleet = new Fleet(scenario, seed, observer);
     this.rivals = new Rivals(fleet);
-    this.workload = new Workload(fleet, rivals);
+    this.addresses = new AddressHistory(fleet);
+    this.workload = new Workload(fleet, rivals, addresses);
     this.nemesis = new Nemesis(fleet);
     this.convergence = new Convergence(fleet, nemesis.gone());
   }
@@ -79,6 +81,7 @@ public final class FleetRun {
       workload.end();
       converge(Convergence.Extent.ALL, true);
     }
+    addresses.judge();
     keysDrain();
     looking(end);
     if (!fleet.world().halted()) {

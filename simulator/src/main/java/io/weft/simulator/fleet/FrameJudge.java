@@ -119,6 +119,7 @@ final class FrameJudge {
     HostCore core = host.core();
     return core != null
         && !other.wasInstalledAnew()
+        && host.holdsActive(other.identity())
         && Stream.concat(
                 host.untoldPeers().stream(),
                 core.members().stream()

@@ -37,6 +37,7 @@ final class Workload {
 
   private final Fleet fleet;
   private final Rivals rivals;
+  private final AddressHistory addresses;
 
   /** What each piece of work leaves to chance is drawn by itself: one more shifts no other. */
   private final Map<Work, RandomGenerator> draws = new LinkedHashMap<>();
@@ -53,8 +54,9 @@ final class Workload {
   /** What a user waits for. */
   private record Ordered(FleetHost host, long sinceNanos, int triesLeft) {}
 
-  Workload(Fleet fleet, Rivals rivals) {
+  Workload(Fleet fleet, Rivals rivals, AddressHistory addresses) {
     this.fleet = fleet;
+    this.addresses = addresses;
     this.rivals = rivals;
   }
 
@@ -262,11 +264,13 @@ final class Workload {
     String id = fleet.nextEndpointId();
     AttachOrder order =
         new AttachOrder(id, network, "/netns/" + id, "eth0", ip, null, new TreeMap<>());
+    AddressHistory.Call call = addresses.attaching(host);
     host.ask(
         new HostInput.Attach(
             order,
             Fleet.reply(
                 endpoint -> {
+                  call.attached(host.identity(), endpoint.record());
                   served(number);
                   if (ip != null) {
                     moved(host, ip);
@@ -274,6 +278,7 @@ final class Workload {
                   fleet.judge().attached(host, endpoint);
                 },
                 refusal -> {
+                  call.refused(refusal.message());
                   fleet.judge().refused(host, refusal);
                   switch (refusal.kind()) {
                     case NOT_FOUND, NO_QUORUM, FAILED -> retry.run();
@@ -379,12 +384,14 @@ final class Workload {
   private void detach(FleetHost host, LocalEndpoint endpoint) {
     String id = endpoint.record().id();
     fleet.judge().detached(id, true);
+    AddressHistory.Call call = addresses.detaching(id);
     host.ask(
         new HostInput.Detach(
             id,
             Fleet.reply(
-                gone -> {},
+                gone -> call.done(),
                 refusal -> {
+                  call.refused(refusal.message());
                   fleet.judge().detached(id, false);
                   fleet.judge().refused(host, refusal);
                 })));

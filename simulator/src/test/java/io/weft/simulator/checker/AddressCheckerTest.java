@@ -158,7 +158,7 @@ class AddressCheckerTest {
   private void parts(String host) {
     JsonNode act = json("{'parting':['" + host + "']}");
     recorder.invoke("nemesis", "wipe", act);
-    recorder.ok("nemesis", "wipe", act);
+    recorder.fail("nemesis", "wipe", "not proven, and struck all the same");
   }
 
   @Test

@@ -2,6 +2,10 @@ package io.weft.simulator.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.simulator.checker.AddressChecker;
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.SetFullChecker;
+import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import io.weft.simulator.scenario.Expect;
@@ -155,6 +159,15 @@ class FleetRunTest {
     // A disk that takes 100 ms a sync; a call takes two round trips of a few milliseconds else.
     assertThat(answerMillis(held)).isGreaterThan(100);
     assertThat(answerMillis(run(scenario(3, 45_000, users, List.of()), 1))).isLessThan(100);
+  }
+
+  @Test
+  void whatUsersWereToldOfEndpointsIsAHistoryForTheChaosSuitesCheckers() {
+    RunResult result = run(scenario(3, List.of()), 1);
+    for (Checker checker : List.of(new AddressChecker(), new SetFullChecker())) {
+      assertThat(checker.check(result.history()).outcome()).isEqualTo(Verdict.Outcome.VALID);
+    }
+    assertThat(SetFullChecker.fates(result.history())).isNotEmpty();
   }
 
   /** How long users waited for an answer, on average. */
