@@ -29,9 +29,6 @@ public final class LinkCore {
   /** How long a surplus link stays open for what is still on its way. */
   static final long DUPLICATE_LINGER_MILLIS = 1_000;
 
-  /** Two links that come up within this time, one of each side's, were dialled at once. */
-  static final long CROSSING_MILLIS = 10_000;
-
   /** A link that lived this long was good: the next backoff begins short. */
   static final long STABLE_LINK_MILLIS = 10_000;
 
@@ -192,7 +189,7 @@ public final class LinkCore {
     boolean lowerDials = self.compareTo(peer) < 0;
     peers.put(link.id(), peer);
     if (old != null
-        && now - old.sinceNanos() < CROSSING_MILLIS * DialPlan.NANOS_PER_MILLI
+        && now - old.sinceNanos() < DialPlan.DIAL_TIMEOUT_MILLIS * DialPlan.NANOS_PER_MILLI
         && old.dialledByUs() != link.dialledByUs()
         && old.dialledByUs() == lowerDials) {
       retire(now, link.id());

@@ -221,6 +221,16 @@ class LinkCoreTest {
     assertThat(step(core, 27 * SECOND, new LinkInput.Dialed(2, id(2)))).containsExactly("close 2");
   }
 
+  /** Else one end would keep the first and the other the second, and both would be closed. */
+  @Test
+  void aDialThatCrossedTheLowerOnesLosesHoweverLongItTook() {
+    LinkCore high = core(2, 6);
+    step(high, 0, new LinkInput.Want(id(1), THERE));
+    assertThat(step(high, 0, new LinkInput.Accepted(7, id(1), THERE))).containsExactly("up 7");
+    assertThat(step(high, 20 * SECOND, new LinkInput.Dialed(2, id(1)))).isEmpty();
+    assertThat(high.linkOf(id(1))).isEqualTo(7);
+  }
+
   /** The transport allows 5 s for connecting and 15 s for the handshake. */
   @Test
   void aSlowHandshakeIsWaitedFor() {
