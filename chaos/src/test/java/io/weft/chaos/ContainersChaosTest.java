@@ -75,7 +75,7 @@ final class ContainersChaosTest {
   @ParameterizedTest
   @CsvSource({
     "names, partition+loss, 1",
-    "names, kill+bitrot, 1",
+    "addresses, kill+bitrot, 1",
     "names, 'replace,wipe', 1",
     "traffic, renumber, 1",
     "traffic, 'sabotage,pause', 1"

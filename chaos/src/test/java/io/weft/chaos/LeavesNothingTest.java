@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A run in a lab ends in the midst of a round, with endpoints talking and an agent frozen: no
- * process, namespace or folder is left. SIGKILL always; all with {@code -Dweft.leftovers=true}.
+ * process, namespace or folder is left, nor a disk that was stalling. SIGKILL always; all with
+ * {@code -Dweft.leftovers=true}.
  */
 @Tag("chaos")
 @Tag("netns")
@@ -47,14 +48,20 @@ final class LeavesNothingTest {
   }
 
   static List<String> endings() {
-    return Boolean.getBoolean("weft.leftovers") ? List.of("KILL", "INT", "stuck") : List.of("KILL");
+    return Boolean.getBoolean("weft.leftovers")
+        ? List.of("KILL", "INT", "stuck", "stalled")
+        : List.of("KILL");
   }
 
   @ParameterizedTest
   @MethodSource("endings")
   void nothingIsLeftAfter(String ending) throws IOException, InterruptedException {
     boolean stuck = ending.equals("stuck");
-    Process run = start(stuck ? "5s" : "1h");
+    boolean stalled = ending.equals("stalled");
+    if (stalled) {
+      Needs.disks();
+    }
+    Process run = start(stalled ? "slow:all+pause:one" : "pause:one", stuck ? "5s" : "1h");
     String lab = "chaos-" + Long.toString(run.pid(), Character.MAX_RADIX);
     // The run's own bounds end it if it never comes so far.
     while (its.stream().noneMatch(process -> state(process) == 'T')) {
@@ -63,12 +70,13 @@ final class LeavesNothingTest {
       its = run.descendants().toList();
     }
     assertThat(named(lab)).isNotEmpty();
+    assertThat(hasDisks(lab)).isEqualTo(stalled);
 
     // A cut that no nemesis lifts; or a signal to the whole group, as a terminal sends it.
     String blow =
         stuck
             ? "ip -n weft-" + lab + "-wire rule add blackhole"
-            : "kill -" + ending + " -- -" + run.pid();
+            : "kill -" + (stalled ? "KILL" : ending) + " -- -" + run.pid();
     assertThat(new ProcessBuilder("bash", "-c", blow).start().waitFor()).isZero();
     int code = run.waitFor();
 
@@ -76,6 +84,7 @@ final class LeavesNothingTest {
         "all is gone",
         () ->
             named(lab).isEmpty()
+                && !hasDisks(lab)
                 && its.stream().allMatch(process -> "XZ".indexOf(state(process)) >= 0));
     if (stuck) {
       assertThat(code).as(log()).isEqualTo(1);
@@ -84,7 +93,7 @@ final class LeavesNothingTest {
     }
   }
 
-  private Process start(String hold) throws IOException {
+  private Process start(String nemesis, String hold) throws IOException {
     // Who was started in the background has inherited that SIGINT is ignored.
     List<String> command =
         new ArrayList<>(
@@ -104,7 +113,7 @@ final class LeavesNothingTest {
             "chaos",
             "run",
             "--workload=traffic",
-            "--nemesis=pause:one",
+            "--nemesis=" + nemesis,
             "--rate=5",
             "--hold=" + hold,
             "--dir=" + directory.resolve("run")));
@@ -129,6 +138,21 @@ final class LeavesNothingTest {
     } catch (IOException e) {
       return 'X';
     }
+  }
+
+  /** Whether a loop device has a file of the lab's behind it: so it has while that is mounted. */
+  private static boolean hasDisks(String lab) {
+    for (File device :
+        Objects.requireNonNullElse(new File("/sys/block").listFiles(), new File[0])) {
+      try {
+        if (Files.readString(device.toPath().resolve("loop/backing_file")).contains(lab + "/")) {
+          return true;
+        }
+      } catch (IOException e) {
+        // It is no loop device, or is free.
+      }
+    }
+    return false;
   }
 
   /** A lab's folder and namespaces. */

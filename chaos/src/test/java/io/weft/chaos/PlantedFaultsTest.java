@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -109,6 +110,15 @@ final class PlantedFaultsTest {
             "INV-SEC-3"),
         new Plant(
             "guard",
+            Mutant.of(
+                "the kernel driver's guard has no rules",
+                new DoesNothing("io.weft.vxlan.driver.GuardTable", "fill")),
+            "rotation",
+            "policies:all",
+            "--rounds 3 --rate 5 --hold 1s",
+            "INV-SEC-1"),
+        new Plant(
+            "bypass",
             Mutant.of(
                 "nothing keeps frames from going round the encryptor",
                 USER_DRIVER,
@@ -228,7 +238,8 @@ final class PlantedFaultsTest {
   /** With the classes in the directory's "planted", if there are any. */
   private static Outcome run(Plant plant, Path directory, int seed)
       throws IOException, InterruptedException {
-    if (Nemeses.needs(plant.nemesis()).parts().contains(Outfit.Part.DISKS)) {
+    Set<Outfit.Part> needed = Nemeses.needs(plant.nemesis()).parts();
+    if (needed.contains(Outfit.Part.DISKS)) {
       Needs.disks();
     }
     Path log = directory.resolve("run-" + seed + ".log");
@@ -252,6 +263,9 @@ final class PlantedFaultsTest {
                 "--seed=" + seed,
                 "--dir=" + directory.resolve("run-" + seed)));
     command.addAll(List.of(plant.options().split(" ", -1)));
+    if (needed.contains(Outfit.Part.KERNEL_DRIVER) && System.getenv("WEFT_UML_KERNEL") != null) {
+      command.addFirst("../testing/uml/run");
+    }
     Process run =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {

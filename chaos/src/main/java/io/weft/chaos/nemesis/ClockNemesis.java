@@ -12,26 +12,27 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Sets wall clocks wrong, once or again and again. */
-final class ClockNemesis implements HostsNemesis {
+/**
+ * Sets wall clocks wrong.
+ *
+ * @param strobes to and fro some times first
+ */
+record ClockNemesis(boolean strobes) implements HostsNemesis {
   private static final int LEAST_SECONDS = 5;
   private static final int MOST_SECONDS = 120;
   private static final int STROBES = 4;
-
-  /** An agent sees another time within this. */
-  private static final int SEEN_MILLIS = 1_200;
 
   private static final int TOLERANCE_SECONDS = 3;
   private static final String MARK = "chaos-clock";
 
   @Override
   public String name() {
-    return "clock";
+    return strobes ? "strobe" : "clock";
   }
 
   @Override
   public String description() {
-    return "wall clocks of " + ANY + " jump by 5 to 120 seconds, once or to and fro";
+    return "wall clocks of " + ANY + " jump by 5 to 120 seconds" + (strobes ? ", to and fro" : "");
   }
 
   @Override
@@ -44,7 +45,7 @@ final class ClockNemesis implements HostsNemesis {
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
     long seconds = random.nextInt(LEAST_SECONDS, MOST_SECONDS + 1);
     long by = random.nextBoolean() ? seconds : -seconds;
-    return new Jump(cluster, victims, hosts, by, random.nextBoolean());
+    return new Jump(cluster, victims, hosts, by, strobes);
   }
 
   private record Jump(
@@ -52,12 +53,12 @@ final class ClockNemesis implements HostsNemesis {
       implements Disturbance {
     @Override
     public String kind() {
-      return "clock-" + victims.word();
+      return (strobes ? "strobe-" : "clock-") + victims.word();
     }
 
     @Override
     public Act act() {
-      return Act.on("clock-wrong", hosts);
+      return Act.on("clock-wrong", hosts).with("seconds", (int) seconds);
     }
 
     @Override
@@ -74,17 +75,22 @@ final class ClockNemesis implements HostsNemesis {
     @Override
     public void strike() {
       for (int i = 0; strobes && i < STROBES; i++) {
-        set(i % 2 == 0 ? seconds : -seconds);
-        Pause.millis(SEEN_MILLIS);
+        long by = i % 2 == 0 ? seconds : -seconds;
+        set(by);
+        prove(by);
       }
       set(seconds);
     }
 
-    /** A dead or frozen agent shows no time; it has this one when it goes on. */
     @Override
     public void prove() {
+      prove(seconds);
+    }
+
+    /** A dead or frozen agent shows no time; it has this one when it goes on. */
+    private void prove(long off) {
       try {
-        expect(seconds, cluster.in(hosts, Set.of(LiveCluster.State.RUNNING)));
+        expect(off, cluster.in(hosts, Set.of(LiveCluster.State.RUNNING)));
       } catch (StuckException e) {
         throw new ApiException(ErrorKind.REFUSED, "the fault did not hold: " + e.getMessage(), e);
       }

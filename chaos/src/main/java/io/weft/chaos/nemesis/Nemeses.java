@@ -44,7 +44,8 @@ public final class Nemeses {
                   new ReplaceNemesis(ReplaceNemesis.Parting.LEAVE),
                   new ReplaceNemesis(ReplaceNemesis.Parting.WIPE),
                   new EvictionNemesis(),
-                  new ClockNemesis(),
+                  new ClockNemesis(false),
+                  new ClockNemesis(true),
                   new None()))
           .toList();
 

@@ -88,11 +88,11 @@ final class NetemNemesis implements HostsNemesis {
       hosts.forEach(host -> Netem.takeOff(cluster.network(host)));
     }
 
-    /** Only now: other faults leave such marks, too. */
+    /** Only now: other faults leave such marks, too. A delay may be this machine's own. */
     @Override
     public void awaitMended() {
       for (String host : hosts) {
-        for (int i = 1; !marks(host).isEmpty(); i++) {
+        for (int i = 1; !Set.of(Netem.Mark.DELAY).containsAll(marks(host)); i++) {
           if (i == VOLLEYS) {
             throw new ClusterException("'netem' has not ended at " + host);
           }

@@ -198,6 +198,7 @@ final class PartitionNemesis implements Nemesis {
         cut.lift();
         Pause.millis(random.nextInt(LEAST_MILLIS, MOST_MILLIS));
         cut.strike();
+        cut.prove();
         Pause.millis(random.nextInt(LEAST_MILLIS, MOST_MILLIS));
       }
       cut.lift();

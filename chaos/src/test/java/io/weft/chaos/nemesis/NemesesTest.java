@@ -37,6 +37,7 @@ final class NemesesTest {
   @ValueSource(
       strings = {
         "clock",
+        "strobe",
         "powercut",
         "slow",
         "evict",
