@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,17 +158,21 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** What answers HEAD has a length and no body: the codec leaves it out. */
   private void send(
       ChannelHandlerContext ctx, boolean keepAlive, DefaultFullHttpResponse response) {
-    ctx.channel()
-        .eventLoop()
-        .execute(
-            () -> {
-              busy = false;
-              ChannelPromise sent = ctx.newPromise();
-              if (!keepAlive) {
-                sent.addListener(ChannelFutureListener.CLOSE);
-              }
-              ctx.writeAndFlush(response, sent);
-            });
+    try {
+      ctx.channel().eventLoop().execute(() -> write(ctx, keepAlive, response));
+    } catch (RejectedExecutionException e) {
+      // The agent is ending, and has hung up already.
+    }
+  }
+
+  private void write(
+      ChannelHandlerContext ctx, boolean keepAlive, DefaultFullHttpResponse response) {
+    busy = false;
+    ChannelPromise sent = ctx.newPromise();
+    if (!keepAlive) {
+      sent.addListener(ChannelFutureListener.CLOSE);
+    }
+    ctx.writeAndFlush(response, sent);
   }
 
   @Override

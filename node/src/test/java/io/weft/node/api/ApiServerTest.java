@@ -12,6 +12,8 @@ import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.testing.ListedAgent;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -95,6 +97,37 @@ final class ApiServerTest {
     assertThat(client.createToken(new TokenRequest(5000, 3)).uses()).isEqualTo(3);
     assertThat(client.leave(new LeaveRequest(true)).purged()).isTrue();
     assertThat(agent.hasLeft()).isTrue();
+  }
+
+  /** It left a stack trace in the log of an agent that was stopped while somebody asked it. */
+  @Test
+  void anAnswerThatComesAfterTheEndIsDroppedQuietly() throws InterruptedException {
+    CompletableFuture<Thread> asked = new CompletableFuture<>();
+    CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    InvocationHandler late =
+        (_, method, arguments) -> {
+          Thread.currentThread().setUncaughtExceptionHandler((_, e) -> thrown.complete(e));
+          asked.complete(Thread.currentThread());
+          ended.join();
+          return method.invoke(agent, arguments);
+        };
+    Class<?>[] service = {AgentService.class};
+    server.close();
+    server =
+        ApiServer.start(
+            socket,
+            (AgentService) Proxy.newProxyInstance(getClass().getClassLoader(), service, late));
+    CompletableFuture<?> answer = CompletableFuture.supplyAsync(client::status);
+    Thread worker = asked.join();
+
+    server.close();
+    ended.complete(true);
+    worker.join();
+
+    assertThat(thrown).isNotDone();
+    assertThatThrownBy(answer::join).hasCauseInstanceOf(ApiException.class);
+    start();
   }
 
   @Test
