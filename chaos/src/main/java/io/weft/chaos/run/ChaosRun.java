@@ -188,16 +188,14 @@ public final class ChaosRun {
     }
   }
 
-  /** Until then a cluster that has just come up, or has lost a voter, stands on fewer. */
+  /**
+   * Until then a cluster that has just come up, or has lost a voter, stands on fewer. All are
+   * asked: one that was taken out may not know it.
+   */
   private boolean hasVoters() {
-    try {
-      return cluster.client(cluster.hosts().getFirst()).voters().voters().stream()
-              .filter(VoterView::reachable)
-              .count()
-          >= voters();
-    } catch (ApiException e) {
-      return false; // not now
-    }
+    return cluster.hosts().stream()
+        .map(host -> cluster.client(host).voters().voters())
+        .allMatch(known -> known.stream().filter(VoterView::reachable).count() >= voters());
   }
 
   private void disturb(

@@ -70,6 +70,18 @@ final class Voters {
     };
   }
 
+  /**
+   * Whether the engine here takes itself for a voter and hears no leader, though one is linked and
+   * the registry has gone on.
+   */
+  boolean isPassedOver() {
+    return engineServes()
+        && !engineFollows()
+        && mirror.index() > status.commitIndex()
+        && voterHosts().entrySet().stream()
+            .anyMatch(e -> e.getValue().registryRole().equals("leader") && links.isUp(e.getKey()));
+  }
+
   boolean leads() {
     return status.role() == EngineStatus.Role.LEADER;
   }

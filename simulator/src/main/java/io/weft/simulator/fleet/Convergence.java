@@ -178,6 +178,9 @@ final class Convergence {
         missing.add(
             "INV-MEM-5", host, votes ? "votes, and should not" : "should vote, and does not");
       }
+      if (role == EngineStatus.Role.LEADER) {
+        counted(host, running.engine().voterIds(), core, missing);
+      }
       String hash = truth.hashAt(running.registryIndex());
       if (running.registryIndex() < needed) {
         missing.add(
@@ -191,6 +194,18 @@ final class Convergence {
     }
     if (!led && !core.isEmpty()) {
       missing.add("INV-MEM-5", core.getFirst(), "the registry has no leader");
+    }
+  }
+
+  /** One that was taken out while it was away may still take itself for a voter. */
+  private void counted(
+      FleetHost leader, List<NodeId> voters, List<FleetHost> core, Findings missing) {
+    List<NodeId> wanted = fleet.judge().truth().view().wantedVoters();
+    for (FleetHost host : core) {
+      if (wanted.contains(host.identity()) && !voters.contains(host.identity())) {
+        missing.add(
+            "INV-MEM-5", host, "should vote, and host " + leader.number + " leads without it");
+      }
     }
   }
 

@@ -155,6 +155,9 @@ class RegressionsTest {
    *   <li>restart-beside-a-silent-host: found by the chaos suite: an agent that had started took
    *       the way to a host whose agent was down away after 45 s (INV-NET-4). And the judge's
    *       fault: it did not know that this way now stays (seed 343387414584, INV-NET-2).
+   *   <li>removed-and-wanted-again: found by the chaos suite: a voter that was removed while it was
+   *       frozen was wanted again before it had looked; it took itself for a voter for ever after,
+   *       and the others had two (INV-MEM-5).
    *   <li>restart-alone: the same where all other agents are down (INV-NET-4).
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
@@ -199,6 +202,7 @@ class RegressionsTest {
         "seed-630982457232",
         "restart-beside-a-silent-host",
         "restart-alone",
+        "removed-and-wanted-again",
         "disk-lost-in-a-long-partition",
         "wrong-clock-then-leads",
         "voters-restart-with-clocks-set-forward",

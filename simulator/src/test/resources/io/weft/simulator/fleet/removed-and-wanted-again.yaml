@@ -1,0 +1,12 @@
+name: removed-and-wanted-again
+seed: 1
+duration: 70s
+hosts: 3
+workload:
+  - {at: 5s, createNetwork: {name: blue, subnet: 10.32.0.0/20}}
+  - {at: 31s, removeHost: {host: 2}}
+faults:
+  - {at: 20s, for: 35200ms, pause: {hosts: [2]}}
+expect:
+  convergedWithin: 1m
+  invariants: all
