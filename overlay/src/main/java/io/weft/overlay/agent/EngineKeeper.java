@@ -27,9 +27,6 @@ final class EngineKeeper {
   /** No leader was heard of for so long: perhaps this voter is one no more. */
   static final long LOST_MILLIS = 20_000;
 
-  /** A leader that is linked, and has said nothing to this voter for so long, counts it out. */
-  static final long PASSED_OVER_MILLIS = 10_000;
-
   /** A voter that nobody lets go asks ever more rarely, down to once in 32 s and what it takes. */
   static final int MAX_DOUBLINGS = 4;
 
@@ -40,6 +37,7 @@ final class EngineKeeper {
   private final Registrar registrar;
   private final VoterDesk desk;
   private final Authority authority;
+  private final PassedOver passedOver;
   private @Nullable EngineTask running;
   private boolean asked;
   private boolean genesisAsked;
@@ -60,10 +58,6 @@ final class EngineKeeper {
   private long lookNanos;
   private long notBeforeNanos;
   private long ledNanos;
-
-  /** When there last was no sign that the registry goes on without this voter. */
-  private long countedNanos;
-
   private int failedLeaves;
 
   EngineKeeper(
@@ -81,13 +75,14 @@ final class EngineKeeper {
     this.registrar = registrar;
     this.desk = desk;
     this.authority = authority;
+    this.passedOver = new PassedOver(context, voters, mirror, registrar);
   }
 
   void start() {
     lookNanos = context.now();
     notBeforeNanos = context.now();
     ledNanos = context.now();
-    countedNanos = context.now();
+    passedOver.start();
     era = mirror.view().era();
     if (context.options.engineHasState()) {
       restartNext = true;
@@ -150,7 +145,6 @@ final class EngineKeeper {
     if (lookNanos > context.now()) {
       return;
     }
-    boolean stalled = isOver(lookNanos, RETRY_MILLIS);
     lookNanos = context.inMillis(LOOK_MILLIS);
     if (mirror.view().era() > era) {
       if (running == null && notBeforeNanos <= context.now()) {
@@ -161,10 +155,7 @@ final class EngineKeeper {
     if (voters.engineFollows()) {
       ledNanos = context.now();
     }
-    // After a stall of its own it has not looked for long, and has seen nothing either.
-    if (!voters.isPassedOver() || stalled) {
-      countedNanos = context.now();
-    }
+    passedOver.look();
     if (voters.leads()) {
       found();
       desk.choose();
@@ -220,13 +211,10 @@ final class EngineKeeper {
     List<NodeId> actual = voters.status().voterIds();
     boolean stays = wanted.isEmpty() || wanted.contains(context.self);
     // Without a leader for long it may have been taken out while it was away, and know old voters.
-    boolean lost = isOver(ledNanos, LOST_MILLIS);
-    boolean out =
-        voters.status().role() == EngineStatus.Role.JOINING
-            || isOver(countedNanos, PASSED_OVER_MILLIS);
+    boolean lost = ledNanos + LOST_MILLIS * HostContext.NANOS_PER_MILLI <= context.now();
+    boolean out = voters.status().role() == EngineStatus.Role.JOINING || passedOver.isProven();
     if (shouldVote && lost && out) {
-      // It was taken out, and wanted again before it had ended, or had even heard of it: it ends
-      // now, and joins anew.
+      // It was taken out, and wanted again before it had ended: it ends now, and joins anew.
       run(new EngineTask.LeaveVoters(List.copyOf(voters.voterHosts().keySet())));
       return;
     }
@@ -256,10 +244,6 @@ final class EngineKeeper {
     return actual.stream()
         .filter(v -> !view.wantedVoters().contains(v) && !v.equals(context.self))
         .allMatch(v -> active(view, v) && present(v));
-  }
-
-  private boolean isOver(long sinceNanos, long millis) {
-    return sinceNanos + millis * HostContext.NANOS_PER_MILLI <= context.now();
   }
 
   private static boolean active(RegistryView view, NodeId id) {

@@ -70,14 +70,10 @@ final class Voters {
     };
   }
 
-  /**
-   * Whether the engine here takes itself for a voter and hears no leader, though one is linked and
-   * the registry has gone on.
-   */
-  boolean isPassedOver() {
+  /** Whether the engine here takes itself for a voter and hears no leader, though one is linked. */
+  boolean missesLinkedLeader() {
     return engineServes()
         && !engineFollows()
-        && mirror.index() > status.commitIndex()
         && voterHosts().entrySet().stream()
             .anyMatch(e -> e.getValue().registryRole().equals("leader") && links.isUp(e.getKey()));
   }
