@@ -1,9 +1,10 @@
 package io.weft.security.tls;
 
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.weft.security.identity.NodeIdentity;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -12,8 +13,11 @@ import java.security.Provider;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
+import javax.crypto.spec.PBEParameterSpec;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.jsse.provider.BouncyCastleJsseProvider;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class TlsContexts {
   private static final Provider CRYPTO = new BouncyCastleProvider();
   private static final Provider JSSE = new BouncyCastleJsseProvider(false, new TlsCrypto(CRYPTO));
+  private static final int SALT_BYTES = 20;
   private static final String TLS = "TLSv1.3";
   private static final List<String> SUITES =
       List.of("TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256");
@@ -42,11 +47,7 @@ public final class TlsContexts {
 
   /** As the other, with a clock for the certificates' validity. */
   public static SslContext server(NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
-    SslContextBuilder builder =
-        SslContextBuilder.forServer(keys(identity))
-            .clientAuth(ClientAuth.OPTIONAL)
-            .trustManager(trust(identity, peerCheck, clock));
-    return build(builder);
+    return context(keys(identity), trust(identity, peerCheck, clock), false);
   }
 
   /** For a member that dials: shows its certificate, and believes members of its cluster only. */
@@ -56,10 +57,7 @@ public final class TlsContexts {
 
   /** As the other, with a clock for the certificates' validity. */
   public static SslContext client(NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
-    return build(
-        SslContextBuilder.forClient()
-            .keyManager(keys(identity))
-            .trustManager(trust(identity, peerCheck, clock)));
+    return context(keys(identity), trust(identity, peerCheck, clock), true);
   }
 
   /** As {@link #joiner(String, String)}, for a cluster of any name. */
@@ -75,9 +73,10 @@ public final class TlsContexts {
    * @param cluster the name the cluster must have, or null for any
    */
   public static SslContext joiner(String caFingerprint, @Nullable String cluster) {
-    return build(
-        SslContextBuilder.forClient()
-            .trustManager(ClusterTrust.ofJoiner(caFingerprint, cluster, InstantSource.system())));
+    return context(
+        new KeyManager[0],
+        ClusterTrust.ofJoiner(caFingerprint, cluster, InstantSource.system()),
+        true);
   }
 
   private static ClusterTrust trust(
@@ -85,36 +84,43 @@ public final class TlsContexts {
     return ClusterTrust.ofMember(identity.believed(), identity.cluster(), peerCheck, clock);
   }
 
-  private static SslContext build(SslContextBuilder builder) {
+  /** Not by Netty's builder, which first tries the JDK's own TLS out with an RSA key. */
+  private static SslContext context(KeyManager[] keys, ClusterTrust trust, boolean dials) {
     try {
+      SSLContext context = SSLContext.getInstance("TLS", JSSE);
+      context.init(keys, new TrustManager[] {trust}, null);
       return new HybridSslContext(
-          builder
-              .sslProvider(SslProvider.JDK)
-              .sslContextProvider(JSSE)
-              .protocols(TLS)
-              .ciphers(SUITES)
-              // Nodes are known by their ids; a host name in a certificate would say nothing.
-              .endpointIdentificationAlgorithm(null)
-              .build());
-    } catch (SSLException e) {
+          new JdkSslContext(
+              context,
+              dials,
+              SUITES,
+              IdentityCipherSuiteFilter.INSTANCE,
+              (ApplicationProtocolConfig) null,
+              dials ? ClientAuth.NONE : ClientAuth.OPTIONAL,
+              new String[] {TLS},
+              false));
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException("no TLS context can be made from this identity", e);
     }
   }
 
-  private static KeyManagerFactory keys(NodeIdentity identity) {
-    char[] password = {'w', 'e', 'f', 't'}; // The store stays in memory; the format wants one.
+  private static KeyManager[] keys(NodeIdentity identity) {
+    // The store stays in memory. The format wants a password, and would stretch it 10,000 times.
+    char[] password = {'w', 'e', 'f', 't'};
+    PBEParameterSpec once = new PBEParameterSpec(new byte[SALT_BYTES], 1);
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
-      store.setKeyEntry(
+      store.setEntry(
           "node",
-          identity.privateKey(),
-          password,
-          new X509Certificate[] {identity.certificate(), identity.caCertificate()});
+          new KeyStore.PrivateKeyEntry(
+              identity.privateKey(),
+              new X509Certificate[] {identity.certificate(), identity.caCertificate()}),
+          new KeyStore.PasswordProtection(password, "PBEWithHmacSHA256AndAES_256", once));
       // Bouncy Castle's own: with the JDK's, its engines find no suite they can use.
       KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX", JSSE);
       factory.init(store, password);
-      return factory;
+      return factory.getKeyManagers();
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("no TLS keys can be made from this identity", e);
     }
