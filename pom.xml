@@ -79,6 +79,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <!-- Tests run much code a few times each: the optimising compiler would cost more than it gains. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -396,7 +398,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED -Xshare:auto ${test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <environmentVariables>
             <!-- Agents that tests start end before the optimising compiler would pay. -->

@@ -14,6 +14,11 @@
   <name>Weft data plane</name>
   <description>Netlink, VXLAN, ESP and the reconciler.</description>
 
+  <properties>
+    <!-- The ciphers need the optimising compiler, and so does a hot path that allocates nothing. -->
+    <test.jvm>-XX:+UseSerialGC</test.jvm>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

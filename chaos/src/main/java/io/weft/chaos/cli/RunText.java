@@ -43,6 +43,11 @@ final class RunText {
                     .append(": ")
                     .append(v.detail())
                     .append('\n'));
+    Long starved = round.figures() == null ? null : round.figures().get(RoundResult.PROCESSOR_WAIT);
+    if (!round.holds() && starved != null) {
+      text.append(
+          "       a thread of an agent waited %d s for a processor\n".formatted(starved / 1_000));
+    }
     round.gaps().forEach(gap -> text.append("       not judged: ").append(gap).append('\n'));
     return text.toString();
   }

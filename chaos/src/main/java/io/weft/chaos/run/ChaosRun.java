@@ -11,19 +11,19 @@ import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.chaos.workload.Acknowledged;
-import io.weft.chaos.workload.FaultSpan;
 import io.weft.chaos.workload.Load;
 import io.weft.chaos.workload.Observers;
-import io.weft.chaos.workload.RoundMark;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import io.weft.simulator.history.RoundMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -296,6 +296,7 @@ public final class ChaosRun {
     private final List<String> gaps = new ArrayList<>();
     private final SortedMap<String, RoundResult.Said> verdicts = new TreeMap<>();
     private final SortedMap<String, Long> figures = new TreeMap<>();
+    private final ProcessorWait before = ProcessorWait.of(cluster);
     private List<Disturbance> faults = List.of();
     private @Nullable Double writelessMillis;
     private int calls;
@@ -304,6 +305,7 @@ public final class ChaosRun {
 
     void judge(List<Operation> history) {
       figures.putAll(workload.figures(history));
+      figures.put(RoundResult.PROCESSOR_WAIT, ProcessorWait.of(cluster).longestMillisSince(before));
       for (Verdict verdict : Judgement.of(workload, history)) {
         verdicts.put(verdict.checker(), new RoundResult.Said(verdict.outcome(), verdict.judged()));
         violations.addAll(verdict.violations());

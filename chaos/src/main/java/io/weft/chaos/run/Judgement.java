@@ -1,11 +1,11 @@
 package io.weft.chaos.run;
 
-import io.weft.chaos.workload.RoundMark;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.RoundMark;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -54,6 +54,9 @@ public record RoundResult(
   /** What is violated when the cluster does not come to a state in time. No history shows that. */
   public static final String LIVENESS = "liveness";
 
+  /** The figure that says for how long, at most, one thread of an agent had no processor. */
+  public static final String PROCESSOR_WAIT = "processorWaitMillis";
+
   /** Copies the lists. */
   public RoundResult {
     violations = List.copyOf(violations);

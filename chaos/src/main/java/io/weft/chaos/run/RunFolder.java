@@ -2,13 +2,13 @@ package io.weft.chaos.run;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.weft.chaos.workload.RoundMark;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.HistoryCodec;
 import io.weft.simulator.history.MalformedHistoryException;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import io.weft.simulator.history.RoundMark;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

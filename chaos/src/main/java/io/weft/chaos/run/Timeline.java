@@ -1,10 +1,10 @@
 package io.weft.chaos.run;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import io.weft.chaos.traffic.Talk;
-import io.weft.chaos.workload.FaultSpan;
 import io.weft.chaos.workload.Observers;
-import io.weft.chaos.workload.Talked;
+import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.MembersRead;
 import io.weft.simulator.history.Operation;
 import java.util.ArrayList;

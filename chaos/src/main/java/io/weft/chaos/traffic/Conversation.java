@@ -2,6 +2,7 @@ package io.weft.chaos.traffic;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.simulator.checker.traffic.Talk;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.io.UncheckedIOException;

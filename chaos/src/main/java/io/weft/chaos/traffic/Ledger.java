@@ -1,5 +1,6 @@
 package io.weft.chaos.traffic;
 
+import io.weft.simulator.checker.traffic.Talk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

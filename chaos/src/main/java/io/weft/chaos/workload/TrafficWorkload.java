@@ -2,8 +2,12 @@ package io.weft.chaos.workload;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.traffic.Pace;
-import io.weft.chaos.traffic.Talk;
 import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.traffic.CaptureChecker;
+import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.TrafficChecker;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
 import java.util.List;

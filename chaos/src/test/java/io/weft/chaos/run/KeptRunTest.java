@@ -3,11 +3,11 @@ package io.weft.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weft.chaos.workload.RoundMark;
 import io.weft.node.cli.WeftMain;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.MembersRead;
+import io.weft.simulator.history.RoundMark;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

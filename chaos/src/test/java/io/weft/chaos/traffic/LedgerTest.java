@@ -2,6 +2,7 @@ package io.weft.chaos.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.simulator.checker.traffic.Talk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

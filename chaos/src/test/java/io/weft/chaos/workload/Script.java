@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.RoundMark;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -2,7 +2,10 @@ package io.weft.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.chaos.traffic.Talk;
+import io.weft.simulator.checker.traffic.CaptureChecker;
+import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.TrafficChecker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -9,15 +9,12 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.checker.AddressChecker;
-import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.SetFullChecker;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.HistoryRecorder;
-import io.weft.simulator.history.Operation;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Work;
-import java.util.List;
 
 /**
  * What users were told of their endpoints, in the words of the chaos suite's histories, and judged
@@ -87,13 +84,7 @@ final class AddressHistory {
         read(host.spec.name(), core);
       }
     }
-    List<Operation> told = history.history();
-    for (Checker checker : List.of(new AddressChecker(), new SetFullChecker())) {
-      checker
-          .check(told)
-          .violations()
-          .forEach(v -> fleet.judge().violated(v.timeNanos(), v.invariant(), null, v.detail()));
-    }
+    fleet.judge().judgeHistory(new AddressChecker(), new SetFullChecker());
   }
 
   /** Whether endpoints end only when their users say so, and have addresses of IPv4. */

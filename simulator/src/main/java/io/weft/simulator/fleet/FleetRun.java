@@ -32,6 +32,7 @@ public final class FleetRun {
   private final Fleet fleet;
   private final Rivals rivals;
   private final AddressHistory addresses;
+  private final Traffic traffic;
   private final Workload workload;
   private final Nemesis nemesis;
   private final Convergence convergence;
@@ -42,8 +43,9 @@ public final class FleetRun {
     this.fleet = new Fleet(scenario, seed, observer);
     this.rivals = new Rivals(fleet);
     this.addresses = new AddressHistory(fleet);
-    this.workload = new Workload(fleet, rivals, addresses);
     this.nemesis = new Nemesis(fleet);
+    this.traffic = new Traffic(fleet, nemesis);
+    this.workload = new Workload(fleet, rivals, addresses, traffic);
     this.convergence = new Convergence(fleet, nemesis.gone());
   }
 
@@ -86,6 +88,7 @@ public final class FleetRun {
     looking(end);
     if (!fleet.world().halted()) {
       rivals.judge();
+      traffic.judge();
     }
     fleet.judge().over();
     fleet.hosts().forEach(host -> host.crash(false));

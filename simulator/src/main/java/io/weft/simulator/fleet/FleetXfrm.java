@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet;
 
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.esp.ReplayWindow;
 import io.weft.vxlan.testing.ModelXfrm;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class FleetXfrm implements Xfrm {
   private ModelXfrm model = new ModelXfrm();
   private final Map<String, SaSpec> specs = new TreeMap<>();
+
+  /** Of each association what it has sent, or taken; one that is added again begins anew. */
+  private final Map<String, ReplayWindow> sequences = new TreeMap<>();
+
   private List<Policy> policies = List.of();
   private final SaListener listener;
 
@@ -33,6 +38,7 @@ final class FleetXfrm implements Xfrm {
   void clear() {
     model = new ModelXfrm();
     specs.clear();
+    sequences.clear();
     policies = List.of();
   }
 
@@ -57,6 +63,7 @@ final class FleetXfrm implements Xfrm {
   public void removeAssociation(InetAddress destination, int spi) {
     model.removeAssociation(destination, spi);
     specs.remove(key(destination, spi));
+    sequences.remove(key(destination, spi));
   }
 
   @Override
@@ -77,6 +84,24 @@ final class FleetXfrm implements Xfrm {
   /** The association to a destination with this SPI, or null. */
   @Nullable SaSpec association(InetAddress destination, int spi) {
     return specs.get(key(destination, spi));
+  }
+
+  /** The number of the next packet that is sent under an association. */
+  long number(SaSpec sa) {
+    ReplayWindow sent = sequence(sa);
+    long next = sent.highest() + 1;
+    sent.accept(next);
+    return next;
+  }
+
+  /** Whether a packet of this number is taken under an association: RFC 4303, section 3.4.3. */
+  boolean takes(SaSpec sa, long number) {
+    return sequence(sa).accept(number);
+  }
+
+  private ReplayWindow sequence(SaSpec sa) {
+    return sequences.computeIfAbsent(
+        key(sa.destination(), sa.keys().spi()), _ -> new ReplayWindow());
   }
 
   /** All that is there. */

@@ -109,8 +109,7 @@ final class FrameWays {
   }
 
   private PacketWalk.End end(Way way) {
-    InetAddress ip = way.receiver().order().addresses().getFirst().address();
-    return walk.walk(way.from(), way.sender(), ip, HostKernel.mac(way.receiver()));
+    return walk.walk(way.from(), way.sender(), way.receiver());
   }
 
   /** Whether both ends are there, and there is a path for what is sent. */
@@ -121,6 +120,11 @@ final class FrameWays {
   }
 
   private boolean isThere(FleetHost host, InetAddress address, HostKernel.Port port) {
+    return host.address().ip().equals(address) && isThere(host, port);
+  }
+
+  /** Whether an endpoint is still owed its frames, wherever its host is now. */
+  boolean isThere(FleetHost host, HostKernel.Port port) {
     String id = port.endpointId();
     return !leaving.contains(id)
         && host.disk().local.endpoints().stream()
@@ -128,7 +132,6 @@ final class FrameWays {
         && isMember(host)
         && !host.machineOff()
         && !host.hasLeft()
-        && host.address().ip().equals(address)
         && port.equals(host.kernel().ports().get(id));
   }
 

@@ -11,6 +11,8 @@ import io.weft.overlay.agent.Refusal;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.history.Operation;
 import io.weft.simulator.scenario.Marks;
 import io.weft.vxlan.desired.DesiredState;
 import java.io.UncheckedIOException;
@@ -75,6 +77,10 @@ final class Judge {
     return truth;
   }
 
+  FrameWays ways() {
+    return ways;
+  }
+
   Measures measures() {
     return measures;
   }
@@ -118,6 +124,17 @@ final class Judge {
     violations.add(new Violation(invariant, atNanos, text));
     fleet.observer().event(fleet.world().nowNanos(), "violation", number, invariant + " " + detail);
     fleet.world().halt();
+  }
+
+  /** Has checkers of the chaos suite judge the history so far. */
+  void judgeHistory(Checker... checkers) {
+    List<Operation> told = fleet.history().history();
+    for (Checker checker : checkers) {
+      checker
+          .check(told)
+          .violations()
+          .forEach(v -> violated(v.timeNanos(), v.invariant(), null, v.detail()));
+    }
   }
 
   void thrown(FleetHost host, Throwable error) {

@@ -31,6 +31,7 @@ final class Nemesis {
   private final RandomGenerator random;
   private final List<Runnable> undo = new ArrayList<>();
   private final SortedSet<Integer> gone = new TreeSet<>();
+  private int struck;
   private boolean over;
 
   Nemesis(Fleet fleet) {
@@ -42,6 +43,11 @@ final class Nemesis {
   /** The hosts that shall not come back. */
   SortedSet<Integer> gone() {
     return gone;
+  }
+
+  /** Whether all faults have ended. */
+  boolean isOver() {
+    return over;
   }
 
   void schedule(FaultSpec fault) {
@@ -68,7 +74,12 @@ final class Nemesis {
     fleet.observer().fault(at, until, fault.kind().key(), FaultText.of(fault));
     fleet.world().trace().add(fault.kind().key());
     strike(fault);
-    fleet.history().fault(fault.kind().key(), FaultText.of(fault));
+    FaultLines lines = FaultLines.struck(fleet, fault, ++struck);
+    if (lines.lasts()) {
+      lift(fault, lines::lifted);
+    } else {
+      lines.lifted();
+    }
   }
 
   /** With whoever leads the registry now in the leader's place; null when nobody does. */

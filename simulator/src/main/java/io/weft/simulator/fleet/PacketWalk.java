@@ -29,8 +29,13 @@ final class PacketWalk {
    * It came to this endpoint.
    *
    * @param flooded no forwarding entry was there for it: it went to all hosts
+   * @param packet what carried it
    */
-  record Delivered(String endpointId, boolean flooded) implements End {}
+  record Delivered(String endpointId, boolean flooded, Packet packet) implements End {}
+
+  /** What a host has put on the wire for a frame. */
+  record Packet(
+      FleetHost from, FleetHost to, InetAddress source, SaSpec sa, int vni, MacAddress mac) {}
 
   /** It got lost, and where. */
   record Lost(String where) implements End {}
@@ -44,7 +49,13 @@ final class PacketWalk {
     this.fleet = fleet;
   }
 
-  /** A full-sized frame from an endpoint of one host to the station that has this address. */
+  /** A full-sized frame from an endpoint of one host to another endpoint. */
+  End walk(FleetHost from, HostKernel.Port sender, HostKernel.Port receiver) {
+    InetAddress ip = receiver.order().addresses().getFirst().address();
+    return walk(from, sender, ip, HostKernel.mac(receiver));
+  }
+
+  /** The same, to the station that has this address. */
   End walk(FleetHost from, HostKernel.Port sender, InetAddress ip, MacAddress mac) {
     HostKernel kernel = from.kernel();
     LinkState port = kernel.link(DeviceNames.port(sender.endpointId()));
@@ -84,7 +95,7 @@ final class PacketWalk {
     for (InetAddress vtep : targets) {
       End end = underlay(from, vtep, vni, mac, device.mtu());
       if (end instanceof Delivered there) {
-        return new Delivered(there.endpointId(), flooded);
+        return new Delivered(there.endpointId(), flooded, there.packet());
       }
       if (!(end instanceof Lost there)) {
         return end;
@@ -144,7 +155,7 @@ final class PacketWalk {
     if (!fleet.fabric().udpPasses(from.number, to.number)) {
       return new Lost(way + "the path is cut");
     }
-    return arrive(from, to, source, sa, vni, mac);
+    return arrive(new Packet(from, to, source, sa, vni, mac));
   }
 
   private @Nullable FleetHost at(InetAddress vtep) {
@@ -156,15 +167,18 @@ final class PacketWalk {
     return null;
   }
 
-  private static End arrive(
-      FleetHost from, FleetHost to, InetAddress source, SaSpec sa, int vni, MacAddress mac) {
-    HostKernel kernel = to.kernel();
-    String where = "host " + to.number + " from host " + from.number + ": ";
+  /** What the receiving kernel makes of a packet, whoever has sent it, but for its sequence. */
+  static End arrive(Packet packet) {
+    HostKernel kernel = packet.to().kernel();
+    SaSpec sa = packet.sa();
+    int vni = packet.vni();
+    MacAddress mac = packet.mac();
+    String where = "host " + packet.to().number + " from host " + packet.from().number + ": ";
     SaSpec inbound = kernel.xfrm().association(kernel.local(), sa.keys().spi());
     if (inbound == null || !inbound.keys().equals(sa.keys())) {
       return new Lost(where + "no association for " + sa.keys());
     }
-    if (!(kernel.rule(Direction.IN, source, kernel.local()) instanceof Policy.Protect)) {
+    if (!(kernel.rule(Direction.IN, packet.source(), kernel.local()) instanceof Policy.Protect)) {
       return new Lost(where + "the policy blocks what was decrypted");
     }
     LinkState vxlan = kernel.link(DeviceNames.vxlan(vni));
@@ -175,7 +189,7 @@ final class PacketWalk {
     for (HostKernel.Port port : kernel.ports().values()) {
       LinkState link = kernel.link(DeviceNames.port(port.endpointId()));
       if (bridge.equals(link.master()) && link.up() && HostKernel.mac(port).equals(mac)) {
-        return new Delivered(port.endpointId(), false);
+        return new Delivered(port.endpointId(), false, packet);
       }
     }
     return new Lost(where + "no port has the station " + mac);

@@ -38,6 +38,7 @@ final class Workload {
   private final Fleet fleet;
   private final Rivals rivals;
   private final AddressHistory addresses;
+  private final Traffic traffic;
 
   /** What each piece of work leaves to chance is drawn by itself: one more shifts no other. */
   private final Map<Work, RandomGenerator> draws = new LinkedHashMap<>();
@@ -54,7 +55,8 @@ final class Workload {
   /** What a user waits for. */
   private record Ordered(FleetHost host, long sinceNanos, int triesLeft) {}
 
-  Workload(Fleet fleet, Rivals rivals, AddressHistory addresses) {
+  Workload(Fleet fleet, Rivals rivals, AddressHistory addresses, Traffic traffic) {
+    this.traffic = traffic;
     this.fleet = fleet;
     this.addresses = addresses;
     this.rivals = rivals;
@@ -88,6 +90,7 @@ final class Workload {
       case Work.Churn w -> churn(w);
       case Work.Contend w -> rivals.begin(w);
       case Work.Move w -> move(w);
+      case Work.Traffic w -> traffic.begin(w);
       case Work.RotateGossipKey w -> rotate(w, MAX_TRIES);
       case Work.RotateTunnelKeys _ -> fleet.running().forEach(this::rotateTunnels);
       case Work.RemoveHost w -> removeHost(w, OPERATOR_TRIES);

@@ -1,7 +1,6 @@
 package io.weft.simulator.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -47,9 +46,9 @@ public final class HistoryRecorder {
   }
 
   /** The nemesis has done something. */
-  public void fault(String f, String detail) {
-    invoke(Operation.NEMESIS, f, TextNode.valueOf(detail));
-    ok(Operation.NEMESIS, f, null);
+  public void fault(String f, JsonNode value) {
+    invoke(Operation.NEMESIS, f, value);
+    ok(Operation.NEMESIS, f, value);
   }
 
   /** The time that a line would be stamped with now, in nanoseconds. */

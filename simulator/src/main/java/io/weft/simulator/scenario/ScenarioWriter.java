@@ -198,6 +198,7 @@ final class ScenarioWriter {
                       ? "hosts: " + w.hosts() + ", "
                       : w.count() == 0 ? "" : "count: " + w.count() + ", ",
                   Shape.millis(w.replaceAfterMillis()));
+      case Work.Traffic w -> "{%s, traffic: {network: %s}}".formatted(at, quoted(w.network()));
       case Work.RotateGossipKey _ -> "{%s, rotateGossipKey: {}}".formatted(at);
       case Work.RotateTunnelKeys _ -> "{%s, rotateTunnelKeys: {}}".formatted(at);
       case Work.Attach w ->

@@ -133,6 +133,12 @@ public sealed interface Work {
     }
   }
 
+  /**
+   * An endpoint on each of some hosts sends to each other one until the run ends, and somebody
+   * listens to the wires and sends again what is heard there.
+   */
+  record Traffic(long atMillis, String network) implements Work {}
+
   /** Somebody rotates the gossip key. */
   record RotateGossipKey(long atMillis) implements Work {}
 

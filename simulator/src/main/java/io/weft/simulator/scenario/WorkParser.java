@@ -19,6 +19,7 @@ final class WorkParser {
           "churn",
           "contend",
           "move",
+          "traffic",
           "removeNetwork",
           "removeHost",
           "rotateGossipKey",
@@ -119,6 +120,11 @@ final class WorkParser {
           case "churn" -> churn(fields, body);
           case "contend" -> contend(fields, body);
           case "move" -> move(fields, body);
+          case "traffic" -> {
+            Fields traffic = Fields.open(body, fields.at(kind), problems, List.of("network"));
+            yield new Work.Traffic(
+                fields.required("at", time, 0L), traffic.required("network", known(), "?"));
+          }
           case "removeHost" -> {
             Fields remove = Fields.open(body, fields.at(kind), problems, List.of("host"));
             yield new Work.RemoveHost(

@@ -199,6 +199,7 @@ public final class Shrinker {
                   case Work.Contend _ -> true;
                   case Work.Attach w -> created.contains(w.network());
                   case Work.Churn w -> created.contains(w.network());
+                  case Work.Traffic w -> created.contains(w.network());
                   case Work.Move w -> created.contains(w.network());
                   case Work.RemoveNetwork w -> created.contains(w.name());
                 })

@@ -1,11 +1,15 @@
 package io.weft.simulator.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.weft.simulator.checker.AddressChecker;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.SetFullChecker;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.checker.traffic.CaptureChecker;
+import io.weft.simulator.checker.traffic.TrafficChecker;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import io.weft.simulator.scenario.Expect;
@@ -168,6 +172,32 @@ class FleetRunTest {
       assertThat(checker.check(result.history()).outcome()).isEqualTo(Verdict.Outcome.VALID);
     }
     assertThat(SetFullChecker.fates(result.history())).isNotEmpty();
+  }
+
+  @Test
+  void whatEndpointsSentIsAHistoryForThemTooInWhichOnlyAFaultExplainsLoss() {
+    List<Work> work =
+        List.of(
+            new Work.CreateNetwork(5_000, "blue", "10.32.0.0/16"),
+            new Work.Attach(6_000, "blue", 1, List.of()),
+            new Work.Traffic(12_000, "blue"));
+    // The first to strike is the first to be lifted, which no round of the chaos suite has.
+    List<FaultSpec> faults =
+        List.of(
+            new FaultSpec.Isolate(20_000, 10_000, List.of(3)),
+            new FaultSpec.Pause(25_000, 10_000, List.of(2)));
+    List<Operation> history = run(scenario(3, 60_000, work, faults), 1).history();
+
+    assertThat(FaultSpan.of(history))
+        .extracting(FaultSpan::kind, fault -> fault.untilNanos() / 1_000_000)
+        .containsExactly(tuple("isolate", 30_000L), tuple("pause", 35_000L));
+    assertThat(new TrafficChecker().check(history).outcome()).isEqualTo(Verdict.Outcome.VALID);
+    assertThat(new CaptureChecker().check(history).judged()).isPositive();
+    List<Operation> unexplained =
+        history.stream().filter(line -> !line.process().equals(Operation.NEMESIS)).toList();
+    assertThat(new TrafficChecker().check(unexplained).violations())
+        .hasSize(4)
+        .allMatch(violation -> violation.detail().contains("20 datagrams were lost"));
   }
 
   /** How long users waited for an answer, on average. */

@@ -21,14 +21,18 @@ final class MutantLoader extends ClassLoader {
    * @return 0 when it is none of the first so many
    */
   long firstFound(String scenario, String as, int seeds) throws ReflectiveOperationException {
-    LongFunction<String> trial = trial(scenario);
     for (long seed = 1; seed <= seeds; seed++) {
-      String found = trial.apply(seed);
-      if (!found.isEmpty() && found.contains(as)) {
+      if (finds(scenario, as, seed)) {
         return seed;
       }
     }
     return 0;
+  }
+
+  /** Whether this seed ends in such a violation. */
+  boolean finds(String scenario, String as, long seed) throws ReflectiveOperationException {
+    String found = trial(scenario).apply(seed);
+    return !found.isEmpty() && found.contains(as);
   }
 
   /** Runs seeds in the world of this loader; each answers the first violation, or none. */

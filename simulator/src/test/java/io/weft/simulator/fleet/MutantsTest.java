@@ -95,12 +95,6 @@ class MutantsTest {
             60),
         Arguments.of(
             Mutant.of(
-                "the beginning of a new life's records counts as all of them",
-                new Answers(gossip + "core.Leftovers", "outlastTheHead", 0)),
-            "INV-NET-4",
-            200),
-        Arguments.of(
-            Mutant.of(
                 "links are tried again without backoff",
                 new Answers(gossip + "GossipConfig", "reconnectMinMillis", 1),
                 new Answers(gossip + "GossipConfig", "reconnectMaxMillis", 1)),
@@ -112,14 +106,6 @@ class MutantsTest {
                 new CallEchoes(gossip + "link.DialPlan", "backOff", "nextLong")),
             "whole steps of the backoff",
             20),
-        Arguments.of(
-            Mutant.of(
-                "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
-                    + " up",
-                new StoreIsLost(overlay + "agent.TunnelDesk", "useOutbound", "installed"),
-                new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
-            "while tunnel keys are replaced",
-            60),
         Arguments.of(
             Mutant.of(
                 "the old key of a tunnel is taken for ever",
@@ -134,10 +120,44 @@ class MutantsTest {
             5));
   }
 
+  /** Those that few seeds find, each with one that did. */
+  static Stream<Arguments> rare() {
+    String overlay = "io.weft.overlay.";
+    String gossip = "io.weft.gossip.";
+    return Stream.of(
+        Arguments.of(
+            Mutant.of(
+                "the beginning of a new life's records counts as all of them",
+                new Answers(gossip + "core.Leftovers", "outlastTheHead", 0)),
+            "INV-NET-4",
+            200,
+            46),
+        Arguments.of(
+            Mutant.of(
+                "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
+                    + " up",
+                new StoreIsLost(overlay + "agent.TunnelDesk", "useOutbound", "installed"),
+                new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
+            "while tunnel keys are replaced",
+            60,
+            12));
+  }
+
   /** Else a fault of the product's own would pass for each that is planted. */
   @Test
   void withoutAPlantedFaultTheSameSeedsFindNothing() throws Exception {
     assertThat(new MutantLoader(Mutant.of("none")).firstFound(MutantTrial.RANDOM, "", 20)).isZero();
+  }
+
+  /** No judge of the simulator's own sees it: the chaos suite's checker does. */
+  @Test
+  void aReplayWindowThatTakesAllIsFoundUnderTraffic() throws Exception {
+    Mutant mutant =
+        Mutant.of(
+            "the replay window takes all",
+            new Answers("io.weft.vxlan.esp.ReplayWindow", "fresh", 1));
+    assertThat(new MutantLoader(mutant).firstFound("traffic-through-faults", "delivered again", 1))
+        .isOne();
   }
 
   @ParameterizedTest
@@ -146,5 +166,20 @@ class MutantsTest {
     long found = new MutantLoader(mutant).firstFound(MutantTrial.RANDOM, as, withinSeeds);
     System.out.printf("found by seed %d: %s%n", found, mutant);
     assertThat(found).as("%s, within %d seeds", mutant, withinSeeds).isPositive();
+  }
+
+  /** The product changes, and with it what a seed meets: then all are swept again. */
+  @ParameterizedTest
+  @MethodSource("rare")
+  void aSeedThatHoldsWithoutThePlantedFaultFindsIt(
+      Mutant mutant, String as, int withinSeeds, long foundBefore) throws Exception {
+    MutantLoader loader = new MutantLoader(mutant);
+    long found =
+        loader.finds(MutantTrial.RANDOM, as, foundBefore)
+            ? foundBefore
+            : loader.firstFound(MutantTrial.RANDOM, as, withinSeeds);
+    System.out.printf("found by seed %d: %s%n", found, mutant);
+    assertThat(found).as("%s, within %d seeds", mutant, withinSeeds).isPositive();
+    assertThat(new MutantTrial(MutantTrial.RANDOM).apply(found)).isEmpty();
   }
 }

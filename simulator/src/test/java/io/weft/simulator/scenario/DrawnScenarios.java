@@ -60,6 +60,7 @@ final class DrawnScenarios {
     if (draw.chance(0.8)) {
       work.add(new Work.CreateNetwork(time(duration), "blue", "10.32.0.0/16"));
       work.add(new Work.Attach(time(duration), "blue", draw.whole(1, 9), some()));
+      work.add(new Work.Traffic(time(duration), "blue"));
       work.add(new Work.RemoveNetwork(time(duration), "blue"));
       work.add(new Work.CreateNetwork(time(duration), "red", "10.33.0.0/16", "10.33.7.0/28"));
       work.add(

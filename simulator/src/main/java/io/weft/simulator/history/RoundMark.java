@@ -1,11 +1,8 @@
-package io.weft.chaos.workload;
+package io.weft.simulator.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weft.simulator.history.Fault;
-import io.weft.simulator.history.HistoryRecorder;
-import io.weft.simulator.history.Operation;
 import java.util.List;
 
 /**
@@ -21,8 +18,7 @@ public final class RoundMark {
   /** Writes it down. */
   public static void record(HistoryRecorder recorder, List<String> hosts, int round) {
     JsonNode value = ((ObjectNode) new Fault.Cluster(hosts).toJson()).put(ROUND, round);
-    recorder.invoke(Operation.NEMESIS, F, value);
-    recorder.ok(Operation.NEMESIS, F, value);
+    recorder.fault(F, value);
   }
 
   /** Whether this is one of its two lines. */
@@ -36,7 +32,7 @@ public final class RoundMark {
   }
 
   /** Of how many hosts it is. */
-  static int hosts(List<Operation> history) {
+  public static int hosts(List<Operation> history) {
     return value(history).path("hosts").size();
   }
 

@@ -1,4 +1,4 @@
-package io.weft.chaos.traffic;
+package io.weft.simulator.checker.traffic;
 
 import java.util.List;
 

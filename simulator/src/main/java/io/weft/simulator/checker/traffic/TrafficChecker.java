@@ -1,9 +1,9 @@
-package io.weft.chaos.workload;
+package io.weft.simulator.checker.traffic;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weft.chaos.traffic.Talk;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
  *   <li>INV-SEC-2: no datagram arrives twice, whatever the fault.
  * </ul>
  */
-final class TrafficChecker implements Checker {
+public final class TrafficChecker implements Checker {
   /** Three times the longest pause between two tries of a lost link. */
-  static final int BOUND_SECONDS = 30;
+  public static final int BOUND_SECONDS = 30;
 
   /** What was sent so long before a fault may still have waited in a queue when that struck. */
   private static final long UNDER_WAY_NANOS = 5_000_000_000L;
@@ -77,7 +77,7 @@ final class TrafficChecker implements Checker {
   }
 
   /** For how long after the last fault was gone datagrams or the stream were seen not to pass. */
-  static long unreachedNanos(Talk talk, List<FaultSpan> faults) {
+  public static long unreachedNanos(Talk talk, List<FaultSpan> faults) {
     long healed = healedNanos(faults);
     boolean datagram = false;
     boolean stream = false;

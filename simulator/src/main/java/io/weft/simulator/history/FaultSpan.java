@@ -1,9 +1,7 @@
-package io.weft.chaos.workload;
+package io.weft.simulator.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.weft.simulator.history.Operation;
-import io.weft.simulator.history.OperationType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,6 +20,9 @@ public record FaultSpan(List<Operation> lines) {
 
   /** The same in a lifting act's. */
   public static final String LIFTS = "lifts";
+
+  /** The key in both that has a fault's number, where faults are lifted in any order. */
+  public static final String NUMBER = "fault";
 
   /** What lifts a fault in histories whose values do not say so. */
   private static final Set<String> ENDS =
@@ -55,7 +56,9 @@ public record FaultSpan(List<Operation> lines) {
 
   private static final int ALL_LINES = 4;
 
-  /** All of a history, in the order in which they struck; the last is lifted first. */
+  /**
+   * All of a history, in the order in which they struck; without numbers the last is lifted first.
+   */
   public static List<FaultSpan> of(List<Operation> history) {
     List<List<Operation>> all = new ArrayList<>();
     Deque<List<Operation>> placed = new ArrayDeque<>();
@@ -67,7 +70,7 @@ public record FaultSpan(List<Operation> lines) {
       if (line.type() == OperationType.INVOKE) {
         if (!placed.isEmpty()
             && (value(line).has(LIFTS) || (!value(line).has(STRIKES) && ENDS.contains(line.f())))) {
-          lines = placed.pop();
+          lines = lifted(placed, value(line).path(NUMBER));
         } else {
           lines = new ArrayList<>();
           all.add(lines);
@@ -79,13 +82,23 @@ public record FaultSpan(List<Operation> lines) {
     return all.stream().map(each -> new FaultSpan(List.copyOf(each))).toList();
   }
 
+  private static List<Operation> lifted(Deque<List<Operation>> placed, JsonNode number) {
+    List<Operation> found =
+        placed.stream()
+            .filter(lines -> value(lines.getFirst()).path(NUMBER).equals(number))
+            .findFirst()
+            .orElseGet(placed::getFirst);
+    placed.remove(found);
+    return found;
+  }
+
   private static JsonNode value(Operation line) {
     JsonNode value = line.value();
     return value == null ? JsonNodeFactory.instance.objectNode() : value;
   }
 
   /** The act's name, such as "crash". */
-  String f() {
+  public String f() {
     return lines.getFirst().f();
   }
 
@@ -107,21 +120,22 @@ public record FaultSpan(List<Operation> lines) {
   }
 
   /** Whether it was seen to hold, and then to be gone. */
-  boolean proven() {
+  public boolean proven() {
     return untilNanos() != Long.MAX_VALUE && lines.get(1).type() == OperationType.OK;
   }
 
-  boolean harmless() {
+  /** Whether it ends no agent and keeps no packet from arriving. */
+  public boolean harmless() {
     return HARMLESS.contains(f());
   }
 
   /** Whether it loses packets for a moment only, which a stream outlasts (decision 0050). */
-  boolean isHandover() {
+  public boolean isHandover() {
     return f().equals("upgrade") || f().equals("downgrade");
   }
 
   /** Whether it may lose packets between two hosts; one that names nobody may do so anywhere. */
-  boolean comesBetween(String one, String other) {
+  public boolean comesBetween(String one, String other) {
     if (harmless() || SPARES_FRAMES.matcher(kind()).matches()) {
       return false;
     }

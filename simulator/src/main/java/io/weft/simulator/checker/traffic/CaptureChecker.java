@@ -1,7 +1,6 @@
-package io.weft.chaos.workload;
+package io.weft.simulator.checker.traffic;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weft.chaos.traffic.Talk;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.Operation;
@@ -14,7 +13,7 @@ import java.util.Optional;
  * INV-SEC-1: nothing that endpoints sent was on a wire in clear. A capture that found nothing
  * counts only if it heard the tunnels, and found what was sent in clear on purpose.
  */
-final class CaptureChecker implements Checker {
+public final class CaptureChecker implements Checker {
   /** Offloads let a tap hear several datagrams as one packet. */
   private static final int DATAGRAMS_A_PACKET = 2;
 

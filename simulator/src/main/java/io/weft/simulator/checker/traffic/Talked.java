@@ -1,8 +1,7 @@
-package io.weft.chaos.workload;
+package io.weft.simulator.checker.traffic;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.weft.chaos.traffic.Talk;
 import io.weft.simulator.history.Operation;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,8 @@ public record Talked(
    * @param vxlanPackets how many packets of VXLAN in clear, whatever they held
    */
   public record Capture(long tunnelPackets, long marked, long controls, long vxlanPackets) {
-    long inClear() {
+    /** How many packets of the endpoints were heard in clear. */
+    public long inClear() {
       return Math.max(vxlanPackets, marked - controls);
     }
   }
@@ -49,12 +49,13 @@ public record Talked(
         : Optional.empty();
   }
 
-  JsonNode toJson() {
+  /** As a history has it. */
+  public JsonNode toJson() {
     return JSON.valueToTree(this);
   }
 
   /** One of the lists, summed over all flows and slots. */
-  long sum(Function<Talk, List<Long>> list) {
+  public long sum(Function<Talk, List<Long>> list) {
     return flows.stream().map(list).flatMap(List::stream).mapToLong(Long::longValue).sum();
   }
 }

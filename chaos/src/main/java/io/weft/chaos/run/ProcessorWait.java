@@ -1,0 +1,64 @@
+package io.weft.chaos.run;
+
+import io.weft.chaos.cluster.LiveCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * For how long threads could have run and had no processor, also for want of a quota: the second
+ * field of {@code schedstat} (Linux, Documentation/scheduler/sched-stats.rst). It excuses nothing;
+ * it tells who reads of a missed bound where the time went.
+ *
+ * @param nanos since each thread began, by its directory in /proc
+ */
+record ProcessorWait(Map<Path, Long> nanos) {
+  /** Of all agents that run now. */
+  static ProcessorWait of(LiveCluster cluster) {
+    List<Path> agents = new ArrayList<>();
+    for (String host : cluster.hosts()) {
+      try {
+        agents.add(cluster.process(host));
+      } catch (RuntimeException e) {
+        // It does not run.
+      }
+    }
+    return of(agents);
+  }
+
+  /** Of these processes, each given by its directory in a /proc. */
+  static ProcessorWait of(List<Path> processes) {
+    Map<Path, Long> nanos = new TreeMap<>();
+    for (Path process : processes) {
+      try (Stream<Path> threads = Files.list(process.resolve("task"))) {
+        threads.forEach(thread -> nanos.put(thread, waited(thread)));
+      } catch (IOException | UncheckedIOException e) {
+        // It has ended meanwhile.
+      }
+    }
+    return new ProcessorWait(nanos);
+  }
+
+  private static long waited(Path thread) {
+    try {
+      return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[1]);
+    } catch (IOException e) {
+      return 0; // It has ended, or the kernel keeps no such figure.
+    }
+  }
+
+  /** The most that one thread has waited since then; those that have ended are not seen. */
+  long longestMillisSince(ProcessorWait before) {
+    return nanos.entrySet().stream()
+            .mapToLong(each -> each.getValue() - before.nanos.getOrDefault(each.getKey(), 0L))
+            .max()
+            .orElse(0)
+        / 1_000_000;
+  }
+}

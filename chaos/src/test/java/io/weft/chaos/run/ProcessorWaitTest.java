@@ -1,0 +1,31 @@
+package io.weft.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProcessorWaitTest {
+  @Test
+  void onlyWhatWasWaitedSinceCountsAndANewThreadFromItsBeginning(@TempDir Path proc)
+      throws IOException {
+    List<Path> processes = List.of(proc.resolve("7"), proc.resolve("9"));
+    waited(proc.resolve("7/task/8"), 50);
+    ProcessorWait before = ProcessorWait.of(processes);
+
+    waited(proc.resolve("7/task/8"), 52);
+    assertThat(ProcessorWait.of(processes).longestMillisSince(before)).isEqualTo(2_000);
+
+    waited(proc.resolve("9/task/9"), 3);
+    assertThat(ProcessorWait.of(processes).longestMillisSince(before)).isEqualTo(3_000);
+  }
+
+  private static void waited(Path thread, long seconds) throws IOException {
+    Files.createDirectories(thread);
+    Files.writeString(thread.resolve("schedstat"), "1 " + seconds + "000000000 25\n");
+  }
+}

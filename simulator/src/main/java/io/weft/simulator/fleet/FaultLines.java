@@ -1,0 +1,68 @@
+package io.weft.simulator.fleet;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.simulator.history.FaultSpan;
+import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.FaultText;
+import io.weft.simulator.scenario.Protocol;
+import java.util.List;
+
+/**
+ * One fault in the history, in the words of the chaos suite: its checkers know what it explains.
+ */
+record FaultLines(Fleet fleet, FaultSpec fault, int number) {
+  /** Writes down that it has struck. */
+  static FaultLines struck(Fleet fleet, FaultSpec fault, int number) {
+    FaultLines lines = new FaultLines(fleet, fault, number);
+    ObjectNode value = lines.value(FaultSpan.STRIKES).put("text", FaultText.of(fault));
+    switch (fault) {
+      case FaultSpec.Partition f -> lines.name(value.putArray("groups"), f.groups());
+      case FaultSpec.Flap f -> lines.name(value.putArray("groups"), f.groups());
+      default -> lines.nameHosts(value.putArray("hosts"), FaultHosts.of(fault));
+    }
+    fleet.history().fault(lines.kind(), value);
+    return lines;
+  }
+
+  /** Whether it holds for a time; else it is over as soon as it has struck. */
+  boolean lasts() {
+    return switch (fault.kind()) {
+      case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> false;
+      default -> true;
+    };
+  }
+
+  void lifted() {
+    fleet.history().fault("lifted", value(FaultSpan.LIFTS));
+  }
+
+  private ObjectNode value(String key) {
+    return JsonNodeFactory.instance.objectNode().put(key, kind()).put(FaultSpan.NUMBER, number);
+  }
+
+  private String kind() {
+    return switch (fault) {
+      case FaultSpec.Crash f when f.loseUnsynced() || f.tornWrite() -> "powercut";
+      case FaultSpec.Crash _ -> "kill";
+      case FaultSpec.Block f -> f.protocol() == Protocol.UDP ? "partition-udp" : "partition-tcp";
+      case FaultSpec.ClockJump _, FaultSpec.ClockDrift _ -> "clock-wrong";
+      case FaultSpec.SlowDisk _ -> "slow";
+      case FaultSpec.FullDisk _ -> "full";
+      case FaultSpec.CorruptFile _ -> "bitrot";
+      case FaultSpec.Upgrade _ -> "roll";
+      case FaultSpec.Address _ -> "renumber";
+      default -> fault.kind().key();
+    };
+  }
+
+  private void name(ArrayNode names, List<List<Integer>> groups) {
+    groups.forEach(group -> nameHosts(names.addArray(), group));
+  }
+
+  private void nameHosts(ArrayNode names, List<Integer> hosts) {
+    hosts.forEach(host -> names.add(fleet.host(host).spec.name()));
+  }
+}
