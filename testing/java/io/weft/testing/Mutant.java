@@ -71,6 +71,9 @@ public record Mutant(String name, List<Edit> edits) {
   /** Calls of this name in the method, which take a long and answer one, answer what they take. */
   public record CallEchoes(String type, String method, String call) implements Edit {}
 
+  /** Calls of this name in the method, which take and answer nothing, are not made. */
+  public record CallIsLost(String type, String method, String call) implements Edit {}
+
   /** The method does not store into this field. */
   public record StoreIsLost(String type, String method, String field) implements Edit {}
 
@@ -198,6 +201,19 @@ public record Mutant(String name, List<Edit> edits) {
           if (element instanceof InvokeInstruction call
               && call.name().stringValue().equals(e.call())) {
             builder.dup2_x1().pop2().pop(); // the object goes from under the argument
+            changes++;
+          } else {
+            builder.with(element);
+          }
+        }
+        yield changes;
+      }
+      case CallIsLost e -> {
+        int changes = 0;
+        for (var element : code) {
+          if (element instanceof InvokeInstruction call
+              && call.name().stringValue().equals(e.call())) {
+            builder.pop();
             changes++;
           } else {
             builder.with(element);

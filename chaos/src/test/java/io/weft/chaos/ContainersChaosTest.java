@@ -6,22 +6,15 @@ import com.github.dockerjava.api.DockerClient;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.containers.LiveContainers;
 import io.weft.chaos.image.Checkout;
-import io.weft.chaos.nemesis.Insistence;
-import io.weft.node.cli.WeftMain;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.testcontainers.DockerClientFactory;
@@ -57,7 +50,7 @@ final class ContainersChaosTest {
   }
 
   /** The containers and networks of a run. */
-  private static List<String> left(String run) {
+  static List<String> left(String run) {
     DockerClient docker = DockerClientFactory.instance().client();
     List<String> left = new ArrayList<>();
     docker
@@ -83,47 +76,5 @@ final class ContainersChaosTest {
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)
       throws IOException {
     Rounds.hold(cluster, "containers", NAME, workload, nemesis, rounds);
-  }
-
-  @Test
-  void aRunThatIsKilledLeavesNothing(@TempDir Path directory) throws IOException {
-    List<Path> before = folders();
-    Process run =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                WeftMain.class.getName(),
-                "chaos",
-                "run",
-                "--backend",
-                "containers")
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
-    try {
-      String name = "chaos-" + Long.toString(run.pid(), Character.MAX_RADIX);
-      Insistence.until("a container runs", () -> left(name).size() > 1 || !run.isAlive());
-      assertThat(run.isAlive()).as(Files.readString(directory.resolve("log"))).isTrue();
-
-      run.destroyForcibly();
-
-      Insistence.until("all is gone", () -> left(name).isEmpty() && folders().equals(before));
-    } finally {
-      run.destroyForcibly();
-    }
-  }
-
-  private static List<Path> folders() {
-    try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-      return files
-          .filter(file -> file.getFileName().toString().startsWith("weft-chaos-"))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

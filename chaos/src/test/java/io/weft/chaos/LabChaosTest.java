@@ -50,7 +50,8 @@ final class LabChaosTest {
   @ParameterizedTest
   @CsvSource({
     "rotation, none, 1",
-    "names, 'kill,partition', 3",
+    "names, kill, 1",
+    "names, partition, 1",
     "addresses, pause+kill, 1",
     "members, rotate+full, 1",
     "watch, roll, 1",

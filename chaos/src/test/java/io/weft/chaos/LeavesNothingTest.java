@@ -2,6 +2,7 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.chaos.image.Checkout;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
 import io.weft.node.cli.WeftMain;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -22,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A run in a lab ends in the midst of a round, with endpoints talking and an agent frozen: no
- * process, namespace or folder is left, nor a disk that was stalling. SIGKILL always; all with
+ * A run ends in the midst of a round, with endpoints talking and an agent frozen: no process,
+ * container, namespace or folder is left, nor a disk that was stalling. SIGKILL always; all with
  * {@code -Dweft.leftovers=true}.
  */
 @Tag("chaos")
@@ -48,20 +50,26 @@ final class LeavesNothingTest {
   }
 
   static List<String> endings() {
-    return Boolean.getBoolean("weft.leftovers")
-        ? List.of("KILL", "INT", "stuck", "stalled")
-        : List.of("KILL");
+    return Boolean.getBoolean("weft.leftovers") ? List.of("KILL", "INT", "stuck") : List.of("KILL");
+  }
+
+  static List<String> endingsOfALab() {
+    List<String> all = new ArrayList<>(endings());
+    if (Boolean.getBoolean("weft.leftovers")) {
+      all.add("stalled");
+    }
+    return all;
   }
 
   @ParameterizedTest
-  @MethodSource("endings")
-  void nothingIsLeftAfter(String ending) throws IOException, InterruptedException {
+  @MethodSource("endingsOfALab")
+  void nothingOfALabIsLeftAfter(String ending) throws IOException, InterruptedException {
     boolean stuck = ending.equals("stuck");
     boolean stalled = ending.equals("stalled");
     if (stalled) {
       Needs.disks();
     }
-    Process run = start(stalled ? "slow:all+pause:one" : "pause:one", stuck ? "5s" : "1h");
+    Process run = start("lab", stalled ? "slow:all+pause:one" : "pause:one", stuck ? "5s" : "1h");
     String lab = "chaos-" + Long.toString(run.pid(), Character.MAX_RADIX);
     // The run's own bounds end it if it never comes so far.
     while (its.stream().noneMatch(process -> state(process) == 'T')) {
@@ -87,13 +95,72 @@ final class LeavesNothingTest {
                 && !hasDisks(lab)
                 && its.stream().allMatch(process -> "XZ".indexOf(state(process)) >= 0));
     if (stuck) {
-      assertThat(code).as(log()).isEqualTo(1);
-      assertThat(directory.resolve("run/part-1/history.jsonl")).content().contains("tunnelPackets");
-      assertThat(directory.resolve("run/report.html")).content().contains("liveness", "host1.log");
+      isReported(code, "host1.log");
     }
   }
 
-  private Process start(String nemesis, String hold) throws IOException {
+  @ParameterizedTest
+  @MethodSource("endings")
+  @Tag("docker")
+  void nothingOfContainersIsLeftAfter(String ending) throws IOException, InterruptedException {
+    Needs.docker();
+    if (!Checkout.ofThisProgram().built()) {
+      Needs.missing("docker", "the launcher has not built: run ./weft version once");
+    }
+    boolean stuck = ending.equals("stuck");
+    Process run = start("containers", "pause:one", stuck ? "5s" : "1h");
+    String name = "chaos-" + Long.toString(run.pid(), Character.MAX_RADIX);
+    Optional<ProcessHandle> frozen = Optional.empty();
+    while (frozen.isEmpty()) {
+      assertThat(run.isAlive()).as(log()).isTrue();
+      Pause.millis(500);
+      List<String> ids = ContainersChaosTest.left(name);
+      its = ProcessHandle.allProcesses().filter(process -> isIn(ids, process)).toList();
+      frozen = its.stream().filter(process -> state(process) == 'T').findFirst();
+    }
+    assertThat(folders()).isNotEmpty();
+
+    String blow =
+        stuck
+            ? "nsenter -n -t " + frozen.get().pid() + " ip rule add blackhole"
+            : "kill -" + ending + " -- -" + run.pid();
+    assertThat(new ProcessBuilder("bash", "-c", blow).start().waitFor()).isZero();
+    int code = run.waitFor();
+
+    Insistence.until(
+        "all is gone",
+        () ->
+            ContainersChaosTest.left(name).isEmpty()
+                && folders().isEmpty()
+                && its.stream().allMatch(process -> "XZ".indexOf(state(process)) >= 0));
+    if (stuck) {
+      isReported(code, "h1.log");
+    }
+  }
+
+  private void isReported(int code, String agentsLog) throws IOException {
+    assertThat(code).as(log()).isEqualTo(1);
+    assertThat(directory.resolve("run/part-1/history.jsonl")).content().contains("tunnelPackets");
+    assertThat(directory.resolve("run/report.html")).content().contains("liveness", agentsLog);
+  }
+
+  private static boolean isIn(List<String> containers, ProcessHandle process) {
+    try {
+      String groups = Files.readString(Path.of("/proc/" + process.pid() + "/cgroup"));
+      return containers.stream().anyMatch(groups::contains);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Those that the run shares with its containers. */
+  private List<String> folders() {
+    return Stream.of(Objects.requireNonNullElse(directory.toFile().list(), new String[0]))
+        .filter(name -> name.startsWith("weft-chaos-"))
+        .toList();
+  }
+
+  private Process start(String backend, String nemesis, String hold) throws IOException {
     // Who was started in the background has inherited that SIGINT is ignored.
     List<String> command =
         new ArrayList<>(
@@ -105,6 +172,7 @@ final class LeavesNothingTest {
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
+                "-Djava.io.tmpdir=" + directory,
                 "-cp",
                 System.getProperty("java.class.path"),
                 WeftMain.class.getName()));
@@ -112,6 +180,7 @@ final class LeavesNothingTest {
         List.of(
             "chaos",
             "run",
+            "--backend=" + backend,
             "--workload=traffic",
             "--nemesis=" + nemesis,
             "--rate=5",

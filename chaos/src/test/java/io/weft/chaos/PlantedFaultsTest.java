@@ -93,11 +93,11 @@ final class PlantedFaultsTest {
             "fsync",
             Mutant.of(
                 "the registry's log is not synced",
-                new DoesNothing("io.weft.raft.store.DirectoryDisk$Channel", "sync")),
+                new Mutant.CallIsLost("io.weft.raft.store.Segment", "sync(", "sync")),
             "names",
             "powercut:all",
             once,
-            "INV-RAFT-1|a write is acknowledged after all faults"),
+            "INV-RAFT-1"),
         new Plant(
             "early-sa",
             Mutant.of(
@@ -184,6 +184,9 @@ final class PlantedFaultsTest {
 
   static Stream<Plant> chosen() {
     List<String> names = List.of(System.getProperty(PROPERTY, "blocks").split(",", -1));
+    assertThat(names)
+        .as(PROPERTY)
+        .isSubsetOf(Stream.concat(Stream.of("true"), all().map(Plant::name)).toList());
     return all().filter(plant -> names.contains("true") || names.contains(plant.name()));
   }
 

@@ -153,8 +153,9 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       output.err().println("weft: " + errors.getLast());
       stages.end();
     }
-    if (!folder.summary().ok()) {
-      stages.end(); // what is broken there may stay so
+    // What is broken there may stay so; and each upgrade begins at the other build.
+    if (!folder.summary().ok() || Nemeses.needs(sofar.nemesis()).otherBuild() != null) {
+      stages.end();
     }
   }
 

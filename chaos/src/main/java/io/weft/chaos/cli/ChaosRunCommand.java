@@ -76,7 +76,8 @@ final class ChaosRunCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How many rounds, over all parts, up to 1000000; default: 10.")
+      description =
+          "How many rounds, over all parts, up to 1000000; default: 10, or with --time-limit as many as fit.")
   private @Nullable Integer rounds;
 
   @Option(
@@ -148,7 +149,7 @@ final class ChaosRunCommand implements Callable<Integer> {
             clients.name(),
             Objects.requireNonNullElse(nemesis, "kill"),
             many,
-            Objects.requireNonNullElse(rounds, ROUNDS),
+            Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? MAX_ROUNDS : ROUNDS),
             Objects.requireNonNullElse(rate, RATE),
             drawn,
             Objects.requireNonNullElse(hold, Hold.of(clients, many)));

@@ -34,6 +34,7 @@ record MatrixView(
    * What some runs come to.
    *
    * @param runs those that have done a round
+   * @param errors of the run itself, also those whose round was done again since
    * @param seconds that their rounds took; of labs side by side each counts
    */
   record Total(
@@ -44,6 +45,7 @@ record MatrixView(
       long faults,
       long violations,
       long unjudged,
+      long errors,
       double seconds) {
     static Total of(String workload, List<RunSummary> runs) {
       return new Total(
@@ -54,6 +56,7 @@ record MatrixView(
           runs.stream().mapToLong(RunSummary::faults).sum(),
           runs.stream().mapToLong(run -> run.violations().size()).sum(),
           runs.stream().mapToLong(run -> run.gaps().size()).sum(),
+          runs.stream().mapToLong(run -> run.figures().getOrDefault(RunSummary.ERRORS, 0L)).sum(),
           runs.stream().mapToDouble(RunSummary::seconds).sum());
     }
 
@@ -113,6 +116,7 @@ record MatrixView(
             "FAULTS",
             "VIOLATIONS",
             "UNJUDGED",
+            "ERRORS",
             "HOURS");
     for (Total t : totals) {
       String hours =
@@ -125,6 +129,7 @@ record MatrixView(
           t.faults(),
           t.violations(),
           t.unjudged(),
+          t.errors(),
           hours);
     }
     return table.format()

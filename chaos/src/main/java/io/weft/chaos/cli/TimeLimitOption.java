@@ -23,6 +23,10 @@ final class TimeLimitOption {
       "no round was begun within --time-limit, which counts from the start of the command: give it"
           + " more";
 
+  boolean isGiven() {
+    return limit != null;
+  }
+
   /** No round begins after this, by {@link System#nanoTime}. */
   long untilNanos() {
     return beganNanos + (limit == null ? Long.MAX_VALUE / 2 : limit.toNanos());

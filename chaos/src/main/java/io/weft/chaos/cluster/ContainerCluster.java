@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -39,6 +41,7 @@ public final class ContainerCluster implements Cluster {
   private final Function<String, Map<String, Path>> shared;
 
   private final Map<String, GenericContainer<?>> containers = new LinkedHashMap<>();
+  private @Nullable Guard guard;
 
   private ContainerCluster(Network network, Function<String, Map<String, Path>> shared) {
     this.network = network;
@@ -46,28 +49,36 @@ public final class ContainerCluster implements Cluster {
   }
 
   /**
-   * Starts hosts named h1 to hN, with no agent running.
+   * Starts hosts named h1 to hN, with no agent running. They go with this process at the latest.
    *
    * @param image an image that the engine already has
    * @param count from 1 to {@value #MAX_HOSTS}
    */
   public static ContainerCluster start(String image, int count) {
-    return start(image, count, Map.of(), host -> Map.of());
+    String run = UUID.randomUUID().toString();
+    Guard guard = Guard.runs(Sweeper.class, run);
+    try {
+      ContainerCluster cluster = start(image, count, run, host -> Map.of());
+      cluster.guard = guard;
+      return cluster;
+    } catch (RuntimeException e) {
+      guard.close();
+      throw e;
+    }
   }
 
   /**
-   * The same, with labels on all that is made, and directories that lie on this machine.
+   * The same, with directories that lie on this machine, for a run that has a {@link Sweeper} of
+   * its own.
    *
    * @param shared by host: directories here, by their paths in the host
    */
   public static ContainerCluster start(
-      String image,
-      int count,
-      Map<String, String> labels,
-      Function<String, Map<String, Path>> shared) {
+      String image, int count, String run, Function<String, Map<String, Path>> shared) {
     if (count < 1 || count > MAX_HOSTS) {
       throw new ClusterException("a cluster has 1 to " + MAX_HOSTS + " hosts, not " + count);
     }
+    Map<String, String> labels = Map.of(Sweeper.LABEL, run);
     Network network =
         Network.builder().createNetworkCmdModifier(create -> create.withLabels(labels)).build();
     ContainerCluster cluster = new ContainerCluster(network, shared);
@@ -161,6 +172,9 @@ public final class ContainerCluster implements Cluster {
       container.stop();
     }
     network.close();
+    if (guard != null) {
+      guard.close();
+    }
   }
 
   private GenericContainer<?> container(String host) {

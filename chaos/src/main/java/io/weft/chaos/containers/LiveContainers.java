@@ -10,6 +10,7 @@ import io.weft.chaos.cluster.KeptLogs;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
 import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.cluster.Sweeper;
 import io.weft.chaos.image.Checkout;
 import io.weft.chaos.image.ImageBuilder;
 import io.weft.node.api.ApiException;
@@ -115,7 +116,7 @@ public final class LiveContainers implements LiveCluster {
       String image =
           new ImageBuilder(DockerClientFactory.instance().client(), files.folder())
               .ensure(checkout.content(Path.of(System.getProperty("java.home"))));
-      cluster = ContainerCluster.start(image, hosts, Map.of(Sweeper.LABEL, name), files::of);
+      cluster = ContainerCluster.start(image, hosts, name, files::of);
       LiveContainers live = new LiveContainers(files, guard, cluster, name);
       live.agents.form();
       live.isSeenFromHere();

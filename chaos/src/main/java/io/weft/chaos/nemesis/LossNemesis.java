@@ -50,7 +50,9 @@ final class LossNemesis implements HostsNemesis {
 
     @Override
     public Act act() {
-      return Act.on("loss", hosts).with("percent", percent);
+      return Act.on("loss", hosts)
+          .with("percent", percent)
+          .with("means", "statistic matches of the firewall");
     }
 
     @Override

@@ -1,8 +1,6 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -61,8 +59,7 @@ final class RollingNemesis implements HostsNemesis {
     @Override
     public void prove() {
       if (!cluster.alive(hosts.subList(0, 1)).isEmpty()) {
-        throw new ApiException(
-            ErrorKind.REFUSED, "the agent of " + hosts.getFirst() + " has not ended");
+        throw new StuckException("the agent of " + hosts.getFirst() + " has not ended on SIGTERM");
       }
     }
 

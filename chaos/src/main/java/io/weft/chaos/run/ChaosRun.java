@@ -305,7 +305,9 @@ public final class ChaosRun {
 
     void judge(List<Operation> history) {
       figures.putAll(workload.figures(history));
-      figures.put(RoundResult.PROCESSOR_WAIT, ProcessorWait.of(cluster).longestMillisSince(before));
+      ProcessorWait.of(cluster)
+          .longestMillisSince(before)
+          .ifPresent(millis -> figures.put(RoundResult.PROCESSOR_WAIT, millis));
       for (Verdict verdict : Judgement.of(workload, history)) {
         verdicts.put(verdict.checker(), new RoundResult.Said(verdict.outcome(), verdict.judged()));
         violations.addAll(verdict.violations());

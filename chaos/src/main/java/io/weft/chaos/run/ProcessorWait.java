@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +39,7 @@ record ProcessorWait(Map<Path, Long> nanos) {
     Map<Path, Long> nanos = new TreeMap<>();
     for (Path process : processes) {
       try (Stream<Path> threads = Files.list(process.resolve("task"))) {
-        threads.forEach(thread -> nanos.put(thread, waited(thread)));
+        threads.forEach(thread -> waited(thread).ifPresent(waited -> nanos.put(thread, waited)));
       } catch (IOException | UncheckedIOException e) {
         // It has ended meanwhile.
       }
@@ -45,20 +47,20 @@ record ProcessorWait(Map<Path, Long> nanos) {
     return new ProcessorWait(nanos);
   }
 
-  private static long waited(Path thread) {
+  private static OptionalLong waited(Path thread) {
     try {
-      return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[1]);
+      return OptionalLong.of(
+          Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[1]));
     } catch (IOException e) {
-      return 0; // It has ended, or the kernel keeps no such figure.
+      return OptionalLong.empty(); // It has ended, or the kernel keeps no such figure.
     }
   }
 
   /** The most that one thread has waited since then; those that have ended are not seen. */
-  long longestMillisSince(ProcessorWait before) {
+  OptionalLong longestMillisSince(ProcessorWait before) {
     return nanos.entrySet().stream()
-            .mapToLong(each -> each.getValue() - before.nanos.getOrDefault(each.getKey(), 0L))
-            .max()
-            .orElse(0)
-        / 1_000_000;
+        .mapToLong(each -> each.getValue() - before.nanos.getOrDefault(each.getKey(), 0L))
+        .map(TimeUnit.NANOSECONDS::toMillis)
+        .max();
   }
 }

@@ -47,6 +47,9 @@ public record RunSummary(
     String report,
     String command) {
 
+  /** The figure that counts the parts which ended in an error of the run. */
+  public static final String ERRORS = "errors";
+
   /** Milliseconds without an acknowledged write. */
   public record Writeless(int faults, double median, double p99, double longest) {
     static Writeless of(List<Double> millis) {
@@ -105,7 +108,7 @@ public record RunSummary(
     }
     errors.tailMap(parts).forEach((part, what) -> gaps.add("part " + part + ": " + what));
     if (!errors.isEmpty()) {
-      figures.put("errors", (long) errors.size());
+      figures.put(ERRORS, (long) errors.size());
     }
     SortedMap<String, Writeless> writeless = new TreeMap<>();
     waits.forEach((kind, millis) -> writeless.put(kind, Writeless.of(millis)));

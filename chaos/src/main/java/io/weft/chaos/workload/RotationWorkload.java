@@ -64,7 +64,7 @@ final class RotationWorkload implements Workload {
   }
 
   private record Rotating(
-      LiveCluster cluster, Workload.Round traffic, Client last, AtomicLong dueNanos)
+      LiveCluster cluster, TrafficRound traffic, Client last, AtomicLong dueNanos)
       implements Workload.Round {
     @Override
     public OperationType ask(Client client, String host, RandomGenerator random) {
@@ -94,6 +94,7 @@ final class RotationWorkload implements Workload {
     /** Each host once more, and seen to have other keys: doing nothing loses nothing either. */
     @Override
     public void settle() {
+      traffic.steady(); // else the fault would explain what these rotations lose
       for (String host : cluster.hosts()) {
         Insistence.until(
             host + " has keys for all its tunnels",

@@ -94,9 +94,16 @@ final class TrafficRound implements Workload.Round {
         });
   }
 
+  /** Waits until all reach all again; from then on no fault explains a loss. */
+  void steady() {
+    if (steadyNanos == null) {
+      steadyNanos = allReach("after the heal", recorder.nowNanos());
+    }
+  }
+
   @Override
   public void settle() {
-    steadyNanos = allReach("after the heal", recorder.nowNanos());
+    steady();
     Pause.millis(CALM_MILLIS);
     long untilNanos = recorder.nowNanos();
     // Not by the clock: a datagram is lost only if much later ones have arrived.

@@ -13,14 +13,18 @@ import io.weft.node.api.view.RegistryEntryView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.checker.linear.NetworkNames;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import io.weft.simulator.history.RoundMark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * INV-RAFT-1, as who follows the registry sees it: an entry is the same wherever it is asked for,
@@ -107,10 +111,23 @@ final class WatchChecker implements Checker {
                   violations.add(
                       violation(told, "left out entry %d: %s", entry.getKey(), entry.getValue())));
     }
-    if (ends.size() > 1 && toldOneByOne(all, ends.getFirst().upTo(), ends.getLast().upTo())) {
-      untold(history, String.join("; ", known.values()) + ";", violations);
+    List<String> gaps = new ArrayList<>();
+    if (ends.size() > 1) {
+      if (toldOneByOne(all, ends.getFirst().upTo(), ends.getLast().upTo())) {
+        untold(history, String.join("; ", known.values()) + ";", violations);
+      } else if (!mayAllHaveStartedAnew(history)) {
+        gaps.add("some entries were told by resets only, though not all agents started anew");
+      }
     }
-    return Verdict.of(name(), violations, List.of(), all.size());
+    return Verdict.of(name(), violations, gaps, all.size());
+  }
+
+  private static boolean mayAllHaveStartedAnew(List<Operation> history) {
+    Set<String> struck = new TreeSet<>();
+    FaultSpan.of(history).stream()
+        .filter(fault -> !fault.harmless() && !fault.f().equals("pause"))
+        .forEach(fault -> struck.addAll(fault.hosts()));
+    return !struck.isEmpty() && struck.size() >= RoundMark.hosts(history);
   }
 
   /** Whether no entry between these two is known from resets only, as after a restart of all. */

@@ -14,14 +14,16 @@ class ProcessorWaitTest {
   void onlyWhatWasWaitedSinceCountsAndANewThreadFromItsBeginning(@TempDir Path proc)
       throws IOException {
     List<Path> processes = List.of(proc.resolve("7"), proc.resolve("9"));
+    assertThat(ProcessorWait.of(processes).longestMillisSince(ProcessorWait.of(processes)))
+        .isEmpty();
     waited(proc.resolve("7/task/8"), 50);
     ProcessorWait before = ProcessorWait.of(processes);
 
     waited(proc.resolve("7/task/8"), 52);
-    assertThat(ProcessorWait.of(processes).longestMillisSince(before)).isEqualTo(2_000);
+    assertThat(ProcessorWait.of(processes).longestMillisSince(before)).hasValue(2_000);
 
     waited(proc.resolve("9/task/9"), 3);
-    assertThat(ProcessorWait.of(processes).longestMillisSince(before)).isEqualTo(3_000);
+    assertThat(ProcessorWait.of(processes).longestMillisSince(before)).hasValue(3_000);
   }
 
   private static void waited(Path thread, long seconds) throws IOException {

@@ -98,6 +98,19 @@ class TrafficCheckerTest {
     assertThat(under("crash", OF_B)).startsWith(verdict);
   }
 
+  @ParameterizedTest
+  @CsvSource({"59, VALID", "62, INVALID; INV-NET-1 a to b: not reached within 30 s"})
+  void aWayThatOpensAfterTheHealAndShutsAgainHasNotHealed(int opensAt, String verdict) {
+    Collections.fill(arrived.subList(2 * 32, 2 * opensAt), 0L);
+    assertThat(under("crash", OF_B)).startsWith(verdict);
+  }
+
+  @Test
+  void aFaultExplainsNoStreamThatBreaksBeyondTheBound() {
+    breaks.add(new Talk.Break(61 * Script.SECOND, 76 * Script.SECOND, "reset"));
+    assertThat(under("crash", OF_B)).startsWith("INVALID");
+  }
+
   @Test
   void aRoundThatWasCutShortAndNotListenedToIsNoPass() {
     steadyNanos = null;

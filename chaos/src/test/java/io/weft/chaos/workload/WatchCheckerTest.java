@@ -8,11 +8,15 @@ import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.checker.linear.NetworkNames;
+import io.weft.simulator.history.Fault;
 import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.RoundMark;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Known-good and known-bad histories of clients that follow a registry with entries 1 to 9. */
 class WatchCheckerTest {
@@ -117,12 +121,16 @@ class WatchCheckerTest {
     assertInvalid("no follower was told that network n5 is gone");
   }
 
-  @Test
-  void aWriteMayBeInAReset() {
+  @ParameterizedTest
+  @CsvSource({"crash, a b c, VALID", "crash, a b, UNKNOWN", "pause, a b c, UNKNOWN"})
+  void aWriteMayBeInAResetOnlyIfAllHaveStartedAnew(
+      String f, String hosts, Verdict.Outcome outcome) {
+    RoundMark.record(recorder, List.of("a", "b", "c"), 1);
+    recorder.fault(f, new Fault.Crash(List.of(hosts.split(" ", -1))).toJson());
     caughtUp(0, 3, entry(3, true, "all"));
     removed("n4");
     caughtUp(3, 5, entry(5, true, "all"));
 
-    assertThat(new WatchChecker().check(recorder.history()).violations()).isEmpty();
+    assertThat(new WatchChecker().check(recorder.history()).outcome()).isEqualTo(outcome);
   }
 }

@@ -21,6 +21,9 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
     switch (fault) {
       case FaultSpec.Partition f -> lines.name(value.putArray("groups"), f.groups());
       case FaultSpec.Flap f -> lines.name(value.putArray("groups"), f.groups());
+      case FaultSpec.Block f ->
+          lines.nameHosts(
+              value.putArray("hosts"), f.between().stream().flatMap(List::stream).toList());
       default -> lines.nameHosts(value.putArray("hosts"), FaultHosts.of(fault));
     }
     fleet.history().fault(lines.kind(), value);
@@ -49,6 +52,7 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
       case FaultSpec.Crash _ -> "kill";
       case FaultSpec.Block f -> f.protocol() == Protocol.UDP ? "partition-udp" : "partition-tcp";
       case FaultSpec.ClockJump _, FaultSpec.ClockDrift _ -> "clock-wrong";
+      case FaultSpec.Loss _ -> "messages-lost";
       case FaultSpec.SlowDisk _ -> "slow";
       case FaultSpec.FullDisk _ -> "full";
       case FaultSpec.CorruptFile _ -> "bitrot";

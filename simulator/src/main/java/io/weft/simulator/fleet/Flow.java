@@ -25,7 +25,6 @@ final class Flow {
   private final PacketWalk walk;
   private final End from;
   private final End to;
-  private final long beganNanos;
   private final List<Long> arrived = new ArrayList<>();
   private final List<Long> streamed = new ArrayList<>();
   private final List<Heard> heard = new ArrayList<>();
@@ -34,11 +33,10 @@ final class Flow {
   private long duplicates;
   private long astray;
 
-  Flow(PacketWalk walk, End from, End to, long beganNanos) {
+  Flow(PacketWalk walk, End from, End to) {
     this.walk = walk;
     this.from = from;
     this.to = to;
-    this.beganNanos = beganNanos;
   }
 
   List<End> ends() {
@@ -74,24 +72,26 @@ final class Flow {
     return sent.isTaken();
   }
 
-  long tunnelPackets() {
-    return tunnelPackets;
-  }
+  /** What came of a round's slots. */
+  record Told(Talk talk, long tunnelPackets, long clearPackets) {}
 
-  long clearPackets() {
-    return clearPackets;
-  }
-
-  Talk talk() {
-    return new Talk(
-        from.host().spec.name(),
-        to.host().spec.name(),
-        beganNanos,
-        Collections.nCopies(arrived.size(), 1L),
-        arrived,
-        streamed,
-        duplicates,
-        astray,
-        List.of());
+  /** Hands over what came of the slots since it was last asked; what was overheard is kept. */
+  Told drain(long beganNanos) {
+    Talk talk =
+        new Talk(
+            from.host().spec.name(),
+            to.host().spec.name(),
+            beganNanos,
+            Collections.nCopies(arrived.size(), 1L),
+            List.copyOf(arrived),
+            List.copyOf(streamed),
+            duplicates,
+            astray,
+            List.of());
+    Told told = new Told(talk, tunnelPackets, clearPackets);
+    arrived.clear();
+    streamed.clear();
+    duplicates = astray = tunnelPackets = clearPackets = 0;
+    return told;
   }
 }

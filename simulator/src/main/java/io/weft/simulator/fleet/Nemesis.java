@@ -45,9 +45,14 @@ final class Nemesis {
     return gone;
   }
 
-  /** Whether all faults have ended. */
-  boolean isOver() {
-    return over;
+  /** How many faults have struck so far. */
+  int struck() {
+    return struck;
+  }
+
+  /** Whether none is in place. */
+  boolean rests() {
+    return undo.isEmpty();
   }
 
   void schedule(FaultSpec fault) {

@@ -62,21 +62,31 @@ final class Traffic {
 
   /** At the run's end. */
   void judge() {
-    for (Conversation conversation : conversations) {
-      fleet.history().invoke(USER, Talked.F, null);
-      fleet.history().ok(USER, Talked.F, conversation.talked().toJson());
+    if (conversations.isEmpty()) {
+      return;
     }
-    if (!conversations.isEmpty()) {
-      fleet.judge().judgeHistory(new CaptureChecker(), new TrafficChecker());
+    boolean steady = conversations.stream().allMatch(each -> each.steadyNanos != null);
+    conversations.forEach(Conversation::endRound);
+    fleet.judge().judgeHistory(new CaptureChecker(), new TrafficChecker());
+    if (!steady) {
+      fleet
+          .judge()
+          .violated("INV-NET-1", null, "the endpoints do not all reach each other in the end");
     }
   }
 
+  /**
+   * Goes in rounds, as a run of the chaos suite does: once no fault is in place and all reach all,
+   * former faults explain nothing any more, and the next one begins a new round.
+   */
   private final class Conversation {
     private final List<Flow> flows = new ArrayList<>();
 
     /** A flow ends with either of its endpoints. */
     private final List<Flow> going = new ArrayList<>();
 
+    private long beganNanos = fleet.world().nowNanos();
+    private int struck = nemesis.struck();
     private @Nullable Long readyNanos;
     private @Nullable Long steadyNanos;
 
@@ -85,37 +95,51 @@ final class Traffic {
       for (Flow.End from : ends) {
         ends.stream()
             .filter(to -> !to.equals(from))
-            .forEach(to -> flows.add(new Flow(walk, from, to, fleet.world().nowNanos())));
+            .forEach(to -> flows.add(new Flow(walk, from, to)));
       }
       going.addAll(flows);
     }
 
     void slot() {
+      long now = fleet.world().nowNanos();
+      if (steadyNanos != null && struck != nemesis.struck()) {
+        endRound();
+        beganNanos = now;
+        readyNanos = now - Talk.SLOT_NANOS;
+        steadyNanos = null;
+      }
+      struck = nemesis.struck();
       going.removeIf(flow -> !flow.ends().stream().allMatch(Traffic.this::isThere));
       boolean all = true;
       for (Flow flow : going) {
         all &= flow.send();
       }
       if (all && readyNanos == null) {
-        readyNanos = fleet.world().nowNanos();
+        readyNanos = now;
       }
-      if (all && steadyNanos == null && nemesis.isOver()) {
-        steadyNanos = fleet.world().nowNanos();
+      if (all && steadyNanos == null && nemesis.rests()) {
+        steadyNanos = now;
+        if (struck > 0 && !going.isEmpty()) {
+          fleet.judge().mark("traffic-healed");
+        }
       }
       fleet.world().after(Talk.SLOT_NANOS, this::slot);
     }
 
     /** A model's wire misses nothing, and is not tried with packets in clear. */
-    Talked talked() {
-      return new Talked(
-          readyNanos,
-          steadyNanos,
-          flows.stream().map(Flow::talk).toList(),
+    void endRound() {
+      List<Flow.Told> told = flows.stream().map(flow -> flow.drain(beganNanos)).toList();
+      Talked.Capture capture =
           new Talked.Capture(
-              flows.stream().mapToLong(Flow::tunnelPackets).sum(),
+              told.stream().mapToLong(Flow.Told::tunnelPackets).sum(),
               0,
               0,
-              flows.stream().mapToLong(Flow::clearPackets).sum()));
+              told.stream().mapToLong(Flow.Told::clearPackets).sum());
+      List<Talk> talks = told.stream().map(Flow.Told::talk).toList();
+      fleet.history().invoke(USER, Talked.F, null);
+      fleet
+          .history()
+          .ok(USER, Talked.F, new Talked(readyNanos, steadyNanos, talks, capture).toJson());
     }
   }
 }

@@ -52,7 +52,8 @@ public record FaultSpan(List<Operation> lines) {
 
   /** Kinds that strike agents or their links, and leave alone what carries frames (INV-NET-4). */
   private static final Pattern SPARES_FRAMES =
-      Pattern.compile("(kill|stop|storm|pause|roll|slow|full|bitrot|truncate)(-.*)?|partition-tcp");
+      Pattern.compile(
+          "(kill|stop|storm|pause|roll|slow|full|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
 
   private static final int ALL_LINES = 4;
 
@@ -105,6 +106,13 @@ public record FaultSpan(List<Operation> lines) {
   /** Such as "kill-leader". */
   public String kind() {
     return value(lines.getFirst()).path(STRIKES).asText(f());
+  }
+
+  /** The hosts that it names one by one, when it strikes or when it is lifted. */
+  public List<String> hosts() {
+    List<String> named = new ArrayList<>();
+    lines.forEach(line -> value(line).path("hosts").forEach(host -> named.add(host.asText())));
+    return named.stream().distinct().toList();
   }
 
   /** When it began, on the history's clock. */

@@ -25,6 +25,7 @@ public final class Marks {
           "reserved-moved",
           "snapshot-restored",
           "suspicion-refuted",
+          "traffic-healed",
           "tunnel-rekeyed",
           "tunnel-up");
 

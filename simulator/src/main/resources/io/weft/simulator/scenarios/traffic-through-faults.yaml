@@ -13,3 +13,4 @@ faults:
 expect:
   convergedWithin: 60s
   invariants: all
+  sometimes: [traffic-healed]

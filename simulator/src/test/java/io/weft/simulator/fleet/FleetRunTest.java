@@ -181,20 +181,25 @@ class FleetRunTest {
             new Work.CreateNetwork(5_000, "blue", "10.32.0.0/16"),
             new Work.Attach(6_000, "blue", 1, List.of()),
             new Work.Traffic(12_000, "blue"));
-    // The first to strike is the first to be lifted, which no round of the chaos suite has.
+    // Of the last two the first is lifted first, which no round of the chaos suite has.
     List<FaultSpec> faults =
         List.of(
+            new FaultSpec.Isolate(14_000, 1_000, List.of(3)),
             new FaultSpec.Isolate(20_000, 10_000, List.of(3)),
             new FaultSpec.Pause(25_000, 10_000, List.of(2)));
     List<Operation> history = run(scenario(3, 60_000, work, faults), 1).history();
 
     assertThat(FaultSpan.of(history))
         .extracting(FaultSpan::kind, fault -> fault.untilNanos() / 1_000_000)
-        .containsExactly(tuple("isolate", 30_000L), tuple("pause", 35_000L));
+        .containsExactly(
+            tuple("isolate", 15_000L), tuple("isolate", 30_000L), tuple("pause", 35_000L));
     assertThat(new TrafficChecker().check(history).outcome()).isEqualTo(Verdict.Outcome.VALID);
     assertThat(new CaptureChecker().check(history).judged()).isPositive();
+    // The pause after it explains nothing, nor does the cut before it, of a round that was over.
     List<Operation> unexplained =
-        history.stream().filter(line -> !line.process().equals(Operation.NEMESIS)).toList();
+        history.stream()
+            .filter(line -> !String.valueOf(line.value()).contains("\"fault\":2"))
+            .toList();
     assertThat(new TrafficChecker().check(unexplained).violations())
         .hasSize(4)
         .allMatch(violation -> violation.detail().contains("20 datagrams were lost"));

@@ -50,7 +50,7 @@ class SecondJvmTest {
     // The salt of the JDK's immutable collections differs in each JVM by itself.
     command.addAll(
         List.of(
-            "-XX:+UseSerialGC",
+            "-XX:+UseParallelGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:hashCode=3",

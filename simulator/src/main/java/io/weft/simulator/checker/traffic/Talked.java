@@ -2,6 +2,7 @@ package io.weft.simulator.checker.traffic;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,14 @@ public record Talked(
     return operation.f().equals(F) && value != null && value.has("flows")
         ? Optional.of(JSON.convertValue(value, Talked.class))
         : Optional.empty();
+  }
+
+  /** Those that belong to this round, where a history has several. */
+  List<FaultSpan> its(List<FaultSpan> faults) {
+    return faults.stream()
+        .filter(fault -> readyNanos == null || fault.untilNanos() >= readyNanos)
+        .filter(fault -> steadyNanos == null || fault.fromNanos() <= steadyNanos)
+        .toList();
   }
 
   /** As a history has it. */

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * <ul>
  *   <li>INV-NET-1: all arrives as it was sent; no datagram is lost and no stream breaks unless a
  *       fault has come between these two hosts; after the heal each reaches each within {@value
- *       #BOUND_SECONDS} s.
+ *       #BOUND_SECONDS} s, and goes on to.
  *   <li>INV-SEC-3: such a loss, in a round in which keys were rotated.
  *   <li>INV-SEC-2: no datagram arrives twice, whatever the fault.
  * </ul>
@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
 public final class TrafficChecker implements Checker {
   /** Three times the longest pause between two tries of a lost link. */
   public static final int BOUND_SECONDS = 30;
+
+  private static final long BOUND_NANOS = BOUND_SECONDS * 1_000_000_000L;
 
   /** What was sent so long before a fault may still have waited in a queue when that struck. */
   private static final long UNDER_WAY_NANOS = 5_000_000_000L;
@@ -65,8 +67,9 @@ public final class TrafficChecker implements Checker {
       if (talked.steadyNanos() == null) {
         gaps.add("the endpoints were not seen to reach each other in the end");
       }
+      List<FaultSpan> its = talked.its(faults);
       for (Talk talk : talked.flows()) {
-        Way way = new Way(talked, talk, faults, violations);
+        Way way = new Way(talked, talk, its, violations);
         way.judgeContent(line.timeNanos());
         way.judgeLoss(ofLoss);
         way.judgeHealing();
@@ -76,14 +79,14 @@ public final class TrafficChecker implements Checker {
     return Verdict.of(name(), violations, gaps, judged);
   }
 
-  /** For how long after the last fault was gone datagrams or the stream were seen not to pass. */
+  /** For how long after the last fault was gone datagrams were lost, or no stream had passed. */
   public static long unreachedNanos(Talk talk, List<FaultSpan> faults) {
     long healed = healedNanos(faults);
     boolean datagram = false;
     boolean stream = false;
     long waited = 0;
-    for (int slot = 0; slot < talk.sent().size() && !(datagram && stream); slot++) {
-      if (talk.nanos(slot) >= healed) {
+    for (int slot = 0; slot < talk.sent().size(); slot++) {
+      if (talk.nanos(slot) >= healed && (!datagram || !stream || talk.lost(slot) > 0)) {
         datagram |= talk.arrived().get(slot) > 0;
         stream |= talk.streamed().get(slot) > 0;
         waited = talk.nanos(slot) - healed;
@@ -125,7 +128,8 @@ public final class TrafficChecker implements Checker {
       }
       List<FaultSpan> lasting = faults.stream().filter(fault -> !fault.isHandover()).toList();
       for (Talk.Break broken : talk.breaks()) {
-        if (!explained(lasting, broken.fromNanos(), broken.untilNanos())) {
+        if (!explained(lasting, broken.fromNanos(), broken.untilNanos())
+            || broken.fromNanos() - healedNanos(faults) > BOUND_NANOS) {
           violated(
               invariant,
               broken.untilNanos(),
@@ -135,7 +139,7 @@ public final class TrafficChecker implements Checker {
     }
 
     void judgeHealing() {
-      if (unreachedNanos(talk, faults) > BOUND_SECONDS * 1_000_000_000L) {
+      if (unreachedNanos(talk, faults) > BOUND_NANOS) {
         violated(
             NET, healedNanos(faults), "not reached within " + BOUND_SECONDS + " s after the heal");
       }

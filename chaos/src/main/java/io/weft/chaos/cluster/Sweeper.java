@@ -1,4 +1,4 @@
-package io.weft.chaos.containers;
+package io.weft.chaos.cluster;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
@@ -13,14 +13,14 @@ import org.testcontainers.DockerClientFactory;
 /** Removes the containers, the networks and the folder of a run whose process is gone. */
 public final class Sweeper {
   /** The label on all that a run makes; its value is the run's name. */
-  static final String LABEL = "io.weft.chaos";
+  public static final String LABEL = "io.weft.chaos";
 
   private Sweeper() {}
 
   /**
    * Removes what a run has left.
    *
-   * @param arguments its name and its folder
+   * @param arguments its name, and its folder if it has one
    */
   public static void main(String[] arguments) throws IOException {
     Map<String, String> label = Map.of(LABEL, arguments[0]);
@@ -35,6 +35,8 @@ public final class Sweeper {
         docker.removeNetworkCmd(network.getId()).exec();
       }
     }
-    FileUtils.deleteDirectory(new File(arguments[1]));
+    if (arguments.length > 1) {
+      FileUtils.deleteDirectory(new File(arguments[1]));
+    }
   }
 }
