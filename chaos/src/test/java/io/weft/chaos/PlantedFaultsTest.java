@@ -96,7 +96,7 @@ final class PlantedFaultsTest {
                 new Mutant.CallIsLost("io.weft.raft.store.Segment", "sync(", "sync")),
             "names",
             "powercut:all",
-            once,
+            "--rounds 2 --rate 100 --hold 1s",
             "INV-RAFT-1"),
         new Plant(
             "early-sa",
