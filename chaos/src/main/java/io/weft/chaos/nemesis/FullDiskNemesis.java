@@ -1,10 +1,9 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -12,31 +11,41 @@ import java.util.random.RandomGenerator;
  * Lets agents write no file any more, as a full disk does. One that cannot go on without ends, and
  * is started again once there is room.
  */
-final class FullDiskNemesis implements HostsNemesis {
+record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
   /** An agent that is about to end for want of room has mostly done so within this time. */
   private static final int LAST_MILLIS = 1_000;
 
   @Override
   public String name() {
-    return "full";
+    return shortage.word;
   }
 
   @Override
   public String description() {
-    return "no room on the disk of " + ANY + "; who ends of it is started again";
+    return shortage.text + " " + ANY + "; who ends of it is started again";
+  }
+
+  @Override
+  public Outfit needs() {
+    return shortage.needs;
   }
 
   @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
-    return new Full(cluster, victims, hosts, Victims.voters(cluster));
+    return new Full(shortage, cluster, victims, hosts, Victims.voters(cluster));
   }
 
-  private record Full(LiveCluster cluster, Victims victims, List<String> hosts, List<String> voters)
+  private record Full(
+      Shortage shortage,
+      LiveCluster cluster,
+      Victims victims,
+      List<String> hosts,
+      List<String> voters)
       implements Disturbance {
     @Override
     public String kind() {
-      return "full-" + victims.word();
+      return shortage.word + "-" + victims.word();
     }
 
     @Override
@@ -60,11 +69,11 @@ final class FullDiskNemesis implements HostsNemesis {
     }
 
     private void fill(boolean full) {
-      for (String host : cluster.alive(hosts)) {
+      for (String host : hosts) {
         try {
-          cluster.fillDisk(host, full);
+          shortage.set(cluster, host, full);
         } catch (ApiException e) {
-          if (cluster.alive(List.of(host)).contains(host)) {
+          if (Shortage.runs(cluster, host)) {
             throw e;
           } // else it has ended meanwhile, as it may
         }
@@ -75,7 +84,7 @@ final class FullDiskNemesis implements HostsNemesis {
     @Override
     public void prove() {
       for (String host : cluster.alive(hosts)) {
-        if (!isFull(host) && cluster.alive(List.of(host)).contains(host)) {
+        if (!shortage.holds(cluster, host) && Shortage.runs(cluster, host)) {
           throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " may still write");
         }
       }
@@ -106,15 +115,6 @@ final class FullDiskNemesis implements HostsNemesis {
       startEnded();
       hosts.forEach(host -> cluster.client(host).status());
       return true;
-    }
-
-    private boolean isFull(String host) {
-      try {
-        return Files.readAllLines(cluster.process(host).resolve("limits")).stream()
-            .anyMatch(line -> line.matches("Max file size +0 .*"));
-      } catch (IOException e) {
-        return false; // it ended just now
-      }
     }
   }
 }

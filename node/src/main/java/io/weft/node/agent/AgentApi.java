@@ -83,6 +83,7 @@ final class AgentApi implements AgentService {
   private static final int ENDPOINT_ID_BYTES = 16;
   private static final String DEFAULT_IFNAME = "weft";
 
+  private final InterfaceNames interfaceNames = new InterfaceNames();
   private final HostOptions options;
   private final CoreCalls calls;
   private final HostOrders orders;
@@ -318,16 +319,25 @@ final class AgentApi implements AgentService {
     if (calls.look(core -> core.registry().network(request.network()).isEmpty())) {
       var _ = confirm(); // it may just have been made on another host
     }
+    String ifName = request.ifname();
+    return ifName != null
+        ? attach(request, ifName)
+        : interfaceNames.claim(
+            request.netns(),
+            DEFAULT_IFNAME,
+            namesIn(request.netns()),
+            free -> attach(request, free));
+  }
+
+  private CompletableFuture<EndpointView> attach(AttachRequest request, String ifName) {
     byte[] id = new byte[ENDPOINT_ID_BYTES];
     random.nextBytes(id);
-    String ifName = request.ifname();
-    String chosen = ifName == null ? freeName(request.netns()) : ifName;
     AttachOrder order =
         new AttachOrder(
             HexFormat.of().formatHex(id),
             request.network(),
             request.netns(),
-            chosen,
+            ifName,
             request.ip(),
             request.name(),
             request.labels());
@@ -336,14 +346,12 @@ final class AgentApi implements AgentService {
         .thenApply(views::view);
   }
 
-  /** The first of weft0, weft1, ... that no endpoint of ours has in there, and no interface. */
-  private String freeName(String netns) {
-    Set<String> taken =
-        calls.look(HostCore::localEndpoints).stream()
-            .filter(e -> e.netns().equals(netns))
-            .map(LocalEndpoint::ifName)
-            .collect(Collectors.toSet());
-    return InterfaceNames.free(netns, DEFAULT_IFNAME, taken);
+  /** Those of our endpoints in there. */
+  private Set<String> namesIn(String netns) {
+    return calls.look(HostCore::localEndpoints).stream()
+        .filter(e -> e.netns().equals(netns))
+        .map(LocalEndpoint::ifName)
+        .collect(Collectors.toSet());
   }
 
   @Override

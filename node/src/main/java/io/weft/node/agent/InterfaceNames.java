@@ -4,15 +4,57 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Which name a new interface in a namespace may have. */
 final class InterfaceNames {
-  private InterfaceNames() {}
+  /** A name that was chosen for an interface that is not there yet. */
+  private record Claim(Object namespace, String name) {}
+
+  private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Has an interface made under a {@link #free} name, which nobody else is given until that has
+   * ended.
+   */
+  <T> CompletableFuture<T> claim(
+      String netns, String prefix, Set<String> taken, Function<String, CompletableFuture<T>> make) {
+    Claim claim = claim(netns, prefix, taken);
+    try {
+      return make.apply(claim.name()).whenComplete((_, _) -> claims.remove(claim));
+    } catch (RuntimeException e) {
+      claims.remove(claim);
+      throw e;
+    }
+  }
+
+  private synchronized Claim claim(String netns, String prefix, Set<String> taken) {
+    Object namespace = identity(netns);
+    Set<String> all = new HashSet<>(taken);
+    claims.stream().filter(c -> c.namespace().equals(namespace)).forEach(c -> all.add(c.name()));
+    Claim claim = new Claim(namespace, free(netns, prefix, all));
+    claims.add(claim);
+    return claim;
+  }
+
+  /** The same by whichever path. */
+  private static Object identity(String netns) {
+    try {
+      return Files.readAttributes(Path.of(netns), "unix:dev,ino");
+    } catch (IOException | InvalidPathException e) {
+      return netns;
+    }
+  }
 
   /**
    * The first of prefix0, prefix1, ... that nobody has. One namespace has many paths, so what is

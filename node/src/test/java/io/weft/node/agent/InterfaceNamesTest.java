@@ -6,6 +6,7 @@ import io.weft.node.testing.Netns;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The default name of a new interface. */
@@ -16,6 +17,21 @@ final class InterfaceNamesTest {
   void whereTheNamespaceCannotBeLookedIntoTheFirstNameThatIsNotKnownIsTaken() {
     assertThat(InterfaceNames.free(NONE, "weft", Set.of("weft0", "weft2"))).isEqualTo("weft1");
     assertThat(InterfaceNames.free("\0", "weft", Set.of())).isEqualTo("weft0");
+  }
+
+  @Test
+  void aNameIsNotGivenAgainInItsNamespaceWhileItsInterfaceIsBeingMade() {
+    InterfaceNames names = new InterfaceNames();
+    CompletableFuture<String> first = new CompletableFuture<>();
+    var _ = names.claim(NONE, "weft", Set.of(), _ -> first);
+
+    assertThat(names.claim(NONE, "weft", Set.of(), CompletableFuture::completedFuture))
+        .isCompletedWithValue("weft1");
+    assertThat(names.claim(NONE + "2", "weft", Set.of(), CompletableFuture::completedFuture))
+        .isCompletedWithValue("weft0");
+    first.completeExceptionally(new IllegalStateException("refused"));
+    assertThat(names.claim(NONE, "weft", Set.of(), CompletableFuture::completedFuture))
+        .isCompletedWithValue("weft0");
   }
 
   @Test

@@ -53,7 +53,7 @@ public record FaultSpan(List<Operation> lines) {
   /** Kinds that strike agents or their links, and leave alone what carries frames (INV-NET-4). */
   private static final Pattern SPARES_FRAMES =
       Pattern.compile(
-          "(kill|stop|storm|pause|roll|slow|full|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
+          "(kill|stop|storm|pause|roll|slow|full|enospc|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
 
   private static final int ALL_LINES = 4;
 

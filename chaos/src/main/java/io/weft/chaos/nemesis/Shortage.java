@@ -1,0 +1,66 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.Ballast;
+import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.Outfit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/** How an agent comes to have no room for its files. */
+enum Shortage {
+  /** Every write fails, on any backend. */
+  LIMIT("full", "no room (EFBIG) on the disk of", Outfit.PLAIN) {
+    @Override
+    void set(LiveCluster cluster, String host, boolean full) {
+      if (runs(cluster, host)) {
+        cluster.fillDisk(host, full);
+      }
+    }
+
+    @Override
+    boolean holds(LiveCluster cluster, String host) {
+      try {
+        return Files.readAllLines(cluster.process(host).resolve("limits")).stream()
+            .anyMatch(line -> line.matches("Max file size +0 .*"));
+      } catch (IOException e) {
+        return false; // it ended just now
+      }
+    }
+  },
+
+  /** The file system is full: what has its blocks already can be written, and nothing else. */
+  BALLAST("enospc", "no free block (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS)) {
+    @Override
+    void set(LiveCluster cluster, String host, boolean full) {
+      new Ballast(cluster.data(host)).set(full);
+    }
+
+    @Override
+    boolean holds(LiveCluster cluster, String host) {
+      return new Ballast(cluster.data(host)).leavesNoRoom();
+    }
+  };
+
+  final String word;
+  final String text;
+
+  @SuppressWarnings("ImmutableEnumChecker") // it copies its set
+  final Outfit needs;
+
+  Shortage(String word, String text, Outfit needs) {
+    this.word = word;
+    this.text = text;
+    this.needs = needs;
+  }
+
+  /** Takes all room, or gives it back. */
+  abstract void set(LiveCluster cluster, String host, boolean full);
+
+  /** Whether there is none now. */
+  abstract boolean holds(LiveCluster cluster, String host);
+
+  static boolean runs(LiveCluster cluster, String host) {
+    return !cluster.alive(List.of(host)).isEmpty();
+  }
+}
