@@ -11,7 +11,10 @@ import java.util.function.LongConsumer;
  */
 final class Patience {
   /** Fewer are a stall or a cut, after which all is as quick as before. */
-  private static final int LATE_IN_A_ROW = 3;
+  private static final int LATE_TIMES = 3;
+
+  /** So many timely answers make up for a late one: a starved host gives some of both. */
+  private static final int TIMELY_FOR_A_LATE = 8;
 
   /** A leader that is gone must still be replaced while clients wait. */
   private static final int MOST_TIMES = 8;
@@ -21,7 +24,10 @@ final class Patience {
 
   private final class Peer {
     long millis = leastMillis;
-    int lateInARow;
+
+    /** How many timely answers it takes until the late ones are made up for. */
+    int owed;
+
     long lastLateNanos;
   }
 
@@ -55,11 +61,11 @@ final class Patience {
     if (peer == null) {
       return;
     }
-    peer.lateInARow = 0;
-    if (4 * millisBetween(askedNanos, nowNanos) < peer.millis) {
+    peer.owed = Math.max(0, peer.owed - 1);
+    if (peer.owed == 0 && 4 * millisBetween(askedNanos, nowNanos) < peer.millis) {
       peer.millis -= Math.ceilDiv(peer.millis, 8);
     }
-    if (peer.millis <= leastMillis) {
+    if (peer.owed == 0 && peer.millis <= leastMillis) {
       peers.remove(from.id());
     }
     tell();
@@ -68,12 +74,12 @@ final class Patience {
   /** An answer has come that was no longer waited for. */
   void late(MemberId from, long askedNanos, long nowNanos) {
     Peer peer = peers.computeIfAbsent(from.id(), _ -> new Peer());
-    if (peer.lateInARow > 0 && askedNanos - peer.lastLateNanos < 0) {
+    if (peer.owed > 0 && askedNanos - peer.lastLateNanos < 0) {
       return; // it has waited out the same stall as the last one
     }
     peer.lastLateNanos = nowNanos;
-    peer.lateInARow++;
-    if (peer.lateInARow >= LATE_IN_A_ROW) {
+    peer.owed = Math.min(peer.owed + TIMELY_FOR_A_LATE, LATE_TIMES * TIMELY_FOR_A_LATE);
+    if (peer.owed > (LATE_TIMES - 1) * TIMELY_FOR_A_LATE) {
       long twice = 2 * millisBetween(askedNanos, nowNanos);
       peer.millis = Math.clamp(twice, peer.millis, MOST_TIMES * leastMillis);
       tell();

@@ -23,6 +23,9 @@ final class VirtualCluster {
   private final TreeMap<String, Integer> deliveriesLeftByPath = new TreeMap<>();
   private int lossPercent;
   private long delayMillis;
+  private int heldUpPercent;
+  private long heldUpMillis;
+  private final TreeMap<String, Long> heldUntilMillis = new TreeMap<>();
   private int deliveriesLeft = Integer.MAX_VALUE;
 
   VirtualCluster(long seed) {
@@ -67,7 +70,7 @@ final class VirtualCluster {
         int number = entry.getKey();
         Node target = entry.getValue();
         boolean lost = world.random().nextInt(100) < lossPercent;
-        long delay = delayMillis + 1 + world.random().nextInt(3);
+        long delay = delayMillis + 1 + world.random().nextInt(3) + heldUp(from + ">" + number);
         if (!lost && !cuts.contains(from + ">" + number)) {
           world.after(
               delay,
@@ -82,6 +85,17 @@ final class VirtualCluster {
         }
       }
     }
+  }
+
+  /** What follows a message that is held up waits behind it, as on a link. */
+  private long heldUp(String path) {
+    if (heldUpPercent == 0) {
+      return 0;
+    }
+    long now = world.nowMillis();
+    long own =
+        world.random().nextInt(100) < heldUpPercent ? world.random().nextLong(heldUpMillis) : 0;
+    return heldUntilMillis.merge(path, now + own, Math::max) - now;
   }
 
   /** Cuts all links between these and the rest, both ways. */
@@ -120,6 +134,12 @@ final class VirtualCluster {
   /** Each message takes so much longer. */
   void delay(long millis) {
     delayMillis = millis;
+  }
+
+  /** So many of a hundred messages take up to so much longer. */
+  void holdUp(int percent, long millis) {
+    heldUpPercent = percent;
+    heldUpMillis = millis;
   }
 
   void lose(int percent) {
