@@ -248,7 +248,10 @@ final class OwnerRecords {
     changed();
   }
 
-  /** The owner begins a new generation with the same values. */
+  /**
+   * The owner begins a new generation with the same values. What it has just deleted it deletes
+   * again: who has not heard of that yet would show it as a leftover.
+   */
   void rebirth(long nowNanos, long newGeneration) {
     List<Held> before = List.copyOf(history.all());
     clear(newGeneration);
@@ -257,6 +260,11 @@ final class OwnerRecords {
       RecordItem item = held.item();
       if (item.value() != null) {
         write(nowNanos, item.key(), item.value());
+      }
+    }
+    for (Held held : before) {
+      if (held.item().value() == null && nowNanos - held.sinceNanos() < store().patienceNanos()) {
+        write(nowNanos, held.item().key(), null);
       }
     }
     changed();

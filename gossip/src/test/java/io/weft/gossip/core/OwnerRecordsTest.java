@@ -191,6 +191,22 @@ class OwnerRecordsTest {
     assertThat(other.visible("")).hasSize(3 * Notary.AT_ONCE);
   }
 
+  /** Found by the matrix under 'evict': an endpoint that was given up was shown for 45 s more. */
+  @Test
+  void whatWasDeletedJustBeforeANewLifeIsNoLeftover() {
+    owner.write(0, "stays", VALUE);
+    owner.write(0, "gone", VALUE);
+    OwnerRecords other = new OwnerRecords(OWNER, 1, store());
+    catchUp(other);
+    owner.write(0, "gone", null);
+    owner.rebirth(0, 2);
+
+    other.supersede(2, PATIENCE_NANOS);
+    catchUp(other);
+
+    assertThat(other.visible("").keySet()).containsExactly("stays");
+  }
+
   /**
    * Who relays the beginning of a new life knows of no more. Found by the simulator, random seed
    * 90000007: endpoints were out of reach for a moment when an agent had started again (INV-NET-4).
@@ -203,7 +219,7 @@ class OwnerRecordsTest {
     OwnerRecords other = new OwnerRecords(OWNER, 1, store());
     catchUp(other);
     owner.write(0, "gone", null);
-    owner.rebirth(0, 2);
+    owner.rebirth(PATIENCE_NANOS, 2); // too late to say so again
     OwnerRecords relay = new OwnerRecords(OWNER, 2, store());
     relay.apply(
         0,
