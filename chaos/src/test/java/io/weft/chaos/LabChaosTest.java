@@ -59,6 +59,7 @@ final class LabChaosTest {
     "watch, wipe, 1",
     "traffic, firewall, 1",
     "names, slow:one+powercut:one, 1",
+    "names, enospc:one, 1",
     "traffic, delay:one+reorder:one+duplicate:one+replay:one+fdb+neighbours, 1",
     "addresses, clock, 1",
     "traffic, replay:one+wreck:one, 1",
@@ -72,7 +73,7 @@ final class LabChaosTest {
     if (nemesis.equals("firewall")) {
       Needs.bridgeFirewall();
     }
-    if (nemesis.contains("powercut")) {
+    if (nemesis.contains("powercut") || nemesis.contains("enospc")) {
       Needs.disks();
     }
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);

@@ -37,7 +37,9 @@ public interface Nemesis {
     /** It needs a majority. */
     ORDERS,
     /** As the command line has them. */
-    ANY
+    ANY,
+    /** What must be lifted before any other can be. */
+    LAST
   }
 
   /** When it strikes. */

@@ -113,7 +113,10 @@ final class WatchChecker implements Checker {
     }
     List<String> gaps = new ArrayList<>();
     if (ends.size() > 1) {
-      if (toldOneByOne(all, ends.getFirst().upTo(), ends.getLast().upTo())) {
+      long first = ends.getFirst().upTo();
+      // A reset may have a higher index than the last change: some entries change nothing.
+      if (ends.stream().skip(1).anyMatch(end -> end.after() <= first)
+          || toldOneByOne(all, first, ends.getLast().upTo())) {
         untold(history, String.join("; ", known.values()) + ";", violations);
       } else if (!mayAllHaveStartedAnew(history)) {
         gaps.add("some entries were told by resets only, though not all agents started anew");

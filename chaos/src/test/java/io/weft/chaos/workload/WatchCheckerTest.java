@@ -122,6 +122,18 @@ class WatchCheckerTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"n4, VALID", "n5, INVALID"})
+  void oneHostThatTellsTheWholeRoundIsEnoughThoughTheLastResets(
+      String written, Verdict.Outcome outcome) {
+    caughtUp(0, 3, entry(3, true, "all"));
+    removed(written);
+    caughtUp(3, 5, entry(4, false, "n4"));
+    caughtUp(3, 7, entry(7, true, "all"));
+
+    assertThat(new WatchChecker().check(recorder.history()).outcome()).isEqualTo(outcome);
+  }
+
+  @ParameterizedTest
   @CsvSource({"crash, a b c, VALID", "crash, a b, UNKNOWN", "pause, a b c, UNKNOWN"})
   void aWriteMayBeInAResetOnlyIfAllHaveStartedAnew(
       String f, String hosts, Verdict.Outcome outcome) {

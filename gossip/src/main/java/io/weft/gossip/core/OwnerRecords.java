@@ -264,7 +264,7 @@ final class OwnerRecords {
     }
     for (Held held : before) {
       if (held.item().value() == null && nowNanos - held.sinceNanos() < store().patienceNanos()) {
-        write(nowNanos, held.item().key(), null);
+        write(held.sinceNanos(), held.item().key(), null); // no younger for that
       }
     }
     changed();

@@ -38,13 +38,21 @@ final class InterfaceNames {
     }
   }
 
-  private synchronized Claim claim(String netns, String prefix, Set<String> taken) {
+  /** Without a lock: to look into a namespace may hang, for as long as its path does. */
+  private Claim claim(String netns, String prefix, Set<String> taken) {
     Object namespace = identity(netns);
-    Set<String> all = new HashSet<>(taken);
-    claims.stream().filter(c -> c.namespace().equals(namespace)).forEach(c -> all.add(c.name()));
-    Claim claim = new Claim(namespace, free(netns, prefix, all));
-    claims.add(claim);
-    return claim;
+    Set<String> passed = new HashSet<>(taken);
+    while (true) {
+      Claim claim = new Claim(namespace, free(netns, prefix, passed));
+      if (claims.add(claim)) {
+        // Who had it before may have made the interface meanwhile.
+        if (free(netns, prefix, passed).equals(claim.name())) {
+          return claim;
+        }
+        claims.remove(claim);
+      }
+      passed.add(claim.name());
+    }
   }
 
   /** The same by whichever path. */
