@@ -75,7 +75,7 @@ final class ChaosReportCommand implements Callable<Integer> {
     for (Judgement judged : all) {
       text.append(many ? judged.run() + "  " : "");
       text.append(
-          "part %d  %-14s %-8s %d answers judged%n"
+          "part %d  %-14s %-8s %d answers, beliefs or packets judged%n"
               .formatted(judged.part(), judged.checker(), judged.outcome(), judged.judged()));
       judged
           .verdict()

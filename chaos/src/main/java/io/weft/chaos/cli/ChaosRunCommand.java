@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  weft chaos run --workload names --nemesis kill --hold 0s..2s --rounds 1000 --time-limit 20m --dir kills",
+      "  weft chaos run --nemesis kill --hold 0s..2s --time-limit 20m --dir kills",
       "  weft chaos run --resume kills --time-limit 20m",
       "  weft chaos run --nemesis kill,pause,kill+partition --nodes 5"
     })

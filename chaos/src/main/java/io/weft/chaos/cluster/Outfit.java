@@ -82,7 +82,9 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
               .map(part -> part.without)
               .findFirst()
               .orElse("all agents are of the image's build");
-      throw new ApiException(ErrorKind.USAGE, "in containers " + why + ": take the lab");
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "in containers " + why + ": take the lab (--backend lab), or another nemesis");
     }
   }
 }
