@@ -117,7 +117,7 @@ class KeptRunTest {
     assertThat(matrix.resolve("index.html")).content().contains("kill:one");
     assertThat(report(matrix, "--check")).isEqualTo(1);
     assertThat(out.toString())
-        .containsPattern("all +1 +2 +4 +4 +0 +0 +1.00")
+        .containsPattern("all +1 +2 +4 +4 +0 +0 +0 +1.00")
         .contains("kill-one  part 1", "INV-MEM-5");
   }
 
