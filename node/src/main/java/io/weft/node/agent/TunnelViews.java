@@ -1,6 +1,7 @@
 package io.weft.node.agent;
 
 import io.weft.gossip.Member;
+import io.weft.gossip.PeerAddress;
 import io.weft.node.api.view.TunnelView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.ipam.IpAddress;
@@ -12,6 +13,7 @@ import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.driver.TunnelState;
 import io.weft.vxlan.driver.TunnelStats;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +65,7 @@ final class TunnelViews {
               tunnel.rxBytes(),
               tunnel.replayDrops(),
               tunnel.authDrops(),
+              text(tunnel.roamedTo()),
               fault != null ? fault : tunnel.lastError()));
     }
     views.sort(Comparator.comparing(TunnelView::peer));
@@ -75,6 +78,10 @@ final class TunnelViews {
       case CONNECTING, DOWN -> tunnel.state().label();
       case UP -> path == null ? TunnelState.CONNECTING.label() : path.state().label();
     };
+  }
+
+  private static @Nullable String text(@Nullable InetSocketAddress address) {
+    return address == null ? null : PeerAddress.of(address).toString();
   }
 
   private static double millis(long nanos) {

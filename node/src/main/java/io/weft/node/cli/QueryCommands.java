@@ -177,7 +177,7 @@ final class QueryCommands {
       for (TunnelView t : answer.tunnels()) {
         table.row(
             host(t.peer()),
-            t.address(),
+            t.roamedTo() == null ? t.address() : t.address() + "->" + t.roamedTo(),
             t.driver(),
             t.state(),
             t.state().equals("degraded") ? t.pathMtu() + "/" + t.mtu() : t.mtu(),

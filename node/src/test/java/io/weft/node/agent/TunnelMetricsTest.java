@@ -41,7 +41,20 @@ class TunnelMetricsTest {
     for (int i = 1; i <= count; i++) {
       tunnels.add(
           new TunnelStats(
-              address(i), DriverKind.USER, TunnelState.UP, 1408, 1, 1, 10, 20, 30, 40, 0, 0, null));
+              address(i),
+              DriverKind.USER,
+              TunnelState.UP,
+              1408,
+              1,
+              1,
+              10,
+              20,
+              30,
+              40,
+              0,
+              0,
+              null,
+              null));
     }
     return tunnels;
   }

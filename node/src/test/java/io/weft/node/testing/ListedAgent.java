@@ -178,6 +178,7 @@ public final class ListedAgent implements AgentService {
                 4,
                 5,
                 6,
+                "198.51.100.7:40000",
                 null)),
         new TreeMap<>(Map.of("clear_in", 7L)));
   }

@@ -15,6 +15,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
@@ -191,6 +192,7 @@ final class ControlLink implements AutoCloseable {
     out.writeLong(stats.rxBytes());
     out.writeLong(stats.replayDrops());
     out.writeLong(stats.authDrops());
+    writeOptional(Optional.ofNullable(stats.roamedTo()), this::writeSocketAddress);
     writeText(stats.lastError());
   }
 
@@ -202,7 +204,13 @@ final class ControlLink implements AutoCloseable {
         in.readLong(),
         in.readLong(),
         in.readLong(),
+        readOptional(() -> new InetSocketAddress(readAddress(), in.readInt())).orElse(null),
         readText());
+  }
+
+  private void writeSocketAddress(InetSocketAddress address) throws IOException {
+    writeAddress(address.getAddress());
+    out.writeInt(address.getPort());
   }
 
   private void writeAddress(InetAddress address) throws IOException {

@@ -90,7 +90,20 @@ final class ClearDataPlane implements DataPlane {
         .map(
             peer ->
                 new TunnelStats(
-                    peer, DriverKind.CLEAR, TunnelState.UP, mtu, 0, 0, 0, 0, 0, 0, 0, 0, null))
+                    peer,
+                    DriverKind.CLEAR,
+                    TunnelState.UP,
+                    mtu,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    null,
+                    null))
         .toList();
   }
 

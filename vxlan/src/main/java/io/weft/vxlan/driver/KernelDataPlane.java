@@ -249,6 +249,7 @@ final class KernelDataPlane implements DataPlane {
         received.bytes(),
         received.replayDrops(),
         received.authDrops(),
+        null,
         lastError);
   }
 

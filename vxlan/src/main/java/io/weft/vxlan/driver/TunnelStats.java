@@ -1,6 +1,7 @@
 package io.weft.vxlan.driver;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param rxBytes the same, received
  * @param replayDrops packets dropped because they had been seen, or were older than the window
  * @param authDrops packets dropped because they did not authenticate
+ * @param roamedTo where packets are sent since authentic ones came from there; null while they go
+ *     to {@code peer} and the port of its tunnel
  * @param lastError what went wrong last, for people; null when nothing did
  */
 public record TunnelStats(
@@ -34,4 +37,5 @@ public record TunnelStats(
     long rxBytes,
     long replayDrops,
     long authDrops,
+    @Nullable InetSocketAddress roamedTo,
     @Nullable String lastError) {}

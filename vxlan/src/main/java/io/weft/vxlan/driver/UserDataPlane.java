@@ -180,7 +180,8 @@ final class UserDataPlane implements DataPlane {
     SecurityAssociation out = tunnel.outbound();
     List<SecurityAssociation> in = tunnel.inbound();
     Optional<String> broken = Optional.ofNullable(report.failure());
-    PeerStats counted = report.peers().getOrDefault(peer, new PeerStats(0, 0, 0, 0, 0, 0, null));
+    PeerStats counted =
+        report.peers().getOrDefault(peer, new PeerStats(0, 0, 0, 0, 0, 0, null, null));
     TunnelState state =
         broken.isPresent()
             ? TunnelState.DOWN
@@ -198,6 +199,7 @@ final class UserDataPlane implements DataPlane {
         counted.rxBytes(),
         counted.replayDrops(),
         counted.authDrops(),
+        counted.roamedTo(),
         broken.isPresent() ? broken.get() : counted.lastError());
   }
 

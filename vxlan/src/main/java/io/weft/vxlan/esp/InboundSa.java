@@ -56,6 +56,11 @@ public final class InboundSa {
     return bytes.get();
   }
 
+  /** The highest sequence number that was authentic; for the thread that opens. */
+  public long highest() {
+    return window.highest();
+  }
+
   /** Length of the payload of the packet accepted last; it lies where open was told to put it. */
   public int payloadBytes() {
     return payloadBytes;

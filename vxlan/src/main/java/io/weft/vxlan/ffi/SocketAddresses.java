@@ -22,6 +22,8 @@ public final class SocketAddresses {
   private static final ValueLayout.OfShort PORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
+  private static final ValueLayout.OfLong WORD = ValueLayout.JAVA_LONG_UNALIGNED;
+
   private SocketAddresses() {}
 
   /** Address family of an address: {@link Sockets#AF_INET} or {@link Sockets#AF_INET6}. */
@@ -40,6 +42,20 @@ public final class SocketAddresses {
       out.set(ValueLayout.JAVA_INT, 24, scoped.getScopeId());
     }
     return out;
+  }
+
+  /**
+   * Whether two have the same address and port; nothing is allocated.
+   *
+   * @param other exactly as long as its family's; {@code one} is at least as long
+   */
+  public static boolean same(MemorySegment one, MemorySegment other) {
+    if (other.byteSize() < INET6_BYTES) {
+      return one.get(WORD, 0) == other.get(WORD, 0); // family, port and address
+    }
+    return one.get(PORT, 2) == other.get(PORT, 2)
+        && one.get(WORD, 8) == other.get(WORD, 8)
+        && one.get(WORD, 16) == other.get(WORD, 16);
   }
 
   /**

@@ -24,8 +24,8 @@ public enum DropCause {
   MALFORMED,
   /** No inbound SA has this SPI. */
   UNKNOWN_SPI,
-  /** Not from the address of the SA's peer. */
-  WRONG_SOURCE,
+  /** For another queue, as its peer has roamed, and too many wait there. */
+  QUEUE_FULL,
   /** Seen before, or too old (INV-SEC-2). */
   REPLAYED,
   /** The ICV is wrong. */

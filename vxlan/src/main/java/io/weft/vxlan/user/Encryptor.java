@@ -3,13 +3,18 @@ package io.weft.vxlan.user;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What seals and opens for the {@code user} driver, in this process or in another. */
 public interface Encryptor extends AutoCloseable {
 
-  /** What went to and came from one peer, through all its keys. Bytes are of ESP packets. */
+  /**
+   * What went to and came from one peer, through all its keys. Bytes are of ESP packets.
+   *
+   * @param roamedTo where its packets are sent; null while that is as its tunnel says
+   */
   record PeerStats(
       long txPackets,
       long rxPackets,
@@ -17,6 +22,7 @@ public interface Encryptor extends AutoCloseable {
       long rxBytes,
       long replayDrops,
       long authDrops,
+      @Nullable InetSocketAddress roamedTo,
       @Nullable String lastError) {}
 
   /**

@@ -19,17 +19,19 @@ import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.SocketAddresses;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * One queue of the encryptor, on a thread of its own: packets from the TAP to the socket and back,
  * each run to completion. Everything it reads of others is the published {@link TunnelTable};
  * everything it writes for others are counters. Nothing is allocated and nothing is locked on the
- * way.
+ * way, but for {@link Strays}.
  *
  * <p>What makes it fast is that a system call and a trip through the kernel's stack carry many
  * packets. Outwards the TAP says that it can segment, so the kernel hands over frames of up to 64
@@ -55,9 +57,14 @@ final class EncryptorLoop {
   /** {@code revents} of the second {@code struct pollfd}. */
   private static final int SOCKET_EVENTS_AT = 8 + 6;
 
+  private static final int BELL_EVENTS_AT = 16 + 6;
+
   private final int tap;
   private final int socket;
-  private final int wake;
+  private final Strays strays;
+  private final List<Strays> others;
+  private final MemorySegment straySource;
+  private final MemorySegment strayPacket;
   private final boolean six;
   private final int vxlanPort;
   private final MemorySegment out;
@@ -76,18 +83,24 @@ final class EncryptorLoop {
    * Takes descriptors, owns none of them; the arena must outlive the loop.
    *
    * @param offloads those that the TAP and the socket have
+   * @param strays this queue's
+   * @param others those of the other queues
    */
   EncryptorLoop(
       Arena arena,
       int tap,
       Offloads offloads,
       int socket,
-      int wake,
+      Strays strays,
+      List<Strays> others,
       InetAddress local,
       int vxlanPort) {
     this.tap = tap;
     this.socket = socket;
-    this.wake = wake;
+    this.strays = strays;
+    this.others = others;
+    straySource = arena.allocate(SocketAddresses.INET6_BYTES, 8);
+    strayPacket = arena.allocate(BUFFER_BYTES, 64);
     this.vxlanPort = vxlanPort;
     six = local instanceof Inet6Address;
     out = arena.allocate(BUFFER_BYTES, 64);
@@ -102,10 +115,12 @@ final class EncryptorLoop {
 
   void publish(TunnelTable next) {
     table = next;
+    strays.publish(next);
   }
 
   void stop() {
     stopping = true;
+    strays.ring();
   }
 
   long drops(DropCause cause) {
@@ -118,7 +133,7 @@ final class EncryptorLoop {
    * @param first whether this thread comes before all others, and has to leave them some time
    */
   void run(boolean first) {
-    int[] descriptors = {tap, socket, wake};
+    int[] descriptors = {tap, socket, strays.bell()};
     for (int i = 0; i < descriptors.length; i++) {
       polled.set(JAVA_INT, 8L * i, descriptors[i]);
       polled.set(JAVA_SHORT, 8L * i + 4, (short) Descriptors.POLLIN);
@@ -140,6 +155,9 @@ final class EncryptorLoop {
       long nowNanos = System.nanoTime();
       pace.rested(restNanos, nowNanos);
       movedBytes = 0;
+      if (ready > 0 && polled.get(JAVA_SHORT, BELL_EVENTS_AT) != 0) {
+        fromOtherQueues();
+      }
       // The TAP is read in any case: what has just been written to it is often answered by now.
       boolean onlyTap = ready > 0 && polled.get(JAVA_SHORT, SOCKET_EVENTS_AT) == 0;
       boolean _ = onlyTap ? fromTap(table) : turn();
@@ -268,17 +286,29 @@ final class EncryptorLoop {
     return taken > 0;
   }
 
+  private void fromOtherQueues() {
+    for (Strays.Stray stray : strays.take()) {
+      straySource.copyFrom(MemorySegment.ofArray(stray.source()));
+      strayPacket.copyFrom(MemorySegment.ofArray(stray.packet())); // ciphers take native memory
+      movedBytes += stray.packet().length;
+      datagram(table, straySource, strayPacket, 0, stray.packet().length, System.nanoTime());
+    }
+    coalescer.flush();
+  }
+
   private void incoming(TunnelTable now, int message) {
     MemorySegment in = receiver.buffer(message);
     int length = receiver.length(message);
     movedBytes += length;
     int size = Math.max(1, receiver.size(message));
+    long nowNanos = System.nanoTime();
     for (int at = 0; at < length; at += size) {
-      datagram(now, message, in, at, Math.min(size, length - at));
+      datagram(now, receiver.source(message), in, at, Math.min(size, length - at), nowNanos);
     }
   }
 
-  private void datagram(TunnelTable now, int message, MemorySegment in, int at, int length) {
+  private void datagram(
+      TunnelTable now, MemorySegment source, MemorySegment in, int at, int length, long nowNanos) {
     if (length == 1 && u8(in, at) == 0xff) {
       drops.add(DropCause.KEEPALIVE);
       return;
@@ -293,12 +323,17 @@ final class EncryptorLoop {
       return;
     }
     TunnelTable.Entrance entrance = now.inbound().get(spi);
-    if (entrance == null) {
-      drops.add(DropCause.UNKNOWN_SPI);
-    } else if (!receiver.isFrom(message, entrance, six)) {
-      drops.add(DropCause.WRONG_SOURCE);
-    } else {
+    if (entrance != null) {
+      long highest = entrance.sa().highest();
       coalescer.take(entrance, in, at, length);
+      entrance.where().heard(source, entrance.sa().highest() > highest, nowNanos);
+      return;
+    }
+    Strays owner = Strays.ofOwner(others, spi);
+    if (owner == null) {
+      drops.add(DropCause.UNKNOWN_SPI);
+    } else if (!owner.offer(source, in, at, length)) {
+      drops.add(DropCause.QUEUE_FULL);
     }
   }
 }

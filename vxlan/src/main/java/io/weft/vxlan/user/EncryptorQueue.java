@@ -1,10 +1,9 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Processes;
 import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
-import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** A TAP, a socket, and the thread that runs an {@link EncryptorLoop} between them. */
 final class EncryptorQueue implements AutoCloseable {
 
+  private final int number;
   private final TapDevice tap;
   private final EspSocket socket;
-  private final int wake =
-      Descriptors.eventfd(0, Descriptors.EFD_NONBLOCK | Descriptors.EFD_CLOEXEC);
   private final Arena arena = Arena.ofShared();
   private final Offloads offloads;
   private final EncryptorLoop loop;
@@ -23,16 +21,33 @@ final class EncryptorQueue implements AutoCloseable {
   private @Nullable Thread thread;
   private volatile @Nullable String failure;
 
-  /** The TAP and the socket are closed with this. */
+  /** The TAP and the socket are closed with this; {@code strays} are all queues', by number. */
   EncryptorQueue(
-      TapDevice tap, EspSocket socket, Offloads wanted, InetAddress local, int vxlanPort) {
+      int number,
+      TapDevice tap,
+      EspSocket socket,
+      List<Strays> strays,
+      EncryptorSettings settings) {
+    this.number = number;
+    Offloads wanted = settings.tuning().offloads();
     this.tap = tap;
     this.socket = socket;
     offloads = wanted == Offloads.ALL && !tap.takesSuperFrames() ? Offloads.UDP : wanted;
-    loop = new EncryptorLoop(arena, tap.fd(), offloads, socket.fd(), wake, local, vxlanPort);
+    List<Strays> others = new ArrayList<>(strays);
+    Strays own = others.remove(number);
+    loop =
+        new EncryptorLoop(
+            arena,
+            tap.fd(),
+            offloads,
+            socket.fd(),
+            own,
+            others,
+            settings.local(),
+            settings.vxlanPort());
   }
 
-  void start(int number, boolean mayGoFirst) {
+  void start(boolean mayGoFirst) {
     thread =
         Thread.ofPlatform()
             .name("weft-encryptor" + number)
@@ -76,9 +91,6 @@ final class EncryptorQueue implements AutoCloseable {
   @Override
   public void close() {
     loop.stop();
-    try (Arena once = Arena.ofConfined()) {
-      long _ = Descriptors.tryWrite(wake, once.allocateFrom(ValueLayout.JAVA_LONG, 1L), Long.BYTES);
-    }
     boolean interrupted = false;
     while (thread != null) {
       try {
@@ -95,7 +107,6 @@ final class EncryptorQueue implements AutoCloseable {
     failure = "the encryptor has been closed";
     socket.close();
     tap.close();
-    Descriptors.close(wake);
     arena.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.vxlan.user;
 
+import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class PeerCounters {
     counter.setOpaque(counter.getPlain() + amount);
   }
 
-  Encryptor.PeerStats read() {
+  Encryptor.PeerStats read(@Nullable InetSocketAddress roamedTo) {
     return new Encryptor.PeerStats(
         txPackets.get(),
         rxPackets.get(),
@@ -26,6 +27,7 @@ final class PeerCounters {
         rxBytes.get(),
         replayDrops.get(),
         authDrops.get(),
+        roamedTo,
         lastError);
   }
 }

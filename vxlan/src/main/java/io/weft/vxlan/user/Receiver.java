@@ -31,7 +31,7 @@ final class Receiver {
   private final MemorySegment messages;
   private final MemorySegment vectors;
   private final MemorySegment controls;
-  private final MemorySegment senders;
+  private final MemorySegment[] sources = new MemorySegment[MESSAGES];
   private final MemorySegment[] buffers = new MemorySegment[MESSAGES];
 
   Receiver(Arena arena, int socket) {
@@ -39,13 +39,13 @@ final class Receiver {
     messages = arena.allocate((long) MESSAGES * MESSAGE_BYTES, 8);
     vectors = arena.allocate(MESSAGES * 16L, 8);
     controls = arena.allocate((long) MESSAGES * CONTROL_BYTES, 8);
-    senders = arena.allocate((long) MESSAGES * SocketAddresses.INET6_BYTES, 8);
     for (int i = 0; i < MESSAGES; i++) {
+      sources[i] = arena.allocate(SocketAddresses.INET6_BYTES, 8);
       buffers[i] = arena.allocate(BUFFER_BYTES, 64);
       vectors.set(JAVA_LONG, i * 16L, buffers[i].address());
       vectors.set(JAVA_LONG, i * 16L + 8, BUFFER_BYTES);
       long at = (long) i * MESSAGE_BYTES;
-      messages.set(JAVA_LONG, at, senders.address() + (long) i * SocketAddresses.INET6_BYTES);
+      messages.set(JAVA_LONG, at, sources[i].address());
       messages.set(JAVA_LONG, at + 16, vectors.address() + i * 16L);
       messages.set(JAVA_LONG, at + 24, 1);
       messages.set(JAVA_LONG, at + 32, controls.address() + (long) i * CONTROL_BYTES);
@@ -85,14 +85,8 @@ final class Receiver {
     return several ? controls.get(JAVA_INT, control + 16) : length(message);
   }
 
-  /** Whether the message is from the address of the peer. */
-  boolean isFrom(int message, TunnelTable.Entrance peer, boolean six) {
-    long at = (long) message * SocketAddresses.INET6_BYTES;
-    if (six) {
-      return senders.get(Packets.NET64, at + 8) == peer.high()
-          && senders.get(Packets.NET64, at + 16) == peer.low();
-    }
-    long low = AddressTable.IPV4_LOW | Integer.toUnsignedLong(senders.get(Packets.NET32, at + 4));
-    return peer.high() == AddressTable.IPV4_HIGH && peer.low() == low;
+  /** The {@code struct sockaddr} that the message came from. */
+  MemorySegment source(int message) {
+    return sources[message];
   }
 }

@@ -7,9 +7,8 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.esp.ReplayWindow;
-import io.weft.vxlan.ffi.SocketAddresses;
-import java.lang.foreign.Arena;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -42,13 +41,15 @@ final class SaStore {
 
   private record Owned<T>(SecurityAssociation from, T sa) {}
 
+  private record Peer(int port, PeerCounters counters, Whereabouts where) {}
+
   private record Window(int queue, ReplayWindow seen) {}
 
   private final AeadProvider crypto;
   private final Steering steering;
   private final Map<ByteBuffer, AtomicLong> counters = remembering();
   private final Map<ByteBuffer, Window> windows = remembering();
-  private final SortedMap<InetAddress, PeerCounters> peers = new TreeMap<>(AddressOrder.BY_OCTETS);
+  private final SortedMap<InetAddress, Peer> peers = new TreeMap<>(AddressOrder.BY_OCTETS);
   private Map<Integer, Owned<InboundSa>> inbound = Map.of();
   private Map<InetAddress, Owned<OutboundSa>> outbound = Map.of();
 
@@ -71,7 +72,7 @@ final class SaStore {
   /** Of the peers of the last tables. */
   synchronized Map<InetAddress, Encryptor.PeerStats> stats() {
     Map<InetAddress, Encryptor.PeerStats> all = new HashMap<>();
-    peers.forEach((peer, counted) -> all.put(peer, counted.read()));
+    peers.forEach((address, peer) -> all.put(address, peer.counters().read(peer.where().away())));
     return all;
   }
 
@@ -134,14 +135,18 @@ final class SaStore {
     Map<Integer, TunnelTable.Entrance> entrances = new HashMap<>();
     for (DesiredTunnel tunnel : tunnels) {
       InetAddress peer = tunnel.peer();
-      PeerCounters counter = peers.computeIfAbsent(peer, address -> new PeerCounters());
+      Peer known = peerOf(tunnel);
       for (SecurityAssociation sa : tunnel.inbound()) {
         Owned<InboundSa> owned = inboundFor(steering.queueOf(peer), sa);
         nextInbound.put(sa.spi(), owned);
         entrances.put(
             sa.spi(),
             new TunnelTable.Entrance(
-                counter, AddressTable.high(peer), AddressTable.low(peer), owned.sa()));
+                known.counters(),
+                known.where(),
+                AddressTable.high(peer),
+                AddressTable.low(peer),
+                owned.sa()));
       }
       @Nullable OutboundSa out = null;
       if (tunnel.outbound() != null) {
@@ -149,13 +154,24 @@ final class SaStore {
         nextOutbound.put(peer, owned);
         out = owned.sa();
       }
-      paths.put(
-          peer,
-          new TunnelTable.Path(
-              counter, SocketAddresses.encode(Arena.ofAuto(), peer, tunnel.udpPort()), out));
+      paths.put(peer, new TunnelTable.Path(known.counters(), known.where(), out));
     }
 
     return TunnelTable.of(paths, entrances);
+  }
+
+  /**
+   * What is known of a peer outlasts its keys; where it has roamed to, not a change of its home.
+   */
+  private Peer peerOf(DesiredTunnel tunnel) {
+    Peer peer = peers.get(tunnel.peer());
+    if (peer == null || peer.port() != tunnel.udpPort()) {
+      InetSocketAddress home = new InetSocketAddress(tunnel.peer(), tunnel.udpPort());
+      PeerCounters counted = peer == null ? new PeerCounters() : peer.counters();
+      peer = new Peer(home.getPort(), counted, new Whereabouts(home, System.nanoTime()));
+      peers.put(tunnel.peer(), peer);
+    }
+    return peer;
   }
 
   private static void check(List<DesiredTunnel> tunnels) {

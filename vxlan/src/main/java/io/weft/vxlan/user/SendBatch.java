@@ -118,8 +118,9 @@ final class SendBatch {
 
   /** {@code size} 0: one datagram. */
   private long send(TunnelTable.Path to, int at, int length, int size) {
-    header.set(JAVA_LONG, 0, to.sockaddr().address());
-    header.set(JAVA_INT, 8, (int) to.sockaddr().byteSize());
+    MemorySegment sockaddr = to.where().destination(System.nanoTime());
+    header.set(JAVA_LONG, 0, sockaddr.address());
+    header.set(JAVA_INT, 8, (int) sockaddr.byteSize());
     vector.set(JAVA_LONG, 0, packets.address() + at);
     vector.set(JAVA_LONG, 8, length);
     header.set(JAVA_LONG, 32, size == 0 ? 0 : control.address());

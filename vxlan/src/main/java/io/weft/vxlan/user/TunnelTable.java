@@ -2,7 +2,6 @@ package io.weft.vxlan.user;
 
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
-import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
 
   /** The way to a peer; without an SA nothing is sent. */
-  record Path(PeerCounters counters, MemorySegment sockaddr, @Nullable OutboundSa sa) {}
+  record Path(PeerCounters counters, Whereabouts where, @Nullable OutboundSa sa) {}
 
-  /** What we accept from a peer; high and low are its address. */
-  record Entrance(PeerCounters counters, long high, long low, InboundSa sa) {}
+  /** What we accept from a peer; high and low are the address of its record. */
+  record Entrance(PeerCounters counters, Whereabouts where, long high, long low, InboundSa sa) {}
 
   /** An immutable map from SPIs, open addressing, at most half full. */
   static final class SpiTable {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class UserEncryptor implements Encryptor {
   private final NetworkNamespace inside;
   private final List<EncryptorQueue> queues;
+  private final List<Strays> strays;
   private final PeerRoutes routes;
   private final SaStore store;
   private final AeadProvider crypto;
@@ -37,11 +38,13 @@ public final class UserEncryptor implements Encryptor {
   private UserEncryptor(
       NetworkNamespace inside,
       List<EncryptorQueue> queues,
+      List<Strays> strays,
       Steering steering,
       AeadProvider crypto,
       EncryptorSettings settings) {
     this.inside = inside;
     this.queues = List.copyOf(queues);
+    this.strays = strays;
     this.crypto = crypto;
     wanted = settings.tuning().offloads();
     routes = new PeerRoutes(inside, steering, settings.local());
@@ -80,13 +83,17 @@ public final class UserEncryptor implements Encryptor {
     Steering steering = new Steering(tuning.queuesOn(processors));
     Offloads offloads = tuning.offloads();
     List<EncryptorQueue> queues = new ArrayList<>();
+    List<Strays> strays = new ArrayList<>();
     try {
+      while (strays.size() < steering.queues()) {
+        strays.add(new Strays());
+      }
       for (int number = 0; number < steering.queues(); number++) {
         EspSocket socket = EspSocket.open(local, settings.espPort(), steering, offloads);
         @Nullable TapDevice tap = null;
         try {
           tap = TapDevice.open(inside, number, local, offloads == Offloads.ALL);
-          queues.add(new EncryptorQueue(tap, socket, offloads, local, settings.vxlanPort()));
+          queues.add(new EncryptorQueue(number, tap, socket, strays, settings));
         } catch (RuntimeException | Error e) {
           socket.close();
           if (tap != null) {
@@ -95,11 +102,12 @@ public final class UserEncryptor implements Encryptor {
           throw e;
         }
         // Before other threads only where a processor is left for those.
-        queues.getLast().start(number, steering.queues() < processors);
+        queues.getLast().start(steering.queues() < processors);
       }
-      return new UserEncryptor(inside, queues, steering, crypto, settings);
+      return new UserEncryptor(inside, queues, strays, steering, crypto, settings);
     } catch (RuntimeException | Error e) {
       queues.forEach(EncryptorQueue::close);
+      strays.forEach(Strays::close);
       inside.close();
       throw e;
     }
@@ -199,6 +207,7 @@ public final class UserEncryptor implements Encryptor {
     }
     closed = true;
     queues.forEach(EncryptorQueue::close);
+    strays.forEach(Strays::close);
     inside.close();
   }
 }

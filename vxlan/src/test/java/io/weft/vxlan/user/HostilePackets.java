@@ -44,6 +44,7 @@ final class HostilePackets implements AutoCloseable {
   private final int peer = udp();
   private final int socket = udp();
   private final OutboundSa theirs = new OutboundSa(SPI, new byte[4], crypto());
+  private final Strays strays = new Strays();
   private final EncryptorLoop loop;
 
   /** A TAP and a socket of which the test has the other ends. */
@@ -51,17 +52,20 @@ final class HostilePackets implements AutoCloseable {
     Sockets.connect(containers, addressOf(tap));
     Sockets.connect(tap, addressOf(containers));
     Sockets.connect(peer, addressOf(socket));
-    loop = new EncryptorLoop(arena, tap, Offloads.ALL, socket, -1, LOCAL, Inner.VXLAN_PORT);
+    loop =
+        new EncryptorLoop(
+            arena, tap, Offloads.ALL, socket, strays, List.of(), LOCAL, Inner.VXLAN_PORT);
     PeerCounters counters = new PeerCounters();
+    Whereabouts where = new Whereabouts(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
     OutboundSa ours = new OutboundSa(SPI + 1, new byte[4], crypto());
     InboundSa in = new InboundSa(SPI, new byte[4], crypto());
     loop.publish(
         TunnelTable.of(
-            Map.of(LOCAL, new TunnelTable.Path(counters, addressOf(peer), ours)),
+            Map.of(LOCAL, new TunnelTable.Path(counters, where, ours)),
             Map.of(
                 SPI,
                 new TunnelTable.Entrance(
-                    counters, AddressTable.high(LOCAL), AddressTable.low(LOCAL), in))));
+                    counters, where, AddressTable.high(LOCAL), AddressTable.low(LOCAL), in))));
   }
 
   private static io.weft.vxlan.esp.Aead crypto() {
@@ -118,6 +122,7 @@ final class HostilePackets implements AutoCloseable {
     for (int fd : new int[] {containers, tap, peer, socket}) {
       Descriptors.close(fd);
     }
+    strays.close();
     arena.close();
   }
 

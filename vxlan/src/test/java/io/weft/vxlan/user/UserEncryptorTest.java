@@ -64,9 +64,10 @@ class UserEncryptorTest {
         awaitDrop(encryptor, DropCause.MALFORMED);
         send(host, ByteBuffer.allocate(48).putInt(0x9999).array());
         awaitDrop(encryptor, DropCause.UNKNOWN_SPI);
-        // An SPI that exists, but is another host's.
-        send(host, ByteBuffer.allocate(48).putInt(SPI).array());
-        awaitDrop(encryptor, DropCause.WRONG_SOURCE);
+        // An SPI that exists, from one who has not its key.
+        send(host, ByteBuffer.allocate(48).putInt(SPI).putInt(1).array());
+        awaitDrop(encryptor, DropCause.NOT_AUTHENTIC);
+        assertThat(encryptor.report().peers().values()).allMatch(peer -> peer.roamedTo() == null);
         assertThat(encryptor.report().failure()).isNull();
       }
     }

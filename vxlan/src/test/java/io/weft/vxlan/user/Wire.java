@@ -28,12 +28,7 @@ final class Wire implements AutoCloseable {
   final int receiver = udp();
   final OutboundSa out = new OutboundSa(SPI, SALT, AeadProvider.best().create(KEY));
   final TunnelTable.Path path;
-  final TunnelTable.Entrance entrance =
-      new TunnelTable.Entrance(
-          counters,
-          AddressTable.high(LOCAL),
-          AddressTable.low(LOCAL),
-          new InboundSa(SPI, SALT, AeadProvider.best().create(KEY)));
+  final TunnelTable.Entrance entrance;
   private final MemorySegment read = arena.allocate(BUFFER_BYTES);
 
   Wire() {
@@ -42,7 +37,12 @@ final class Wire implements AutoCloseable {
     int port = Short.toUnsignedInt(bound.get(Packets.NET16, 2));
     MemorySegment address = SocketAddresses.encode(arena, LOCAL, port);
     Sockets.connect(sender, address);
-    path = new TunnelTable.Path(counters, address, out);
+    Whereabouts where = new Whereabouts(SocketAddresses.decode(address), System.nanoTime());
+    path = new TunnelTable.Path(counters, where, out);
+    InboundSa in = new InboundSa(SPI, SALT, AeadProvider.best().create(KEY));
+    entrance =
+        new TunnelTable.Entrance(
+            counters, where, AddressTable.high(LOCAL), AddressTable.low(LOCAL), in);
   }
 
   private int udp() {

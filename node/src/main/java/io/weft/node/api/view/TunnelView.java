@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param rekeyedAt when the keys were last changed (ISO 8601), null before the first exchange
  * @param replayDrops packets dropped as replayed
  * @param authDrops packets dropped as forged or broken
+ * @param roamedTo address and port to which frames go, since the peer's come from there; null while
+ *     they go to {@code address}
  */
 public record TunnelView(
     String peer,
@@ -37,4 +39,5 @@ public record TunnelView(
     long rxBytes,
     long replayDrops,
     long authDrops,
+    @Nullable String roamedTo,
     @Nullable String lastError) {}

@@ -1,0 +1,82 @@
+package io.weft.vxlan.user;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.weft.vxlan.ffi.Descriptors;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The packets that other queues have received for one. The kernel sorts by the source's address
+ * ({@link Steering}), so those of a peer that has roamed may come to a queue that has not its keys.
+ * They are copied and handed over under a lock; no others pass here.
+ */
+final class Strays implements AutoCloseable {
+  /** Some trains of datagrams; anybody who has seen an SPI can fill it, so no more. */
+  private static final int ROOM = 256;
+
+  /** An ESP packet, and the {@code struct sockaddr} that it came from. */
+  record Stray(byte[] source, byte[] packet) {}
+
+  private final BlockingQueue<Stray> waiting = new ArrayBlockingQueue<>(ROOM);
+  private final int bell =
+      Descriptors.eventfd(0, Descriptors.EFD_NONBLOCK | Descriptors.EFD_CLOEXEC);
+  private final MemorySegment one = Arena.ofAuto().allocateFrom(JAVA_LONG, 1L);
+  private final MemorySegment rung = Arena.ofAuto().allocate(JAVA_LONG);
+  private volatile TunnelTable table = TunnelTable.empty();
+
+  /** Of these, the one whose queue has keys for the SPI. */
+  static @Nullable Strays ofOwner(List<Strays> all, int spi) {
+    for (int i = 0; i < all.size(); i++) { // without an iterator: a flood must make no garbage
+      if (all.get(i).table.inbound().get(spi) != null) {
+        return all.get(i);
+      }
+    }
+    return null;
+  }
+
+  /** The table of this one's queue, of which only the SPIs are looked at. */
+  void publish(TunnelTable next) {
+    table = next;
+  }
+
+  /** Readable when the queue is to wake up (eventfd(2)). */
+  int bell() {
+    return bell;
+  }
+
+  /** For any thread. */
+  void ring() {
+    long _ = Descriptors.tryWrite(bell, one, Long.BYTES);
+  }
+
+  /** For any thread; false when there is no room. */
+  boolean offer(MemorySegment source, MemorySegment in, long at, int length) {
+    boolean taken =
+        waiting.remainingCapacity() > 0
+            && waiting.offer(
+                new Stray(source.toArray(JAVA_BYTE), in.asSlice(at, length).toArray(JAVA_BYTE)));
+    ring();
+    return taken;
+  }
+
+  /** All that wait, in their order; the bell is silent until more come. */
+  List<Stray> take() {
+    long _ = Descriptors.tryRead(bell, rung, Long.BYTES);
+    List<Stray> all = new ArrayList<>();
+    waiting.drainTo(all);
+    return all;
+  }
+
+  /** Once no queue runs any more. */
+  @Override
+  public void close() {
+    Descriptors.close(bell);
+  }
+}

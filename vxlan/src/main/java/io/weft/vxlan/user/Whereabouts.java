@@ -1,0 +1,72 @@
+package io.weft.vxlan.user;
+
+import io.weft.vxlan.ffi.SocketAddresses;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a peer's packets are sent: home, which its signed record names, or to where its newest
+ * authentic packet came from (RFC 7296, section 2.23). For the thread of the peer's queue; any may
+ * ask for {@link #away}. Times are those of {@link System#nanoTime}.
+ *
+ * <p>ESP does not vouch for a packet's source, so whoever is quicker with a copy could draw the
+ * tunnel away. Hence home comes first: anything from there brings the tunnel back, and it leaves
+ * only once home has fallen silent (decision 0054).
+ */
+final class Whereabouts {
+  /** A peer in use is heard more often, so that copies of its packets move nothing. */
+  static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** Less than Linux's NAT keeps a mapping (30 s), several times the pause between probes. */
+  static final long STAY_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+  private final MemorySegment home;
+  private final MemorySegment elsewhere;
+  private long heardAtHomeNanos;
+  private long heardElsewhereNanos;
+  private volatile @Nullable InetSocketAddress away;
+
+  Whereabouts(InetSocketAddress home, long nowNanos) {
+    Arena arena = Arena.ofAuto();
+    this.home = SocketAddresses.encode(arena, home.getAddress(), home.getPort());
+    elsewhere = arena.allocate(this.home.byteSize(), 8);
+    heardAtHomeNanos = nowNanos - QUIET_NANOS;
+  }
+
+  /**
+   * Takes note of a packet under one of the peer's SPIs.
+   *
+   * @param source its {@code struct sockaddr}
+   * @param newest whether it was authentic, and had a higher number than all before it
+   */
+  void heard(MemorySegment source, boolean newest, long nowNanos) {
+    if (SocketAddresses.same(source, home)) {
+      heardAtHomeNanos = nowNanos;
+      if (away != null) {
+        away = null;
+      }
+    } else if (newest && nowNanos - heardAtHomeNanos >= QUIET_NANOS) {
+      heardElsewhereNanos = nowNanos;
+      if (away == null || !SocketAddresses.same(source, elsewhere)) {
+        MemorySegment.copy(source, 0, elsewhere, 0, elsewhere.byteSize());
+        away = SocketAddresses.decode(elsewhere);
+      }
+    }
+  }
+
+  /** The {@code struct sockaddr} to send to. */
+  MemorySegment destination(long nowNanos) {
+    if (away != null && nowNanos - heardElsewhereNanos > STAY_NANOS) {
+      away = null;
+    }
+    return away == null ? home : elsewhere;
+  }
+
+  /** Where the last packet was sent or the next will be; null for home. */
+  @Nullable InetSocketAddress away() {
+    return away;
+  }
+}
