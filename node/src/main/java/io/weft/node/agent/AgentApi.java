@@ -1,12 +1,8 @@
 package io.weft.node.agent;
 
-import io.weft.gossip.Member;
-import io.weft.gossip.QueryFilter;
-import io.weft.gossip.QueryResult;
 import io.weft.node.api.AgentService;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
@@ -44,35 +40,22 @@ import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
-import io.weft.overlay.agent.AttachOrder;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
-import io.weft.overlay.agent.LocalEndpoint;
 import io.weft.overlay.consensus.EngineStatus;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryCommand;
-import io.weft.security.identity.NodeId;
-import io.weft.security.keyring.GossipKeys;
-import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.TunnelStats;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,20 +63,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class AgentApi implements AgentService {
   private static final Duration WATCH_PATIENCE = Duration.ofSeconds(10);
-  private static final int ENDPOINT_ID_BYTES = 16;
-  private static final String DEFAULT_IFNAME = "weft";
 
-  private final InterfaceNames interfaceNames = new InterfaceNames();
-  private final HostOptions options;
   private final CoreCalls calls;
   private final HostOrders orders;
   private final DataPlane plane;
   private final ServiceOrders services;
+  private final NetworkOrders networks;
+  private final EndpointOrders endpoints;
+  private final KeyOrders keys;
+  private final UserOrders users;
   private final PathWatch paths;
   private final EventLog events;
   private final RegistryWatch watch;
   private final AgentViews views;
-  private final SecureRandom random = new SecureRandom();
 
   AgentApi(
       HostOptions options,
@@ -104,7 +86,6 @@ final class AgentApi implements AgentService {
       EventLog events,
       RegistryWatch watch,
       Runnable purge) {
-    this.options = options;
     this.calls = new CoreCalls(loop);
     this.orders = new HostOrders(options, calls, purge);
     this.plane = plane;
@@ -113,6 +94,10 @@ final class AgentApi implements AgentService {
     this.events = events;
     this.watch = watch;
     views = new AgentViews(options, plane, registry);
+    this.networks = new NetworkOrders(options, calls, views);
+    this.endpoints = new EndpointOrders(calls, views);
+    this.keys = new KeyOrders(calls);
+    this.users = new UserOrders(calls);
   }
 
   @Override
@@ -156,24 +141,17 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<RotationView> rotateGossipKey() {
-    byte[] secret = new byte[GossipKeys.SECRET_BYTES];
-    random.nextBytes(secret);
-    return calls
-        .<Integer>ask(answer -> new HostInput.RotateGossipKey(secret, answer))
-        .thenApply(RotationView::new);
+    return keys.rotateGossipKey();
   }
 
   @Override
   public CompletableFuture<TunnelRotationView> rotateTunnelKeys() {
-    return calls
-        .<List<TunnelKeyStatus>>ask(HostInput.RotateTunnelKeys::new)
-        .thenApply(before -> calls.look(core -> KeyViews.rotation(core, before)));
+    return keys.rotateTunnelKeys();
   }
 
   @Override
   public CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
-    TunnelRotationView before = calls.look(core -> KeyViews.rotation(core, core.tunnelKeys()));
-    return calls.submit(new RegistryCommand.BeginTunnelEpoch()).thenApply(done -> before);
+    return keys.beginTunnelEpoch();
   }
 
   @Override
@@ -239,59 +217,12 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
-    RegistryCommand.CreateNetwork command =
-        new RegistryCommand.CreateNetwork(
-                request.name(),
-                block("subnet", request.subnet()),
-                block("subnet6", request.subnet6()),
-                orZero(request.vni()),
-                orZero(request.mtu()),
-                orZero(request.hostBlock()))
-            .reserving(block("reserved", request.reserved()));
-    Integer mtu = request.mtu();
-    if (mtu != null && mtu > options.innerMtu()) {
-      throw new ApiException(
-          ErrorKind.USAGE,
-          "MTU %d is more than this host's tunnels carry (%d); give at most that, or none"
-              .formatted(mtu, options.innerMtu()));
-    }
-    return calls.submit(command).thenApply(this::networkOf);
-  }
-
-  private static int orZero(@Nullable Integer value) {
-    return value == null ? 0 : value;
-  }
-
-  private static @Nullable AddressBlock block(String what, @Nullable String text) {
-    if (text == null) {
-      return null;
-    }
-    try {
-      return AddressBlock.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new ApiException(ErrorKind.USAGE, what + ": " + e.getMessage(), e);
-    }
-  }
-
-  private NetworkView networkOf(CommandResult.Answer answer) {
-    if (answer instanceof CommandResult.NetworkAnswer network) {
-      return views.view(network.network());
-    }
-    throw new IllegalStateException("the registry answered with something else than a network");
+    return networks.create(request);
   }
 
   @Override
   public CompletableFuture<NetworkView> removeNetwork(String network) {
-    String name =
-        calls.look(core -> core.registry().networkById(network).map(Network::name).orElse(network));
-    List<EndpointView> used = endpoints().stream().filter(e -> e.network().equals(name)).toList();
-    if (!used.isEmpty()) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "network %s has %d endpoints; detach them first ('weft endpoints')"
-              .formatted(name, used.size()));
-    }
-    return calls.submit(new RegistryCommand.RemoveNetwork(name)).thenApply(this::networkOf);
+    return networks.remove(network);
   }
 
   @Override
@@ -316,49 +247,12 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<EndpointView> attach(AttachRequest request) {
-    if (calls.look(core -> core.registry().network(request.network()).isEmpty())) {
-      var _ = confirm(); // it may just have been made on another host
-    }
-    String ifName = request.ifname();
-    return ifName != null
-        ? attach(request, ifName)
-        : interfaceNames.claim(
-            request.netns(),
-            DEFAULT_IFNAME,
-            namesIn(request.netns()),
-            free -> attach(request, free));
-  }
-
-  private CompletableFuture<EndpointView> attach(AttachRequest request, String ifName) {
-    byte[] id = new byte[ENDPOINT_ID_BYTES];
-    random.nextBytes(id);
-    AttachOrder order =
-        new AttachOrder(
-            HexFormat.of().formatHex(id),
-            request.network(),
-            request.netns(),
-            ifName,
-            request.ip(),
-            request.name(),
-            request.labels());
-    return calls
-        .<LocalEndpoint>ask(answer -> new HostInput.Attach(order, answer))
-        .thenApply(views::view);
-  }
-
-  /** Those of our endpoints in there. */
-  private Set<String> namesIn(String netns) {
-    return calls.look(HostCore::localEndpoints).stream()
-        .filter(e -> e.netns().equals(netns))
-        .map(LocalEndpoint::ifName)
-        .collect(Collectors.toSet());
+    return endpoints.attach(request);
   }
 
   @Override
   public CompletableFuture<EndpointView> detach(String endpoint) {
-    return calls
-        .<LocalEndpoint>ask(answer -> new HostInput.Detach(endpoint, answer))
-        .thenApply(views::view);
+    return endpoints.detach(endpoint);
   }
 
   @Override
@@ -415,29 +309,12 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<FiredView> fire(FireRequest request) {
-    byte[] payload = PayloadText.bytes(request.payload(), request.encoding());
-    return calls
-        .<Long>ask(answer -> new HostInput.FireEvent(request.name(), payload, answer))
-        .thenApply(ltime -> new FiredView(request.name(), ltime));
+    return users.fire(request);
   }
 
   @Override
   public CompletableFuture<QueryView> query(QueryRequest request) {
-    byte[] payload = PayloadText.bytes(request.payload(), request.encoding());
-    Integer timeout = request.timeoutMillis();
-    if (timeout != null && timeout < 1) {
-      throw new ApiException(ErrorKind.USAGE, "a query waits at least 1 ms, not " + timeout);
-    }
-    TreeSet<NodeId> nodes = new TreeSet<>();
-    if (!request.nodes().isEmpty()) {
-      List<Member> members = calls.look(HostCore::members);
-      request.nodes().forEach(node -> nodes.add(MemberNames.find(members, node)));
-    }
-    QueryFilter filter = new QueryFilter(nodes, request.labels());
-    return calls
-        .<QueryResult>ask(
-            answer -> new HostInput.Ask(request.name(), payload, filter, orZero(timeout), answer))
-        .thenApply(result -> UserViews.view(request.name(), result));
+    return users.query(request);
   }
 
   @Override

@@ -1,16 +1,11 @@
 package io.weft.node.cli;
 
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.lab.AgentProgram;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabView;
 import io.weft.node.lab.Partition;
-import io.weft.node.lab.WireProtocol;
-import io.weft.node.lab.WireView;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -32,20 +27,20 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       LabCommand.Up.class,
       LabCommand.Exec.class,
-      LabCommand.Cut.class,
-      LabCommand.Heal.class,
-      LabCommand.Loss.class,
-      LabCommand.Kill.class,
-      LabCommand.Stop.class,
-      LabCommand.Cont.class,
-      LabCommand.Start.class,
-      LabCommand.Renumber.class,
-      LabCommand.Rejoin.class,
-      LabCommand.Clock.class,
+      LabWireCommands.Cut.class,
+      LabWireCommands.Heal.class,
+      LabWireCommands.Loss.class,
+      LabAgentCommands.Kill.class,
+      LabAgentCommands.Stop.class,
+      LabAgentCommands.Cont.class,
+      LabAgentCommands.Start.class,
+      LabWireCommands.Renumber.class,
+      LabAgentCommands.Rejoin.class,
+      LabAgentCommands.Clock.class,
       LabDiskCommands.PowerCut.class,
       LabDiskCommands.Stall.class,
       LabCommand.Netns.class,
-      LabCommand.Wire.class,
+      LabWireCommands.Wire.class,
       LabCommand.Status.class,
       LabCommand.Down.class
     },
@@ -201,173 +196,6 @@ final class LabCommand extends CommandGroup {
   }
 
   @Command(
-      name = "partition",
-      description = {
-        "Cut groups of hosts from each other, in the place of any former partition.",
-        "Groups may overlap; a host in no group is cut off."
-      },
-      footer = {"", "Example:", "  weft lab partition 1,2/3,4"})
-  static final class Cut extends Change {
-    @Parameters(paramLabel = "GROUPS", description = "Hosts by comma, groups by slash.")
-    private String groups = "";
-
-    @Option(
-        names = "--one-way",
-        description = "Lose only what the first group sends to the others.")
-    private boolean oneWay;
-
-    @Option(
-        names = "--only",
-        paramLabel = "PROTOCOL",
-        description = "Lose only ${COMPLETION-CANDIDATES}; all else passes.")
-    private @Nullable WireProtocol only;
-
-    @Override
-    LabView change(Lab lab) throws IOException {
-      return lab.partition(Partition.parse(groups, oneWay, lab.hosts()).limitedTo(only));
-    }
-  }
-
-  @Command(
-      name = "heal",
-      description = "End partition and loss.",
-      footer = {"", "Example:", "  weft lab heal"})
-  static final class Heal extends Change {
-    @Override
-    LabView change(Lab lab) throws IOException {
-      return lab.heal();
-    }
-  }
-
-  @Command(
-      name = "loss",
-      description = "Lose a share of what a host sends and of what it is sent; 0%% ends it.",
-      footer = {"", "Example:", "  weft lab loss 3 20%%"})
-  static final class Loss extends Change {
-    @Parameters(index = "0", paramLabel = "HOST", description = "Its number.")
-    private String host = "";
-
-    @Parameters(index = "1", paramLabel = "PERCENT", description = "0%% to 100%%.")
-    private String percent = "";
-
-    @Override
-    LabView change(Lab lab) throws IOException {
-      int number = Partition.hostNumber(host, lab.hosts());
-      String digits = percent.endsWith("%") ? percent.substring(0, percent.length() - 1) : percent;
-      try {
-        return lab.loss(number, Double.parseDouble(digits));
-      } catch (NumberFormatException e) {
-        throw new ApiException(
-            ErrorKind.USAGE, "'" + percent + "' is no share: write for example 20%", e);
-      }
-    }
-  }
-
-  @Command(
-      name = "kill",
-      description = "End agents at once (SIGKILL); nothing is done where one is dead.",
-      footer = {"", "Example:", "  weft lab kill 1 2 3"})
-  static final class Kill extends HostsChange {
-    @Option(names = "--term", description = "In order (SIGTERM), as a service manager ends them.")
-    private boolean term;
-
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      return term ? lab.terminate(numbers) : lab.kill(numbers);
-    }
-  }
-
-  @Command(
-      name = "stop",
-      description = "Freeze agents (SIGSTOP); nothing is done where one is frozen.",
-      footer = {"", "Example:", "  weft lab stop 2"})
-  static final class Stop extends HostsChange {
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      return lab.stop(numbers);
-    }
-  }
-
-  @Command(
-      name = "cont",
-      description = "Let frozen agents go on (SIGCONT); nothing is done where one runs.",
-      footer = {"", "Example:", "  weft lab cont 2"})
-  static final class Cont extends HostsChange {
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      return lab.cont(numbers);
-    }
-  }
-
-  @Command(
-      name = "start",
-      description = "Start agents again after they were killed; nothing is done where one runs.",
-      footer = {"", "Example:", "  weft lab start 2"})
-  static final class Start extends HostsChange {
-    @Mixin private final Build build = new Build();
-
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      return build.of(lab).start(numbers);
-    }
-  }
-
-  @Command(
-      name = "renumber",
-      description = {
-        "Give hosts other addresses on the underlay, as a DHCP server may.",
-        "Their agents notice within seconds, and go on at the new ones."
-      },
-      footer = {"", "Example:", "  weft lab renumber 3"})
-  static final class Renumber extends HostsChange {
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      return lab.renumber(numbers);
-    }
-  }
-
-  @Command(
-      name = "clock",
-      description = {
-        "Put the wall clocks of hosts' agents off from the machine's, in a lab built with --clocks."
-      },
-      footer = {"", "Example:", "  weft lab clock 2 3 --by=-90"})
-  static final class Clock extends HostsChange {
-    private static final double MOST_SECONDS = 1e9;
-
-    @Option(
-        names = "--by",
-        paramLabel = "SECONDS",
-        required = true,
-        description = "How far ahead, behind when negative; 0 for the machine's time.")
-    private double seconds;
-
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      if (!(Math.abs(seconds) <= MOST_SECONDS)) {
-        throw new ApiException(ErrorKind.USAGE, "--by is up to 1000000000 seconds either way");
-      }
-      return lab.clock(Math.round(seconds * 1_000), numbers);
-    }
-  }
-
-  @Command(
-      name = "rejoin",
-      description = {
-        "Have hosts leave the cluster for good, and join it again as new ones with empty disks.",
-        "Their endpoints end with that."
-      },
-      footer = {"", "Example:", "  weft lab rejoin 3"})
-  static final class Rejoin extends HostsChange {
-    @Mixin private final Build build = new Build();
-
-    @Override
-    LabView change(Lab lab, int... numbers) throws IOException {
-      return build.of(lab).rejoin(numbers);
-    }
-  }
-
-  @Command(
       name = "netns",
       description = {
         "Make a network namespace for an endpoint, and print its path as 'weft attach' takes it.",
@@ -390,49 +218,6 @@ final class LabCommand extends CommandGroup {
       Made made = new Made(name.lab().newEndpointNamespace().toString());
       output.print(made, () -> made.netns() + "\n");
       return ExitCodes.DONE;
-    }
-  }
-
-  @Command(
-      name = "wire",
-      description = {
-        "Count what passes between the hosts, by kind.",
-        "With --find: exit code 1 when the text was in any packet in clear."
-      },
-      footer = {"", "Example:", "  weft lab wire --seconds 5 --find secret"})
-  static final class Wire implements Callable<Integer> {
-    @Mixin private final LabName name = new LabName();
-    @Mixin private final OutputOption output = new OutputOption();
-
-    @Option(
-        names = "--seconds",
-        paramLabel = "N",
-        defaultValue = "5",
-        description = "For how long; default: ${DEFAULT-VALUE}.")
-    private int seconds;
-
-    @Option(names = "--find", paramLabel = "TEXT", description = "What to look for in clear.")
-    private String text = "";
-
-    @Override
-    public Integer call() {
-      if (seconds < 1) {
-        throw new ApiException(ErrorKind.USAGE, "--seconds is at least 1");
-      }
-      WireView view =
-          name.lab()
-              .listen(text.getBytes(StandardCharsets.UTF_8), TimeUnit.SECONDS.toMillis(seconds));
-      output.print(view, () -> text(view));
-      return view.found() == null || view.found() == 0
-          ? ExitCodes.DONE
-          : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
-    }
-
-    private String text(WireView view) {
-      Table table = new Table("KIND", "PACKETS");
-      view.packets().forEach((kind, count) -> table.row(kind, count));
-      return table.format()
-          + (view.found() == null ? "" : "'" + text + "' in clear: " + view.found() + " packets\n");
     }
   }
 

@@ -1,25 +1,17 @@
 package io.weft.node.lab;
 
-import io.weft.gossip.IpText;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.Processes;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 
 /**
  * A cluster of real agents on this machine, a network namespace per host, to experiment on. Each
@@ -32,6 +24,9 @@ public final class Lab {
 
   private final LabFolder folder;
   private final AgentProgram program;
+  private final LabStore store;
+  private final LabWire wire;
+  private final LabHosts machines;
 
   /** The lab of that name, whether it is up or not. */
   public Lab(String name, AgentProgram program) {
@@ -41,6 +36,9 @@ public final class Lab {
   Lab(LabFolder folder, AgentProgram program) {
     this.folder = folder;
     this.program = program;
+    this.store = new LabStore(folder);
+    this.wire = new LabWire(folder, store);
+    this.machines = new LabHosts(folder, store, program);
   }
 
   /**
@@ -58,7 +56,7 @@ public final class Lab {
           "lab "
               + folder.name()
               + " is up already, or something is left of it: 'weft lab down"
-              + nameFlag()
+              + store.nameFlag()
               + "' removes it");
     }
     folder.create();
@@ -98,12 +96,12 @@ public final class Lab {
 
   /** The lab as it is now. */
   public LabView status() {
-    return LabView.of(state());
+    return LabView.of(store.state());
   }
 
   /** How many hosts it has. */
   public int hosts() {
-    return state().hosts().size();
+    return store.state().hosts().size();
   }
 
   /** The last lines of what a host's agent wrote; none when it never ran. */
@@ -113,7 +111,7 @@ public final class Lab {
 
   /** The socket of a host's agent. */
   public Path socket(int host) {
-    return Path.of(state().host(host).socket());
+    return Path.of(store.state().host(host).socket());
   }
 
   /**
@@ -123,12 +121,12 @@ public final class Lab {
    * @throws IOException when there is no such program, or it cannot be run; else never returns
    */
   public void become(int host, List<String> command) throws IOException {
-    LabState.Host target = state().host(host);
+    LabState.Host target = store.state().host(host);
     Map<String, String> environment = new TreeMap<>(System.getenv());
     environment.put(LabProcesses.VARIABLE, folder.path().toString());
     environment.put("WEFT_SOCKET", target.socket());
     List<String> program = withWeftFound(command);
-    try (NetworkNamespace namespace = open(target.namespace())) {
+    try (NetworkNamespace namespace = target.namespace().open()) {
       namespace.run(() -> Processes.exec(program, environment));
     } catch (LibcException e) {
       throw new IOException(e.getMessage(), e);
@@ -153,7 +151,7 @@ public final class Lab {
    * @return its path, as nsenter takes it
    */
   public Path newEndpointNamespace() throws IOException {
-    state();
+    store.state();
     try (NetworkNamespace namespace = NetworkNamespace.createPrivate()) {
       ProcessRef holder = LabProcesses.startHolder(folder, namespace);
       return Path.of("/proc", Integer.toString(holder.pid()), "ns", "net");
@@ -162,56 +160,17 @@ public final class Lab {
 
   /** Puts this partition in the place of any former one. */
   public LabView partition(Partition partition) throws IOException {
-    return faults(
-        state ->
-            state.withCuts(List.copyOf(partition.cuts(state.hosts().size())), partition.only()));
+    return wire.partition(partition);
   }
 
   /** Ends partition and loss. */
   public LabView heal() throws IOException {
-    return faults(state -> state.withCuts(List.of(), null).withLoss(new TreeMap<>()));
+    return wire.heal();
   }
 
   /** Loses a share of what a host sends and of what it is sent; 0 ends that. */
   public LabView loss(int host, double percent) throws IOException {
-    if (!(percent >= 0 && percent <= 100)) {
-      throw new ApiException(ErrorKind.USAGE, "a loss is 0% to 100%, not " + percent + "%");
-    }
-    return faults(
-        state -> {
-          SortedMap<Integer, Double> loss = new TreeMap<>(state.lossPercent());
-          if (percent == 0) {
-            loss.remove(state.host(host).host());
-          } else {
-            loss.put(state.host(host).host(), percent);
-          }
-          return state.withLoss(loss);
-        });
-  }
-
-  private LabView faults(UnaryOperator<LabState> change) throws IOException {
-    return update(
-        state -> {
-          LabState next = change.apply(state);
-          LabState.Namespace wire = state.wire();
-          if (wire == null) {
-            throw notWhole();
-          }
-          try (NetworkNamespace namespace = open(wire)) {
-            LabNetwork.setFaults(
-                namespace, new TreeSet<>(next.cuts()), next.cutOnly(), next.lossPercent());
-          } catch (LibcException e) {
-            if (LabNetwork.isUnsupported(e)) {
-              throw new ApiException(
-                  ErrorKind.REFUSED,
-                  "this kernel has no nf_tables (inet, numgen), which partitions and loss need: "
-                      + e.getMessage(),
-                  e);
-            }
-            throw e;
-          }
-          return next;
-        });
+    return wire.loss(host, percent);
   }
 
   /**
@@ -220,28 +179,12 @@ public final class Lab {
    * refused.
    */
   public LabView kill(int... hosts) throws IOException {
-    return end(ProcessRef.SIGKILL, hosts);
+    return machines.kill(hosts);
   }
 
   /** Has the agents of these hosts end in order, as a service manager does. */
   public LabView terminate(int... hosts) throws IOException {
-    return end(ProcessRef.SIGTERM, hosts);
-  }
-
-  private LabView end(int signal, int... hosts) throws IOException {
-    return update(
-        state -> {
-          List<ProcessRef> agents =
-              Arrays.stream(hosts)
-                  .mapToObj(host -> state.host(host).agent())
-                  .filter(Objects::nonNull)
-                  .toList();
-          agents.forEach(agent -> agent.signal(signal));
-          // A frozen one hears of it only when it goes on.
-          agents.forEach(agent -> agent.signal(ProcessRef.SIGCONT));
-          agents.forEach(LabAgents::awaitGone);
-          return state;
-        });
+    return machines.terminate(hosts);
   }
 
   /**
@@ -249,95 +192,27 @@ public final class Lab {
    * synced.
    */
   public LabView cutPower(int... hosts) throws IOException {
-    List<LabDisk> disks = disks(hosts);
-    for (LabDisk disk : disks) {
-      disk.thaw(); // who waits for it does not end
-    }
-    kill(hosts);
-    return update(
-        state -> {
-          for (int host : hosts) {
-            try (NetworkNamespace namespace = open(state.host(host).namespace())) {
-              namespace.call(EncryptorProcess::all).forEach(EncryptorProcess::end);
-            }
-          }
-          for (LabDisk disk : disks) {
-            disk.cutPower();
-          }
-          return state;
-        });
+    return machines.cutPower(hosts);
   }
 
   /** Has all writes to the disks of these hosts wait for so long, and returns when they go on. */
   public LabView stall(int millis, int... hosts) throws IOException {
-    List<LabDisk> disks = disks(hosts);
-    return update(
-        state -> {
-          try {
-            for (LabDisk disk : disks) {
-              disk.freeze();
-            }
-            LabProcesses.pause(millis);
-          } finally {
-            for (LabDisk disk : disks) {
-              disk.thaw();
-            }
-          }
-          return state;
-        });
-  }
-
-  private List<LabDisk> disks(int... hosts) {
-    List<LabDisk> disks = Arrays.stream(hosts).mapToObj(folder::disk).toList();
-    if (!disks.stream().allMatch(LabDisk::exists)) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "the hosts of this lab share the machine's disk: build it with --disks");
-    }
-    return disks;
+    return machines.stall(millis, hosts);
   }
 
   /** Freezes the agents of these hosts. */
   public LabView stop(int... hosts) throws IOException {
-    return signal(hosts, ProcessRef.SIGSTOP);
+    return machines.stop(hosts);
   }
 
   /** Lets frozen agents go on. */
   public LabView cont(int... hosts) throws IOException {
-    return signal(hosts, ProcessRef.SIGCONT);
-  }
-
-  private LabView signal(int[] hosts, int signal) throws IOException {
-    return update(
-        state -> {
-          Arrays.stream(hosts)
-              .mapToObj(host -> state.runningAgent(host))
-              .toList()
-              .forEach(agent -> agent.signal(signal));
-          return state;
-        });
+    return machines.cont(hosts);
   }
 
   /** Starts the agents of these hosts again, all at once, and waits until each answers. */
   public LabView start(int... hosts) throws IOException {
-    return update(
-        state -> {
-          List<LabState.Host> started = new ArrayList<>();
-          for (int host : hosts) {
-            if (!isRunning(state, host)) {
-              started.add(state.host(host));
-            }
-          }
-          LabState next = state;
-          for (int i = 0; i < started.size(); i++) {
-            LabState.Host host = started.get(i);
-            started.set(i, host.withAgent(LabAgents.start(folder, host, program)));
-            next = next.with(started.get(i));
-            folder.write(next);
-          }
-          started.forEach(host -> LabAgents.awaitAnswer(folder, host));
-          return next;
-        });
+    return machines.start(hosts);
   }
 
   /** Whether agents can have wall clocks of their own: this machine has libfaketime. */
@@ -351,19 +226,7 @@ public final class Lab {
    * @param millis ahead of the machine's clock, or behind it when negative
    */
   public LabView clock(long millis, int... hosts) throws IOException {
-    return update(
-        state -> {
-          for (int number : hosts) {
-            LabClock clock = folder.clock(state.host(number).host());
-            if (!clock.exists()) {
-              throw new ApiException(
-                  ErrorKind.REFUSED,
-                  "the agents of this lab have the machine's clock: build it with --clocks");
-            }
-            clock.set(millis);
-          }
-          return state;
-        });
+    return machines.clock(millis, hosts);
   }
 
   /**
@@ -371,18 +234,7 @@ public final class Lab {
    * new one, with an empty disk. A host that has left and not joined yet only joins.
    */
   public LabView rejoin(int... hosts) throws IOException {
-    return update(
-        state -> {
-          LabSetup setup = new LabSetup(folder, program);
-          LabState next = state;
-          for (int number : hosts) {
-            LabState.Host started = setup.rejoin(next, number);
-            next = next.with(started);
-            folder.write(next);
-            LabAgents.awaitAnswer(folder, started);
-          }
-          return next;
-        });
+    return machines.rejoin(hosts);
   }
 
   /**
@@ -390,43 +242,7 @@ public final class Lab {
    * themselves.
    */
   public LabView renumber(int... hosts) throws IOException {
-    return update(
-        state -> {
-          LabState.Namespace wire = state.wire();
-          if (wire == null) {
-            throw notWhole();
-          }
-          LabState next = state;
-          try (NetworkNamespace router = open(wire)) {
-            for (int number : hosts) {
-              LabState.Host host = next.host(number);
-              InetAddress from = InetAddress.ofLiteral(host.address());
-              InetAddress to = LabNetwork.nextAddress(from);
-              try (NetworkNamespace namespace = open(host.namespace())) {
-                LabNetwork.renumber(router, namespace, number, from, to);
-              }
-              next = next.with(host.withAddress(IpText.of(to)));
-              folder.write(next);
-            }
-          }
-          return next;
-        });
-  }
-
-  private static boolean isRunning(LabState state, int host) {
-    ProcessRef agent = state.host(host).agent();
-    return switch (agent == null ? ProcessRef.Condition.GONE : agent.condition()) {
-      case RUNNING -> true;
-      case STOPPED ->
-          throw new ApiException(
-              ErrorKind.NOT_FOUND_OR_FALSE,
-              "the agent of host "
-                  + host
-                  + " is frozen: 'weft lab cont "
-                  + host
-                  + "' lets it go on");
-      case GONE -> false;
-    };
+    return wire.renumber(hosts);
   }
 
   /**
@@ -436,73 +252,6 @@ public final class Lab {
    * @param millis for how long; less if the thread is interrupted
    */
   public WireView listen(byte[] sought, long millis) {
-    LabState.Namespace wire = state().wire();
-    if (wire == null) {
-      throw notWhole();
-    }
-    WireCount count = new WireCount(sought);
-    long beganNanos = System.nanoTime();
-    try (NetworkNamespace namespace = open(wire);
-        FrameTap _ = new FrameTap(namespace, count::add)) {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      // Whoever wanted to know has heard enough.
-    }
-    return count.view((System.nanoTime() - beganNanos) / 1e9);
-  }
-
-  private interface Change {
-    LabState apply(LabState state) throws IOException;
-  }
-
-  private LabView update(Change change) throws IOException {
-    state();
-    try (FileChannel _ = folder.lock()) {
-      LabState next = change.apply(state());
-      folder.write(next);
-      return LabView.of(next);
-    }
-  }
-
-  private LabState state() {
-    LabState state =
-        folder
-            .read()
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.NOT_FOUND_OR_FALSE,
-                        "lab "
-                            + folder.name()
-                            + " is not up: 'weft lab up"
-                            + nameFlag()
-                            + "' builds it"));
-    if (!state.complete()) {
-      throw notWhole();
-    }
-    return state;
-  }
-
-  private ApiException notWhole() {
-    return new ApiException(
-        ErrorKind.NOT_FOUND_OR_FALSE,
-        "lab "
-            + folder.name()
-            + " is being built, or its building was cut short: 'weft lab down"
-            + nameFlag()
-            + "' removes what is there");
-  }
-
-  private String nameFlag() {
-    return folder.name().equals("default") ? "" : " --name " + folder.name();
-  }
-
-  private static NetworkNamespace open(LabState.Namespace namespace) {
-    if (namespace.holder().condition() == ProcessRef.Condition.GONE) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "the namespace " + namespace.netns() + " has lost its holder: 'weft lab down', then up");
-    }
-    return NetworkNamespace.open(Path.of(namespace.netns()));
+    return wire.listen(sought, millis);
   }
 }

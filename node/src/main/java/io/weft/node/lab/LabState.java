@@ -2,6 +2,8 @@ package io.weft.node.lab;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -36,7 +38,21 @@ public record LabState(
    * @param netns path of the namespace, as nsenter takes it
    * @param userns path of its user namespace, null when that is the machine's own
    */
-  public record Namespace(ProcessRef holder, String netns, @Nullable String userns) {}
+  public record Namespace(ProcessRef holder, String netns, @Nullable String userns) {
+    /**
+     * Opens it, for the caller to close.
+     *
+     * @throws ApiException when its holder has ended
+     */
+    NetworkNamespace open() {
+      if (holder.condition() == ProcessRef.Condition.GONE) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "the namespace " + netns + " has lost its holder: 'weft lab down', then up");
+      }
+      return NetworkNamespace.open(Path.of(netns));
+    }
+  }
 
   /**
    * One host.

@@ -1,0 +1,143 @@
+package io.weft.node.cli;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.lab.Lab;
+import io.weft.node.lab.LabView;
+import io.weft.node.lab.Partition;
+import io.weft.node.lab.WireProtocol;
+import io.weft.node.lab.WireView;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** What {@code weft lab} does to the wire between the hosts, and hears on it. */
+final class LabWireCommands {
+  private LabWireCommands() {}
+
+  @Command(
+      name = "partition",
+      description = {
+        "Cut groups of hosts from each other, in the place of any former partition.",
+        "Groups may overlap; a host in no group is cut off."
+      },
+      footer = {"", "Example:", "  weft lab partition 1,2/3,4"})
+  static final class Cut extends LabCommand.Change {
+    @Parameters(paramLabel = "GROUPS", description = "Hosts by comma, groups by slash.")
+    private String groups = "";
+
+    @Option(
+        names = "--one-way",
+        description = "Lose only what the first group sends to the others.")
+    private boolean oneWay;
+
+    @Option(
+        names = "--only",
+        paramLabel = "PROTOCOL",
+        description = "Lose only ${COMPLETION-CANDIDATES}; all else passes.")
+    private @Nullable WireProtocol only;
+
+    @Override
+    LabView change(Lab lab) throws IOException {
+      return lab.partition(Partition.parse(groups, oneWay, lab.hosts()).limitedTo(only));
+    }
+  }
+
+  @Command(
+      name = "heal",
+      description = "End partition and loss.",
+      footer = {"", "Example:", "  weft lab heal"})
+  static final class Heal extends LabCommand.Change {
+    @Override
+    LabView change(Lab lab) throws IOException {
+      return lab.heal();
+    }
+  }
+
+  @Command(
+      name = "loss",
+      description = "Lose a share of what a host sends and of what it is sent; 0%% ends it.",
+      footer = {"", "Example:", "  weft lab loss 3 20%%"})
+  static final class Loss extends LabCommand.Change {
+    @Parameters(index = "0", paramLabel = "HOST", description = "Its number.")
+    private String host = "";
+
+    @Parameters(index = "1", paramLabel = "PERCENT", description = "0%% to 100%%.")
+    private String percent = "";
+
+    @Override
+    LabView change(Lab lab) throws IOException {
+      int number = Partition.hostNumber(host, lab.hosts());
+      String digits = percent.endsWith("%") ? percent.substring(0, percent.length() - 1) : percent;
+      try {
+        return lab.loss(number, Double.parseDouble(digits));
+      } catch (NumberFormatException e) {
+        throw new ApiException(
+            ErrorKind.USAGE, "'" + percent + "' is no share: write for example 20%", e);
+      }
+    }
+  }
+
+  @Command(
+      name = "renumber",
+      description = {
+        "Give hosts other addresses on the underlay, as a DHCP server may.",
+        "Their agents notice within seconds, and go on at the new ones."
+      },
+      footer = {"", "Example:", "  weft lab renumber 3"})
+  static final class Renumber extends LabCommand.HostsChange {
+    @Override
+    LabView change(Lab lab, int... numbers) throws IOException {
+      return lab.renumber(numbers);
+    }
+  }
+
+  @Command(
+      name = "wire",
+      description = {
+        "Count what passes between the hosts, by kind.",
+        "With --find: exit code 1 when the text was in any packet in clear."
+      },
+      footer = {"", "Example:", "  weft lab wire --seconds 5 --find secret"})
+  static final class Wire implements Callable<Integer> {
+    @Mixin private final LabCommand.LabName name = new LabCommand.LabName();
+    @Mixin private final OutputOption output = new OutputOption();
+
+    @Option(
+        names = "--seconds",
+        paramLabel = "N",
+        defaultValue = "5",
+        description = "For how long; default: ${DEFAULT-VALUE}.")
+    private int seconds;
+
+    @Option(names = "--find", paramLabel = "TEXT", description = "What to look for in clear.")
+    private String text = "";
+
+    @Override
+    public Integer call() {
+      if (seconds < 1) {
+        throw new ApiException(ErrorKind.USAGE, "--seconds is at least 1");
+      }
+      WireView view =
+          name.lab()
+              .listen(text.getBytes(StandardCharsets.UTF_8), TimeUnit.SECONDS.toMillis(seconds));
+      output.print(view, () -> text(view));
+      return view.found() == null || view.found() == 0
+          ? ExitCodes.DONE
+          : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
+    }
+
+    private String text(WireView view) {
+      Table table = new Table("KIND", "PACKETS");
+      view.packets().forEach((kind, count) -> table.row(kind, count));
+      return table.format()
+          + (view.found() == null ? "" : "'" + text + "' in clear: " + view.found() + " packets\n");
+    }
+  }
+}
