@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,29 @@ class ChaosCommandTest {
   void theListHasAllWorkloadsAndNemeses() {
     assertThat(weft("chaos", "list")).isZero();
     assertThat(out.toString()).contains("names", "addresses", "kill", "pause", "partition", "none");
+  }
+
+  @Test
+  void theListSaysWhatANemesisNeeds() {
+    assertThat(weft("chaos", "list")).isZero();
+    assertThat(listed("powercut")).endsWith("needs --backend lab, root, loop devices, e2fsprogs");
+    assertThat(listed("clock")).endsWith("needs --backend lab, libfaketime");
+    assertThat(listed("sas"))
+        .endsWith("needs --backend lab, a kernel with ESP, a workload with endpoints");
+    assertThat(listed("firewall")).contains("needs --backend lab, iptables, br_netfilter");
+    assertThat(listed("upgrade")).endsWith("needs --backend lab, another build");
+    assertThat(listed("evict")).endsWith("needs --backend lab");
+    assertThat(listed("netem")).endsWith("needs iproute2, a kernel with netem");
+    assertThat(listed("delay")).contains("needs iptables, xt_NFQUEUE");
+    assertThat(listed("kill")).doesNotContain("needs");
+  }
+
+  /** An entry's first line, and those that are indented below it. */
+  private String listed(String name) {
+    return Stream.of(out.toString().split("\n  (?=\\S)", -1))
+        .filter(entry -> entry.startsWith(name + " "))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -86,7 +110,7 @@ class ChaosCommandTest {
         .isEqualTo(2);
     assertThat(err.toString())
         .contains(
-            "was begun with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --rounds 9 and another --seed");
+            "was begun with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --calm 0s --rounds 9 and another --seed");
   }
 
   /** A network that was made, acknowledged, and is gone after the heal, in the second part. */
@@ -122,7 +146,7 @@ class ChaosCommandTest {
   void aRunThatWasStuckDoesNotHoldWhenItIsJudgedAgain() throws IOException {
     RunFolder run =
         RunFolder.create(
-            dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT));
+            dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT, 0));
     Files.writeString(
         dir.resolve("stuck/rounds.jsonl"),
         """

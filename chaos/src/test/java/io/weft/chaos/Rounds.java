@@ -30,7 +30,8 @@ final class Rounds {
     int hosts = cluster.hosts().size();
     RunFolder folder =
         RunFolder.create(
-            report, new RunPlan(backend, workload, nemesis, hosts, rounds, 40, seed, Hold.SHORT));
+            report,
+            new RunPlan(backend, workload, nemesis, hosts, rounds, 40, seed, Hold.SHORT, 0));
     List<RoundResult> results = new ArrayList<>();
 
     new ChaosRun(cluster, folder).run(System.nanoTime() + Long.MAX_VALUE / 2, results::add);

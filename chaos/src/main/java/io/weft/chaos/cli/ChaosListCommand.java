@@ -18,12 +18,15 @@ final class ChaosListCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   /** One of them. */
-  record Entry(String name, String description, List<String> targets) {
-    String line() {
-      String text = String.format(Locale.ROOT, "  %-10s %s%n", name, description);
-      return targets.size() < 2
-          ? text
-          : text + String.format(Locale.ROOT, "  %-10s :%s%n", "", String.join(" :", targets));
+  record Entry(String name, String description, List<String> targets, List<String> needs) {
+    String lines() {
+      return line(name, description)
+          + (targets.size() < 2 ? "" : line("", ":" + String.join(" :", targets)))
+          + (needs.isEmpty() ? "" : line("", "needs " + String.join(", ", needs)));
+    }
+
+    private static String line(String head, String text) {
+      return String.format(Locale.ROOT, "  %-10s %s%n", head, text);
     }
   }
 
@@ -35,18 +38,18 @@ final class ChaosListCommand implements Callable<Integer> {
     Lists lists =
         new Lists(
             Workloads.all().stream()
-                .map(w -> new Entry(w.name(), w.description(), List.of()))
+                .map(w -> new Entry(w.name(), w.description(), List.of(), List.of()))
                 .toList(),
             Nemeses.all().stream()
-                .map(n -> new Entry(n.name(), n.description(), n.targets()))
+                .map(n -> new Entry(n.name(), n.description(), n.targets(), n.prerequisites()))
                 .toList());
     output.print(
         lists,
         () -> {
           StringBuilder text = new StringBuilder("workloads\n");
-          lists.workloads().forEach(entry -> text.append(entry.line()));
+          lists.workloads().forEach(entry -> text.append(entry.lines()));
           text.append("nemeses\n");
-          lists.nemeses().forEach(entry -> text.append(entry.line()));
+          lists.nemeses().forEach(entry -> text.append(entry.lines()));
           return text.toString();
         });
     return Exit.HOLDS;

@@ -47,6 +47,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
   @Mixin private final TimeLimitOption timeLimit = new TimeLimitOption();
+  @Mixin private final CalmOption calm = new CalmOption();
 
   @Option(
       names = "--backend",
@@ -239,7 +240,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
         rounds,
         rate,
         own,
-        Objects.requireNonNullElse(hold, Hold.of(cell.workload(), hosts)));
+        Objects.requireNonNullElse(hold, Hold.of(cell.workload(), hosts)),
+        calm.millis());
   }
 
   private void show(RunSummary run) {

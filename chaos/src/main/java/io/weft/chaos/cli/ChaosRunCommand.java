@@ -50,6 +50,7 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
   @Mixin private final TimeLimitOption timeLimit = new TimeLimitOption();
+  @Mixin private final CalmOption calm = new CalmOption();
 
   @Option(
       names = "--backend",
@@ -140,6 +141,12 @@ final class ChaosRunCommand implements Callable<Integer> {
   }
 
   private RunFolder begin() throws IOException {
+    RunPlan plan = plan();
+    return RunFolder.create(directory == null ? Path.of("chaos-" + plan.seed()) : directory, plan);
+  }
+
+  /** What the options ask of a new run; refuses what cannot be done. */
+  RunPlan plan() {
     long drawn = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000_000) : seed;
     Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
     int many = Objects.requireNonNullElse(hosts, HOSTS);
@@ -152,7 +159,8 @@ final class ChaosRunCommand implements Callable<Integer> {
             Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? MAX_ROUNDS : ROUNDS),
             Objects.requireNonNullElse(rate, RATE),
             drawn,
-            Objects.requireNonNullElse(hold, Hold.of(clients, many)));
+            Objects.requireNonNullElse(hold, Hold.of(clients, many)),
+            calm.millis());
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
       round.forEach(aim -> aim.check(plan.hosts()));
@@ -166,7 +174,7 @@ final class ChaosRunCommand implements Callable<Integer> {
           ErrorKind.USAGE, "--nodes is at least 3: fewer have no majority to lose");
     }
     Backend.valueOf(plan.backend()).check(plan.hosts(), Nemeses.needs(plan.nemesis()));
-    return RunFolder.create(directory == null ? Path.of("chaos-" + drawn) : directory, plan);
+    return plan;
   }
 
   static void checkRate(double rate) {
@@ -186,8 +194,9 @@ final class ChaosRunCommand implements Callable<Integer> {
   }
 
   private RunFolder resume(Path path) throws IOException {
-    if (Stream.of(backend, workload, nemesis, hosts, rate, hold, seed, directory)
-        .anyMatch(Objects::nonNull)) {
+    if (calm.isGiven()
+        || Stream.of(backend, workload, nemesis, hosts, rate, hold, seed, directory)
+            .anyMatch(Objects::nonNull)) {
       throw new ApiException(
           ErrorKind.USAGE,
           "--resume goes on as the run began: beside it only --rounds and --time-limit are taken");

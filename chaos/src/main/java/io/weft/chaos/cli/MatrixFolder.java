@@ -1,5 +1,6 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.Page;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
@@ -101,13 +102,14 @@ record MatrixFolder(Path directory) {
     if (!begun.withRounds(plan.rounds()).equals(plan) || begun.rounds() > plan.rounds()) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "%s was begun with --backend %s --nodes %d --rate %s --hold %s --rounds %d%s: only --rounds may be another, and more; or name another --dir"
+          "%s was begun with --backend %s --nodes %d --rate %s --hold %s --calm %s --rounds %d%s: only --rounds may be another, and more; or name another --dir"
               .formatted(
                   path,
                   begun.backend(),
                   begun.hosts(),
                   begun.rate(),
                   begun.hold().text(),
+                  Hold.text(begun.calmMillis()),
                   begun.rounds(),
                   begun.seed() == plan.seed() ? "" : " and another --seed"));
     }

@@ -1,10 +1,12 @@
 package io.weft.chaos.cluster;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A file that takes all free blocks of a host's own file system.
@@ -17,11 +19,14 @@ public record Ballast(Path disk) {
   /** More than ext4 keeps back from fallocate(2) on a lab's disk. */
   private static final int MOST_BLOCKS = 16_384;
 
+  /** Java tells of ENOSPC only by the C library's words for it. */
+  private static final String NO_SPACE = "No space left on device";
+
   /**
    * Puts it there, or takes it away.
    *
-   * @throws ClusterException when the directory is no file system of its own, or room does not come
-   *     back
+   * @throws ClusterException when the directory is no file system of its own, room does not come
+   *     back, or a write fails for another reason
    */
   public void set(boolean full) {
     Path file = disk.resolve("ballast");
@@ -46,7 +51,11 @@ public record Ballast(Path disk) {
     }
   }
 
-  /** Takes what is free yet, or again; whether a block more is refused then. */
+  /**
+   * Takes what is free yet, or again; whether a block more is refused then.
+   *
+   * @throws ClusterException when a write fails for another reason: a broken disk is no full one
+   */
   public boolean leavesNoRoom() {
     Path file = disk.resolve("ballast");
     for (int i = 0; i < MOST_BLOCKS; i++) {
@@ -63,7 +72,26 @@ public record Ballast(Path disk) {
           file, new byte[BLOCK_BYTES], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       return true;
     } catch (IOException e) {
-      return false;
+      if (isNoSpace(String.valueOf(e.getMessage()))) {
+        return false;
+      }
+      throw new ClusterException(file + " cannot be written, and not for want of room: " + e, e);
+    }
+  }
+
+  private static boolean isNoSpace(String message) {
+    return message.endsWith(NO_SPACE) || message.endsWith(noSpaceInThisLocale());
+  }
+
+  /** The library may speak another language; each write to full(4) has it say those words. */
+  private static String noSpaceInThisLocale() {
+    try {
+      Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);
+      return NO_SPACE;
+    } catch (FileSystemException e) {
+      return NO_SPACE; // it could not even be opened
+    } catch (IOException e) {
+      return Objects.requireNonNullElse(e.getMessage(), NO_SPACE);
     }
   }
 

@@ -211,7 +211,23 @@ public final class LabCluster implements LiveCluster {
   @Override
   public Path process(String host) {
     int at = hosts.indexOf(host(host));
-    return Path.of("/proc", lab("status").path("hosts").path(at).path("pid").asText("none"));
+    return processOf(lab("status").path("hosts").path(at));
+  }
+
+  /** One question tells of all. */
+  @Override
+  public List<Path> processes() {
+    List<Path> agents = new ArrayList<>();
+    try {
+      lab("status").path("hosts").forEach(host -> agents.add(processOf(host)));
+    } catch (RuntimeException e) {
+      // The lab is gone, and its agents with it.
+    }
+    return agents;
+  }
+
+  private static Path processOf(JsonNode host) {
+    return Path.of("/proc", host.path("pid").asText("none"));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.weft.chaos.cluster;
 import io.weft.node.api.ApiClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +89,20 @@ public interface LiveCluster extends AutoCloseable {
   /** The directory of a host's agent in a /proc that this machine sees. */
   Path process(String host);
 
-  /** The same of the process that encrypts for it, if its agent tells of one. */
+  /** The same of all agents that can be found now; this one never fails. */
+  default List<Path> processes() {
+    List<Path> agents = new ArrayList<>();
+    for (String host : hosts()) {
+      try {
+        agents.add(process(host));
+      } catch (RuntimeException e) {
+        // It does not run.
+      }
+    }
+    return agents;
+  }
+
+  /** The directory there of the process that encrypts for it, if its agent tells of one. */
   default Optional<Path> encryptor(String host) {
     return Pattern.compile("in process (\\d+)")
         .matcher(client(host).status().driverWhy())

@@ -3,6 +3,7 @@ package io.weft.chaos.cluster;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,22 +22,27 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
   /** One thing more. */
   public enum Part {
     /** A wall clock for each agent. */
-    CLOCKS("--clocks", "all agents have the machine's clock"),
+    CLOCKS("--clocks", "all agents have the machine's clock", "libfaketime"),
     /** A file system for each host. */
-    DISKS("--disks", "all agents have the machine's disk"),
+    DISKS("--disks", "all agents have the machine's disk", "root", "loop devices", "e2fsprogs"),
     /** Fenced blocks are free again within a round. */
     SHORT_QUARANTINE("--quarantine=10s", "fenced blocks rest for longer than a round lasts"),
     /** Associations and policies stand in the kernel. */
-    KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen"),
+    KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen", "a kernel with ESP"),
     /** Agents can call iptables: any lab's can. */
-    IPTABLES(null, "agents have no iptables");
+    IPTABLES(null, "agents have no iptables", "iptables");
 
     private final @Nullable String labOption;
     private final String without;
 
-    Part(@Nullable String labOption, String without) {
+    /** What the machine must have for it, beyond what any lab takes. */
+    @SuppressWarnings("ImmutableEnumChecker") // List.of makes it
+    private final List<String> ofMachine;
+
+    Part(@Nullable String labOption, String without, String... ofMachine) {
       this.labOption = labOption;
       this.without = without;
+      this.ofMachine = List.of(ofMachine);
     }
   }
 
@@ -62,6 +68,21 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
     Set<Part> both = new TreeSet<>(parts);
     both.addAll(more.parts);
     return new Outfit(both, otherBuild == null ? more.otherBuild : otherBuild);
+  }
+
+  /** What a user must have for it, in words; nothing if it is plain. */
+  public List<String> prerequisites() {
+    if (equals(PLAIN)) {
+      return List.of();
+    }
+    List<String> all = new ArrayList<>(List.of("--backend lab"));
+    for (Part part : new TreeSet<>(parts)) {
+      all.addAll(part.ofMachine);
+    }
+    if (otherBuild != null) {
+      all.add("another build");
+    }
+    return List.copyOf(all);
   }
 
   /** What {@code weft lab up} takes for the parts. */

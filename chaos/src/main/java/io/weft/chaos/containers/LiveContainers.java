@@ -19,8 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -38,27 +36,12 @@ public final class LiveContainers implements LiveCluster {
 
   private static final String DEVICE = Losses.DEVICE;
 
-  /** Gives the address $old up and takes $next; the way out goes with that, and is set anew. */
-  private static final String RENUMBER =
-      """
-      length=$(ip -4 -o addr show dev eth0 | awk '{split($4, a, "/"); print a[2]; exit}')
-      gate=$(ip -4 route show default | awk '{print $3; exit}')
-      ip addr del "$old/$length" dev eth0 && ip addr add "$next/$length" dev eth0 || exit 1
-      [ -z "$gate" ] || ip route replace default via "$gate"
-      """;
-
-  /** Addresses are given in order from the first one on: so far apart, no two ever meet. */
-  private static final int STEP = 20;
-
-  private static final int LAST_OCTETS = 240;
-
   private final SharedFiles files;
   private final KeptLogs logs = new KeptLogs();
   private final Guard guard;
   private final ContainerCluster cluster;
   private final Agents agents;
-  private final Map<String, String> addresses = new TreeMap<>();
-
+  private final Addresses addresses;
   private final Losses losses;
   private boolean closed;
 
@@ -67,10 +50,10 @@ public final class LiveContainers implements LiveCluster {
     this.guard = guard;
     this.cluster = cluster;
     this.agents = new Agents(cluster, name);
+    this.addresses = new Addresses(cluster);
     TreeMap<String, HostNetwork> networks = new TreeMap<>();
     TreeMap<String, String> macs = new TreeMap<>();
     for (String host : cluster.hosts()) {
-      addresses.put(host, cluster.address(host));
       networks.put(host, network(host));
       macs.put(host, device(host, "address"));
     }
@@ -316,21 +299,7 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public void renumber(List<String> hosts) {
-    for (String host : hosts) {
-      String old = address(host);
-      String next = next(old);
-      if (!run(host, "next=" + next + " old=" + old + "\n" + RENUMBER)) {
-        throw new ApiException(ErrorKind.REFUSED, host + " does not take the address " + next);
-      }
-      addresses.put(host, next);
-    }
-  }
-
-  /** Another address of the same network. */
-  private static String next(String address) {
-    int last = address.lastIndexOf('.') + 1;
-    int octet = Integer.parseInt(address.substring(last));
-    return address.substring(0, last) + (2 + (octet - 2 + STEP) % LAST_OCTETS);
+    hosts.forEach(host -> addresses.renumber(host, network(host)));
   }
 
   @Override
@@ -355,7 +324,7 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public String address(String host) {
-    return Objects.requireNonNull(addresses.get(host), host);
+    return addresses.of(host);
   }
 
   @Override

@@ -38,6 +38,11 @@ final class FirewallNemesis implements HostsNemesis {
   }
 
   @Override
+  public List<String> needsOfMachine() {
+    return List.of("br_netfilter");
+  }
+
+  @Override
   public Turn turn() {
     return Turn.AGENTS;
   }

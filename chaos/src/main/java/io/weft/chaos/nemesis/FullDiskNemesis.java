@@ -25,10 +25,9 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     return shortage.text + " " + ANY + "; who ends of it is started again";
   }
 
-  /** A ballast outlives the agent: no other fault could start one on that disk. */
   @Override
   public Turn turn() {
-    return shortage == Shortage.BALLAST ? Turn.LAST : Turn.ANY;
+    return shortage.turn;
   }
 
   @Override

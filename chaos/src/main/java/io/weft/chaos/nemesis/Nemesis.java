@@ -2,6 +2,7 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -21,6 +22,21 @@ public interface Nemesis {
   /** What a cluster must be built with for it. */
   default Outfit needs() {
     return Outfit.PLAIN;
+  }
+
+  /** What the machine must have for it, beyond what it takes to build that cluster. */
+  default List<String> needsOfMachine() {
+    return List.of();
+  }
+
+  /** All that it needs, in words for people. */
+  default List<String> prerequisites() {
+    List<String> all = new ArrayList<>(needs().prerequisites());
+    all.addAll(needsOfMachine());
+    if (needsEndpoints()) {
+      all.add("a workload with endpoints");
+    }
+    return List.copyOf(all);
   }
 
   /** Whether any cluster will do, and nothing more has to be said: a matrix has it unasked. */

@@ -26,6 +26,11 @@ final class NetemNemesis implements HostsNemesis {
     return "have the kernel's netem lose, double, delay and reorder the packets of " + ANY;
   }
 
+  @Override
+  public List<String> needsOfMachine() {
+    return List.of("iproute2", "a kernel with netem");
+  }
+
   /** Not every kernel has it. */
   @Override
   public boolean worksAnywhere() {
@@ -43,26 +48,12 @@ final class NetemNemesis implements HostsNemesis {
     return new BadWire(cluster, victims, hosts, new Netem(random.nextInt(20, 81)));
   }
 
-  private record BadWire(LiveCluster cluster, Victims victims, List<String> hosts, Netem netem)
-      implements Disturbance {
-    @Override
-    public String kind() {
-      return "netem-" + victims.word();
-    }
+  private static final class BadWire extends WireFault {
+    private final Netem netem;
 
-    @Override
-    public Act act() {
-      return Act.on("netem", hosts).with("millis", netem.millis()).with("means", "netem");
-    }
-
-    @Override
-    public Act end() {
-      return Act.on("netem-ends", hosts);
-    }
-
-    @Override
-    public boolean leavesMajority() {
-      return true;
+    BadWire(LiveCluster cluster, Victims victims, List<String> hosts, Netem netem) {
+      super("netem", cluster, victims, hosts, netem.millis(), "netem");
+      this.netem = netem;
     }
 
     @Override
@@ -101,10 +92,8 @@ final class NetemNemesis implements HostsNemesis {
     }
 
     private Set<Netem.Mark> marks(String host) {
-      List<String> all = cluster.hosts();
-      String other = all.get((all.indexOf(host) + 1) % all.size());
       return netem.marks(
-          Volley.between(cluster, host, other, netem.millis() + SLACK_MILLIS, _ -> false));
+          Volley.between(cluster, host, partner(host), netem.millis() + SLACK_MILLIS, _ -> false));
     }
   }
 }

@@ -37,6 +37,11 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
   }
 
   @Override
+  public List<String> needsOfMachine() {
+    return List.of("iptables", "xt_NFQUEUE", "xt_policy");
+  }
+
+  @Override
   public Turn turn() {
     return Turn.WIRES;
   }
@@ -53,40 +58,15 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
     return new Meddling(cluster, victims, hosts, millis, random.nextLong());
   }
 
-  private final class Meddling implements Disturbance {
-    private final LiveCluster cluster;
-    private final Victims victims;
-    private final List<String> hosts;
+  private final class Meddling extends WireFault {
     private final int millis;
     private final SplittableRandom random;
     private final List<Shim> shims = new ArrayList<>();
 
     Meddling(LiveCluster cluster, Victims victims, List<String> hosts, int millis, long seed) {
-      this.cluster = cluster;
-      this.victims = victims;
-      this.hosts = hosts;
+      super(name(), cluster, victims, hosts, millis, Shim.MEANS);
       this.millis = millis;
       this.random = new SplittableRandom(seed);
-    }
-
-    @Override
-    public String kind() {
-      return name() + "-" + victims.word();
-    }
-
-    @Override
-    public Act act() {
-      return Act.on(name(), hosts).with("millis", millis).with("means", Shim.MEANS);
-    }
-
-    @Override
-    public Act end() {
-      return Act.on(name() + "-ends", hosts);
-    }
-
-    @Override
-    public boolean leavesMajority() {
-      return true;
     }
 
     @Override
@@ -112,8 +92,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
     }
 
     private void expect(String host, boolean disturbed) {
-      List<String> all = cluster.hosts();
-      String other = all.get((all.indexOf(host) + 1) % all.size());
+      String other = partner(host);
       String from = mischief.copies() ? host : other;
       String to = mischief.copies() ? other : host;
       for (int i = 0; i < VOLLEYS; i++) {

@@ -3,6 +3,7 @@ package io.weft.chaos.nemesis;
 import io.weft.chaos.cluster.Ballast;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.nemesis.Nemesis.Turn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.List;
 /** How an agent comes to have no room for its files. */
 enum Shortage {
   /** Every write fails, on any backend. */
-  LIMIT("full", "no room (EFBIG) on the disk of", Outfit.PLAIN) {
+  LIMIT("full", "no room (EFBIG) on the disk of", Outfit.PLAIN, Turn.ANY) {
     @Override
     void set(LiveCluster cluster, String host, boolean full) {
       if (runs(cluster, host)) {
@@ -29,8 +30,12 @@ enum Shortage {
     }
   },
 
-  /** The file system is full: what has its blocks already can be written, and nothing else. */
-  BALLAST("enospc", "no free block (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS)) {
+  /**
+   * The file system is full: what has its blocks already can be written, and nothing else. That
+   * outlives the agent, so it is lifted first: no other fault could start one on that disk.
+   */
+  BALLAST(
+      "enospc", "no free block (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS), Turn.LAST) {
     @Override
     void set(LiveCluster cluster, String host, boolean full) {
       new Ballast(cluster.data(host)).set(full);
@@ -44,14 +49,16 @@ enum Shortage {
 
   final String word;
   final String text;
+  final Turn turn;
 
   @SuppressWarnings("ImmutableEnumChecker") // it copies its set
   final Outfit needs;
 
-  Shortage(String word, String text, Outfit needs) {
+  Shortage(String word, String text, Outfit needs, Turn turn) {
     this.word = word;
     this.text = text;
     this.needs = needs;
+    this.turn = turn;
   }
 
   /** Takes all room, or gives it back. */

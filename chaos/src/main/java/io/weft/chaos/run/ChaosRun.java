@@ -156,6 +156,7 @@ public final class ChaosRun {
     try (Workload.Round work = workload.begin(cluster, recorder, number)) {
       disturb(work, number, chosen, random, judged);
       judged.faults.forEach(fault -> fault.parted().forEach(work::cameBack));
+      work.calm(plan.calmMillis());
       work.settle();
     }
   }
@@ -212,6 +213,7 @@ public final class ChaosRun {
         Pause.millis(struck == 0 ? 0 : random.nextInt(GAP_MILLIS));
         struck++;
         record(
+            recorder,
             named(fault.act(), FaultSpan.STRIKES, fault),
             () -> {
               fault.strike();
@@ -250,7 +252,8 @@ public final class ChaosRun {
     List<RuntimeException> failures = new ArrayList<>();
     for (Disturbance fault : placed.reversed()) {
       try {
-        byTheCluster(() -> record(named(fault.end(), FaultSpan.LIFTS, fault), fault::lift));
+        byTheCluster(
+            () -> record(recorder, named(fault.end(), FaultSpan.LIFTS, fault), fault::lift));
       } catch (RuntimeException e) {
         failures.add(e);
       }
@@ -279,12 +282,13 @@ public final class ChaosRun {
     return new Act(act.f(), value.put(key, fault.kind()));
   }
 
-  private void record(Act act, Runnable doing) {
+  /** An act that goes wrong may have been done all the same, or in part: nobody knows. */
+  static void record(HistoryRecorder recorder, Act act, Runnable doing) {
     recorder.invoke(Operation.NEMESIS, act.f(), act.value());
     try {
       doing.run();
     } catch (RuntimeException e) {
-      recorder.fail(Operation.NEMESIS, act.f(), String.valueOf(e.getMessage()));
+      recorder.info(Operation.NEMESIS, act.f(), String.valueOf(e.getMessage()));
       throw e;
     }
     recorder.ok(Operation.NEMESIS, act.f(), act.value());

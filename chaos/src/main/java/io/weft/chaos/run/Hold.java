@@ -23,7 +23,8 @@ public record Hold(long leastMillis, long mostMillis) {
     return text(leastMillis) + ".." + text(mostMillis);
   }
 
-  private static String text(long millis) {
+  /** One time, as the command line has it. */
+  public static String text(long millis) {
     return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }
 }

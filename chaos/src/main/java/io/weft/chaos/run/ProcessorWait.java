@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,15 +22,7 @@ import java.util.stream.Stream;
 record ProcessorWait(Map<Path, Long> nanos) {
   /** Of all agents that run now. */
   static ProcessorWait of(LiveCluster cluster) {
-    List<Path> agents = new ArrayList<>();
-    for (String host : cluster.hosts()) {
-      try {
-        agents.add(cluster.process(host));
-      } catch (RuntimeException e) {
-        // It does not run.
-      }
-    }
-    return of(agents);
+    return of(cluster.processes());
   }
 
   /** Of these processes, each given by its directory in a /proc. */

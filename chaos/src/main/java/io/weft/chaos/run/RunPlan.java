@@ -13,6 +13,7 @@ import java.util.Objects;
  * @param rate about how often clients ask, in calls a second
  * @param seed decides all that is drawn; what the agents make of it is theirs
  * @param hold for how long faults stay
+ * @param calmMillis for how long a round goes on once they are mended
  */
 public record RunPlan(
     String backend,
@@ -22,7 +23,8 @@ public record RunPlan(
     int rounds,
     double rate,
     long seed,
-    Hold hold) {
+    Hold hold,
+    long calmMillis) {
   /** The file of an older run has no hold. */
   public RunPlan {
     hold = Objects.requireNonNullElse(hold, Hold.SHORT);
@@ -30,12 +32,12 @@ public record RunPlan(
 
   /** The same with so many rounds. */
   public RunPlan withRounds(int more) {
-    return new RunPlan(backend, workload, nemesis, hosts, more, rate, seed, hold);
+    return new RunPlan(backend, workload, nemesis, hosts, more, rate, seed, hold, calmMillis);
   }
 
   /** The command that does the same again. */
   public String command() {
-    return "weft chaos run --backend %s --workload %s --nemesis %s --nodes %d --rounds %d --rate %s --hold %s --seed %d"
+    return "weft chaos run --backend %s --workload %s --nemesis %s --nodes %d --rounds %d --rate %s --hold %s%s --seed %d"
         .formatted(
             backend,
             workload,
@@ -44,6 +46,7 @@ public record RunPlan(
             rounds,
             rate == Math.rint(rate) ? Long.toString((long) rate) : Double.toString(rate),
             hold.text(),
+            calmMillis == 0 ? "" : " --calm " + Hold.text(calmMillis),
             seed);
   }
 }

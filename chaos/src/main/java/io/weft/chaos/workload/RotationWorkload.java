@@ -91,10 +91,15 @@ final class RotationWorkload implements Workload {
       traffic.cameBack(host);
     }
 
+    @Override
+    public void calm(long millis) {
+      traffic.calm(millis);
+    }
+
     /** Each host once more, and seen to have other keys: doing nothing loses nothing either. */
     @Override
     public void settle() {
-      traffic.steady(); // else the fault would explain what these rotations lose
+      traffic.calm(0); // else the fault would explain what these rotations lose
       for (String host : cluster.hosts()) {
         Insistence.until(
             host + " has keys for all its tunnels",

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One round of talking. However it ends, what was sent and heard is written down. */
 final class TrafficRound implements Workload.Round {
-  /** So long they talk on once all reach all again: now nothing may be lost anywhere. */
+  /** At least so long they talk on once all reach all again: now nothing may be lost anywhere. */
   private static final int CALM_MILLIS = 1_500;
 
   /** Where a round is cut short, what was sent within this time may still be under way. */
@@ -95,16 +95,21 @@ final class TrafficRound implements Workload.Round {
   }
 
   /** Waits until all reach all again; from then on no fault explains a loss. */
-  void steady() {
+  private void steady() {
     if (steadyNanos == null) {
       steadyNanos = allReach("after the heal", recorder.nowNanos());
     }
   }
 
   @Override
-  public void settle() {
+  public void calm(long millis) {
     steady();
-    Pause.millis(CALM_MILLIS);
+    Pause.millis(millis);
+  }
+
+  @Override
+  public void settle() {
+    calm(CALM_MILLIS);
     long untilNanos = recorder.nowNanos();
     // Not by the clock: a datagram is lost only if much later ones have arrived.
     long _ = allReach("in the end", untilNanos + Talk.SLOT_NANOS);

@@ -1,6 +1,7 @@
 package io.weft.chaos.workload;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.history.HistoryRecorder;
@@ -56,6 +57,11 @@ public interface Workload {
 
     /** Before {@link #settle}: this host had left or was removed, and is a member again. */
     default void cameBack(String host) {}
+
+    /** Before {@link #settle}: lets so much time pass, in which nothing may go wrong any more. */
+    default void calm(long millis) {
+      Pause.millis(millis);
+    }
 
     /**
      * When nobody asks any more and no fault is in place: reads at every host what is there now,

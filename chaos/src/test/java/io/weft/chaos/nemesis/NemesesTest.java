@@ -23,6 +23,13 @@ final class NemesesTest {
   }
 
   @Test
+  void aBallastStrikesLastAndALimitWhereItIsWritten() {
+    assertThat(Nemeses.named("enospc+full+kill").getFirst())
+        .extracting(Aim::name)
+        .containsExactly("full", "kill", "enospc");
+  }
+
+  @Test
   void wrongUseSaysHowToMendIt() {
     assertThatThrownBy(() -> Nemeses.named("partition:one+partition"))
         .hasMessageContaining("put a comma");

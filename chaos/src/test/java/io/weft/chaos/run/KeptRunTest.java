@@ -37,7 +37,7 @@ class KeptRunTest {
     run =
         RunFolder.create(
             matrix.resolve("members/kill-one"),
-            new RunPlan("lab", "members", "kill:one", 3, 2, 20, 7, Hold.SHORT));
+            new RunPlan("lab", "members", "kill:one", 3, 2, 20, 7, Hold.SHORT, 0));
     Files.createDirectory(run.part(1));
   }
 

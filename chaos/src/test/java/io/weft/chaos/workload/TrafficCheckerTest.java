@@ -105,10 +105,12 @@ class TrafficCheckerTest {
     assertThat(under("crash", OF_B)).startsWith(verdict);
   }
 
-  @Test
-  void aFaultExplainsNoStreamThatBreaksBeyondTheBound() {
-    breaks.add(new Talk.Break(61 * Script.SECOND, 76 * Script.SECOND, "reset"));
-    assertThat(under("crash", OF_B)).startsWith("INVALID");
+  @ParameterizedTest
+  @CsvSource({"29, false, VALID", "32, false, INVALID", "32, true, VALID", "61, true, INVALID"})
+  void aFaultExplainsNoStreamThatCarriedAfterTheHeal(int last, boolean parting, String verdict) {
+    breaks.add(new Talk.Break(last * Script.SECOND, (last + 15) * Script.SECOND, "reset"));
+    assertThat(under("crash", parting ? "{'hosts':['b'],'parting':['id']}" : OF_B))
+        .startsWith(verdict);
   }
 
   @Test

@@ -115,6 +115,11 @@ public record FaultSpan(List<Operation> lines) {
     return named.stream().distinct().toList();
   }
 
+  /** Whether the host leaves the cluster by it, or is removed. */
+  public boolean parts(String host) {
+    return value(lines.getFirst()).has(AddressCalls.PARTING) && hosts().contains(host);
+  }
+
   /** When it began, on the history's clock. */
   public long fromNanos() {
     return lines.getFirst().timeNanos();

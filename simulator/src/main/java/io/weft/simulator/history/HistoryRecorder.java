@@ -40,7 +40,7 @@ public final class HistoryRecorder {
     add(process, OperationType.FAIL, f, null, error);
   }
 
-  /** It may or may not have been done; the process must not be used again. */
+  /** It may or may not have been done; no process but the nemesis may be used again. */
   public void info(String process, String f, String error) {
     add(process, OperationType.INFO, f, null, error);
   }

@@ -38,7 +38,9 @@ final class HistoryRules {
       if (!operation.f().equals(open)) {
         return "ends '" + operation.f() + "', which its process did not invoke";
       }
-      if (operation.type() == OperationType.INFO) {
+      // A call may be done at any later time. The nemesis has ceased to act, and must yet lift.
+      if (operation.type() == OperationType.INFO
+          && !operation.process().equals(Operation.NEMESIS)) {
         openByProcess.put(operation.process(), RETIRED);
       } else {
         openByProcess.remove(operation.process());

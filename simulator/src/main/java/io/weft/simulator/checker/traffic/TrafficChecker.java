@@ -128,14 +128,19 @@ public final class TrafficChecker implements Checker {
       }
       List<FaultSpan> lasting = faults.stream().filter(fault -> !fault.isHandover()).toList();
       for (Talk.Break broken : talk.breaks()) {
-        if (!explained(lasting, broken.fromNanos(), broken.untilNanos())
-            || broken.fromNanos() - healedNanos(faults) > BOUND_NANOS) {
+        if (!explained(lasting, broken.fromNanos(), broken.untilNanos()) || hadHealed(broken)) {
           violated(
               invariant,
               broken.untilNanos(),
               "a stream broke with no fault between them: " + broken.why());
         }
       }
+    }
+
+    /** Whether it carried a block after the heal. Who has parted may still lose its endpoint. */
+    private boolean hadHealed(Talk.Break broken) {
+      boolean parting = faults.stream().anyMatch(f -> f.parts(talk.from()) || f.parts(talk.to()));
+      return broken.fromNanos() - healedNanos(faults) > (parting ? BOUND_NANOS : 0);
     }
 
     void judgeHealing() {

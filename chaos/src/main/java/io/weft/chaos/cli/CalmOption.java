@@ -1,0 +1,34 @@
+package io.weft.chaos.cli;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.cli.DurationConverter;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code --calm}, of a run and of a matrix. */
+final class CalmOption {
+  /** A round is kept in memory until it is judged. */
+  private static final Duration LONGEST = Duration.ofHours(1);
+
+  @Option(
+      names = "--calm",
+      paramLabel = "T",
+      converter = DurationConverter.class,
+      description =
+          "For how long a round goes on after the heal, with traffic that must lose nothing: 60s"
+              + " outlasts what an agent waits for after its start; default: 0s.")
+  private @Nullable Duration calm;
+
+  boolean isGiven() {
+    return calm != null;
+  }
+
+  long millis() {
+    if (calm != null && calm.compareTo(LONGEST) > 0) {
+      throw new ApiException(ErrorKind.USAGE, "--calm is at most 1h");
+    }
+    return calm == null ? 0 : calm.toMillis();
+  }
+}
