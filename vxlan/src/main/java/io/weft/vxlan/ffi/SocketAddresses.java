@@ -45,17 +45,19 @@ public final class SocketAddresses {
   }
 
   /**
-   * Whether two have the same address and port; nothing is allocated.
+   * Whether two have the same address; nothing is allocated.
    *
    * @param other exactly as long as its family's; {@code one} is at least as long
    */
-  public static boolean same(MemorySegment one, MemorySegment other) {
-    if (other.byteSize() < INET6_BYTES) {
-      return one.get(WORD, 0) == other.get(WORD, 0); // family, port and address
-    }
-    return one.get(PORT, 2) == other.get(PORT, 2)
-        && one.get(WORD, 8) == other.get(WORD, 8)
-        && one.get(WORD, 16) == other.get(WORD, 16);
+  public static boolean sameAddress(MemorySegment one, MemorySegment other) {
+    return other.byteSize() < INET6_BYTES
+        ? one.get(ValueLayout.JAVA_INT, 4) == other.get(ValueLayout.JAVA_INT, 4)
+        : one.get(WORD, 8) == other.get(WORD, 8) && one.get(WORD, 16) == other.get(WORD, 16);
+  }
+
+  /** Whether two have the same port. */
+  public static boolean samePort(MemorySegment one, MemorySegment other) {
+    return one.get(PORT, 2) == other.get(PORT, 2);
   }
 
   /**

@@ -326,7 +326,8 @@ final class EncryptorLoop {
     if (entrance != null) {
       long highest = entrance.sa().highest();
       coalescer.take(entrance, in, at, length);
-      entrance.where().heard(source, entrance.sa().highest() > highest, nowNanos);
+      boolean newest = entrance.sa().highest() > highest && !entrance.isDraining();
+      entrance.where().heard(source, newest, nowNanos);
       return;
     }
     Strays owner = Strays.ofOwner(others, spi);

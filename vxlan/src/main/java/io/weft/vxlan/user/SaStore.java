@@ -136,7 +136,8 @@ final class SaStore {
     for (DesiredTunnel tunnel : tunnels) {
       InetAddress peer = tunnel.peer();
       Peer known = peerOf(tunnel);
-      for (SecurityAssociation sa : tunnel.inbound()) {
+      @Nullable InboundSa newest = null;
+      for (SecurityAssociation sa : tunnel.inbound().reversed()) {
         Owned<InboundSa> owned = inboundFor(steering.queueOf(peer), sa);
         nextInbound.put(sa.spi(), owned);
         entrances.put(
@@ -146,7 +147,9 @@ final class SaStore {
                 known.where(),
                 AddressTable.high(peer),
                 AddressTable.low(peer),
-                owned.sa()));
+                owned.sa(),
+                newest));
+        newest = newest == null ? owned.sa() : newest;
       }
       @Nullable OutboundSa out = null;
       if (tunnel.outbound() != null) {

@@ -8,23 +8,29 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The packets that other queues have received for one. The kernel sorts by the source's address
  * ({@link Steering}), so those of a peer that has roamed may come to a queue that has not its keys.
- * They are copied and handed over under a lock; no others pass here.
+ * They are copied and handed over; no others pass here.
  */
 final class Strays implements AutoCloseable {
-  /** Some trains of datagrams; anybody who has seen an SPI can fill it, so no more. */
-  private static final int ROOM = 256;
+  /** As much as a socket's buffer; anybody who has seen an SPI can fill it, so no more. */
+  private static final int ROOM_BYTES = 4 << 20;
+
+  /** What a packet takes beside its bytes, generously. */
+  private static final int OVERHEAD_BYTES = 256;
 
   /** An ESP packet, and the {@code struct sockaddr} that it came from. */
+  @SuppressWarnings("ArrayRecordComponent") // in passing: never compared
   record Stray(byte[] source, byte[] packet) {}
 
-  private final BlockingQueue<Stray> waiting = new ArrayBlockingQueue<>(ROOM);
+  private final Queue<Stray> waiting = new ConcurrentLinkedQueue<>();
+  private final Semaphore room = new Semaphore(ROOM_BYTES);
   private final int bell =
       Descriptors.eventfd(0, Descriptors.EFD_NONBLOCK | Descriptors.EFD_CLOEXEC);
   private final MemorySegment one = Arena.ofAuto().allocateFrom(JAVA_LONG, 1L);
@@ -58,19 +64,24 @@ final class Strays implements AutoCloseable {
 
   /** For any thread; false when there is no room. */
   boolean offer(MemorySegment source, MemorySegment in, long at, int length) {
-    boolean taken =
-        waiting.remainingCapacity() > 0
-            && waiting.offer(
-                new Stray(source.toArray(JAVA_BYTE), in.asSlice(at, length).toArray(JAVA_BYTE)));
+    if (!room.tryAcquire(length + OVERHEAD_BYTES)) {
+      return false;
+    }
+    waiting.add(new Stray(source.toArray(JAVA_BYTE), in.asSlice(at, length).toArray(JAVA_BYTE)));
     ring();
-    return taken;
+    return true;
   }
 
   /** All that wait, in their order; the bell is silent until more come. */
   List<Stray> take() {
     long _ = Descriptors.tryRead(bell, rung, Long.BYTES);
     List<Stray> all = new ArrayList<>();
-    waiting.drainTo(all);
+    int bytes = 0;
+    for (Stray next = waiting.poll(); next != null; next = waiting.poll()) {
+      all.add(next);
+      bytes += next.packet().length + OVERHEAD_BYTES;
+    }
+    room.release(bytes); // only now, so that a flood cannot keep this going
     return all;
   }
 

@@ -17,8 +17,23 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
   /** The way to a peer; without an SA nothing is sent. */
   record Path(PeerCounters counters, Whereabouts where, @Nullable OutboundSa sa) {}
 
-  /** What we accept from a peer; high and low are the address of its record. */
-  record Entrance(PeerCounters counters, Whereabouts where, long high, long low, InboundSa sa) {}
+  /**
+   * What we accept from a peer; high and low are the address of its record.
+   *
+   * @param successor the peer's newest SA, unless that is this one
+   */
+  record Entrance(
+      PeerCounters counters,
+      Whereabouts where,
+      long high,
+      long low,
+      InboundSa sa,
+      @Nullable InboundSa successor) {
+    /** Whether the peer has gone on to newer keys, so that all under this one is of the past. */
+    boolean isDraining() {
+      return successor != null && successor.packets() > 0;
+    }
+  }
 
   /** An immutable map from SPIs, open addressing, at most half full. */
   static final class SpiTable {

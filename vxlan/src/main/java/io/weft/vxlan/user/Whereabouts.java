@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * ask for {@link #away}. Times are those of {@link System#nanoTime}.
  *
  * <p>ESP does not vouch for a packet's source, so whoever is quicker with a copy could draw the
- * tunnel away. Hence home comes first: anything from there brings the tunnel back, and it leaves
- * only once home has fallen silent (decision 0054).
+ * tunnel away. Hence home comes first: anything from its address, by whatever port a NAT has given
+ * it, brings the tunnel back, and that leaves only once home has fallen silent (decision 0054).
  */
 final class Whereabouts {
   /** A peer in use is heard more often, so that copies of its packets move nothing. */
@@ -40,17 +40,19 @@ final class Whereabouts {
    * Takes note of a packet under one of the peer's SPIs.
    *
    * @param source its {@code struct sockaddr}
-   * @param newest whether it was authentic, and had a higher number than all before it
+   * @param newest whether it was authentic, and was sent after all that have come
    */
   void heard(MemorySegment source, boolean newest, long nowNanos) {
-    if (SocketAddresses.same(source, home)) {
+    if (SocketAddresses.sameAddress(source, home)) {
       heardAtHomeNanos = nowNanos;
       if (away != null) {
         away = null;
       }
     } else if (newest && nowNanos - heardAtHomeNanos >= QUIET_NANOS) {
       heardElsewhereNanos = nowNanos;
-      if (away == null || !SocketAddresses.same(source, elsewhere)) {
+      if (away == null
+          || !SocketAddresses.sameAddress(source, elsewhere)
+          || !SocketAddresses.samePort(source, elsewhere)) {
         MemorySegment.copy(source, 0, elsewhere, 0, elsewhere.byteSize());
         away = SocketAddresses.decode(elsewhere);
       }

@@ -1,9 +1,13 @@
 package io.weft.vxlan.driver;
 
+import static io.weft.vxlan.driver.TwoHosts.key;
 import static io.weft.vxlan.driver.UserDriverTest.content;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.driver.TwoHosts.Host;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
@@ -11,6 +15,7 @@ import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,28 +78,56 @@ class RoamingTest {
   }
 
   @Test
-  void aCopyOrAForgeryFromElsewhereMovesNothing() throws Exception { // INV-SEC-2
+  void neitherACopyNorAForgeryNorWhatWasLostUnderFormerKeysMovesIt() throws Exception { // INV-SEC-2
     try (TwoHosts hosts = new TwoHosts(false);
         RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
-      hosts.up(DriverChoice.USER);
+      int mtu = hosts.up(DriverChoice.USER);
       assertThat(hosts.echo(false, content(64), ATTEMPTS)).isTrue();
-      byte[] copy =
-          UserDriverTest.esp(wire.drain()).stream()
-              .filter(frame -> UserDriverTest.isFrom(frame, hosts.one.vtep()))
-              .toList()
-              .getLast();
+      sh(
+          hosts.two.namespace,
+          "nft 'table ip cut { chain in { type filter hook input priority 0; policy drop; }; }'");
+      assertThat(hosts.echo(false, content(64), 1)).isFalse();
+      byte[] lost = lastFromElsewhere(hosts, wire);
+      applyKeys(hosts, hosts.one, mtu, List.of(key(2, 1, 1)), key(1, 2, 2));
+      sh(hosts.two.namespace, "nft flush ruleset");
+      applyKeys(hosts, hosts.two, mtu, List.of(key(1, 2, 1), key(1, 2, 2)), key(2, 1, 1));
+      assertThat(hosts.echo(false, content(64), ATTEMPTS)).isTrue();
+      byte[] copy = lastFromElsewhere(hosts, wire);
       hosts.one.plane().close(); // nothing more from home may hide a move
       Thread.sleep(500);
-      int udp = UserDriverTest.udp(copy);
-      ByteBuffer.wrap(copy).putShort(udp, (short) 4444);
-      UserDriverTest.checksum(copy);
+
+      wire.send(lost);
       wire.send(copy);
-      copy[udp + 8 + 6] ^= 0x40; // a higher sequence number
+      copy[UserDriverTest.udp(copy) + 8 + 6] ^= 0x40; // a higher sequence number
       wire.send(copy);
-      wire.send(copy); // when this is counted, the one before it has had all its effects
+      wire.send(copy); // when this is counted, those before it have had all their effects
       UserDriverTest.await(() -> hosts.two.stats().authDrops() == 2);
-      assertThat(hosts.two.stats().replayDrops()).isEqualTo(1);
       assertThat(hosts.two.stats().roamedTo()).isNull();
+      assertThat(hosts.two.stats().replayDrops()).isPositive();
     }
+  }
+
+  private static void applyKeys(
+      TwoHosts hosts, Host host, int mtu, List<SecurityAssociation> in, SecurityAssociation out) {
+    DesiredTunnel tunnel = hosts.desired(host, mtu).tunnels().getFirst().withKeys(in, out);
+    assertThat(host.plane().apply(hosts.desired(host, mtu, tunnel)).complete()).isTrue();
+  }
+
+  /** The last packet that the first host has sent, with another source address. */
+  private static byte[] lastFromElsewhere(TwoHosts hosts, RawLink wire) {
+    byte[] frame =
+        UserDriverTest.esp(wire.drain()).stream()
+            .filter(each -> UserDriverTest.isFrom(each, hosts.one.vtep()))
+            .toList()
+            .getLast();
+    ByteBuffer bytes = ByteBuffer.wrap(frame);
+    bytes.put(14 + 15, (byte) 99).putShort(14 + 10, (short) 0);
+    int sum = 0;
+    for (int at = 14; at < 14 + 20; at += 2) {
+      sum += bytes.getChar(at);
+    }
+    bytes.putShort(14 + 10, (short) ~(sum % 0xffff)); // RFC 1071
+    UserDriverTest.checksum(frame);
+    return frame;
   }
 }

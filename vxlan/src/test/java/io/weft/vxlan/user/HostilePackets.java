@@ -65,7 +65,12 @@ final class HostilePackets implements AutoCloseable {
             Map.of(
                 SPI,
                 new TunnelTable.Entrance(
-                    counters, where, AddressTable.high(LOCAL), AddressTable.low(LOCAL), in))));
+                    counters,
+                    where,
+                    AddressTable.high(LOCAL),
+                    AddressTable.low(LOCAL),
+                    in,
+                    null))));
   }
 
   private static io.weft.vxlan.esp.Aead crypto() {

@@ -36,10 +36,9 @@ class WhereaboutsTest {
   @ParameterizedTest
   @CsvSource({
     "192.0.2.1, 192.0.2.2, 7942",
-    "192.0.2.1, 192.0.2.1, 7943",
     "fd00::1, fd00::2, 7942",
     "fd00::1, fd01::1, 7942",
-    "fd00::1, fd00::1, 7943"
+    "fd00::1, fd00::2, 7943"
   })
   void theNewestAuthenticPacketMovesTheTunnel(String home, String address, int port) {
     where = new Whereabouts(at(home, 7942), 0);
@@ -50,10 +49,19 @@ class WhereaboutsTest {
   }
 
   @Test
+  void aNatThatGivesAnotherPortIsStillAnsweredAtTheOneThatItForwards() {
+    heard(at("192.0.2.1", 40_000), true, QUIET_NANOS);
+    heard(ELSEWHERE, true, QUIET_NANOS + 1);
+    assertThat(destination(QUIET_NANOS + 1)).isEqualTo(HOME);
+  }
+
+  @Test
   void itMovesOnFromWhereItHasRoamedTo() {
     heard(ELSEWHERE, true, 0);
     heard(at("198.51.100.8", 5), true, 1);
     assertThat(destination(1)).isEqualTo(at("198.51.100.8", 5));
+    heard(at("198.51.100.8", 6), true, 2);
+    assertThat(destination(2)).isEqualTo(at("198.51.100.8", 6));
   }
 
   @Test
