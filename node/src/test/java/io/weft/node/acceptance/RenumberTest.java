@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 final class RenumberTest {
   private static final int HOSTS = 3;
   private static final String NAT = "198.51.100.3";
+  private static final String NEXT_NAT = "198.51.100.4";
 
   @Test
   void aHostThatGetsAnotherAddressGoesOnThere() throws Exception {
@@ -60,17 +61,40 @@ final class RenumberTest {
                       .filter(t -> t.state().equals("up"))
                       .count()
                   == HOSTS - 1);
+
+      if (lab.client(1).tunnels().tunnels().getFirst().driver().equals("user")) {
+        nat(lab, HOSTS, NEXT_NAT, 2); // and nobody is told
+        AcceptanceLab.until(
+            "host 1 answers to where the frames come from",
+            () ->
+                lab.client(1).tunnels().tunnels().stream()
+                    .anyMatch(t -> String.valueOf(t.roamedTo()).startsWith(NEXT_NAT + ":")));
+        lab.untilAllPing(endpoints);
+      }
     }
   }
 
-  /** The router hides the host's address, forwards its ports, and gives what leaves any port. */
   private static void moveBehindNat(AcceptanceLab lab, int host) throws Exception {
     String own = lab.lab().status().hosts().get(host - 1).address();
     lab.lab().kill(host);
+    nat(lab, host, NAT, 1);
+    Files.writeString(
+        lab.config(host), "advertise: " + NAT + "\nbind: " + own + "\n", StandardOpenOption.APPEND);
+    lab.lab().start(host);
+  }
+
+  /**
+   * The router hides the host's address, forwards its ports, and gives what leaves any port.
+   *
+   * @param zone of conntrack: in another one all mappings are forgotten
+   */
+  private static void nat(AcceptanceLab lab, int host, String outside, int zone) throws Exception {
     String rules =
         """
+        add table ip nat
+        delete table ip nat
         table ip nat {
-          chain hide { type filter hook prerouting priority -300; ip daddr %1$s drop; }
+          chain hide { type filter hook prerouting priority -300; ip daddr %1$s drop; ct zone set %3$d; }
           chain in {
             type nat hook prerouting priority -100
             ip daddr %2$s udp dport { 7940, 7942 } dnat to %1$s
@@ -79,15 +103,12 @@ final class RenumberTest {
           chain out { type nat hook postrouting priority 100; ip saddr %1$s snat to %2$s fully-random; }
         }
         """
-            .formatted(own, NAT);
+            .formatted(lab.lab().status().hosts().get(host - 1).address(), outside, zone);
     try (NetworkNamespace wire = lab.wire()) {
       Process nft = wire.call(new ProcessBuilder("nft", rules).redirectErrorStream(true)::start);
       String said = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(nft.waitFor()).as(said).isZero();
     }
-    Files.writeString(
-        lab.config(host), "advertise: " + NAT + "\nbind: " + own + "\n", StandardOpenOption.APPEND);
-    lab.lab().start(host);
   }
 
   private static void untilAlive(AcceptanceLab lab, int observer, int host, String address)
