@@ -42,7 +42,7 @@ class UnprovenStrikeTest {
 
     RunFolder run =
         RunFolder.create(
-            dir.resolve("run"), new RunPlan("lab", "members", "kill", 3, 1, 20, 7, Hold.SHORT));
+            dir.resolve("run"), new RunPlan("lab", "members", "kill", 3, 1, 20, 7, Hold.SHORT, 0));
     Files.createDirectory(run.part(1));
     run.add(1, recorder.drain());
     List<Operation> read = new ArrayList<>();
