@@ -62,9 +62,11 @@ final class RenumberNemesis implements HostsNemesis {
     public void prove() {
       String other =
           cluster.hosts().stream().filter(host -> !hosts.contains(host)).findFirst().orElseThrow();
-      if (!cluster.hasPath(other, hosts.getFirst(), "tcp")) {
-        throw new ApiException(
-            ErrorKind.REFUSED, other + " cannot reach " + hosts.getFirst() + " at its new address");
+      for (String host : hosts) {
+        if (!cluster.hasPath(other, host, "tcp")) {
+          throw new ApiException(
+              ErrorKind.REFUSED, other + " cannot reach " + host + " at its new address");
+        }
       }
     }
 

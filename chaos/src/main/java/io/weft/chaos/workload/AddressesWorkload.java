@@ -67,7 +67,7 @@ final class AddressesWorkload implements Workload {
 
   @Override
   public List<Checker> checkers() {
-    return List.of(new AddressChecker(), new SetFullChecker(), new FenceChecker());
+    return List.of(new AddressChecker(), new SettledSetChecker(), new FenceChecker());
   }
 
   @Override

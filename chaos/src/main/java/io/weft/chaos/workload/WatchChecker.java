@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * INV-RAFT-1, as who follows the registry sees it: an entry is the same wherever it is asked for,
@@ -45,6 +46,9 @@ final class WatchChecker implements Checker {
   private static final String ENTRIES = "entries";
   private static final String CHANGES = "changes";
   private static final String RESET = "reset";
+
+  /** Kinds that do harm, to all hosts if so aimed, and end no agent. */
+  private static final Pattern SPARES_AGENTS = Pattern.compile("(pause|loss|mtu|netem)(-.*)?");
 
   /** What an answer tells of the entries after one index up to another, both of them its own. */
   private record Told(
@@ -128,7 +132,7 @@ final class WatchChecker implements Checker {
   private static boolean mayAllHaveStartedAnew(List<Operation> history) {
     Set<String> struck = new TreeSet<>();
     FaultSpan.of(history).stream()
-        .filter(fault -> !fault.harmless() && !fault.f().equals("pause"))
+        .filter(fault -> !fault.harmless() && !SPARES_AGENTS.matcher(fault.kind()).matches())
         .forEach(fault -> struck.addAll(fault.hosts()));
     return !struck.isEmpty() && struck.size() >= RoundMark.hosts(history);
   }

@@ -134,7 +134,12 @@ class WatchCheckerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"crash, a b c, VALID", "crash, a b, UNKNOWN", "pause, a b c, UNKNOWN"})
+  @CsvSource({
+    "crash, a b c, VALID",
+    "crash, a b, UNKNOWN",
+    "pause, a b c, UNKNOWN",
+    "loss, a b c, UNKNOWN"
+  })
   void aWriteMayBeInAResetOnlyIfAllHaveStartedAnew(
       String f, String hosts, Verdict.Outcome outcome) {
     RoundMark.record(recorder, List.of("a", "b", "c"), 1);

@@ -120,6 +120,11 @@ public record FaultSpan(List<Operation> lines) {
     return value(lines.getFirst()).has(AddressCalls.PARTING) && hosts().contains(host);
   }
 
+  /** Whether there is nothing to lift, so that its end comes before the cluster has mended it. */
+  public boolean isLeftToTheCluster() {
+    return Set.of("mended", "renumbered").contains(lines.getLast().f());
+  }
+
   /** When it began, on the history's clock. */
   public long fromNanos() {
     return lines.getFirst().timeNanos();

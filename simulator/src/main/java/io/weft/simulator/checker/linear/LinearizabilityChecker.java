@@ -54,7 +54,7 @@ public final class LinearizabilityChecker implements Checker {
     long judged = 0;
     for (var entry : calls(history, gaps).entrySet()) {
       List<Call> calls = entry.getValue();
-      switch (new WglSearch<>(model, calls, mostPositions).run()) {
+      switch (new WglSearch<>(model.among(calls), calls, mostPositions).run()) {
         case WglSearch.Result.Found() -> {}
         case WglSearch.Result.None(Call stuck) -> violations.add(violation(entry.getKey(), stuck));
         case WglSearch.Result.TooMany() ->

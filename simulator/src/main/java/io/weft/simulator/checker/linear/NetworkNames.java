@@ -1,7 +1,11 @@
 package io.weft.simulator.checker.linear;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The name of a network in the registry: at any time one network has it, or none. {@link #CREATE}
@@ -23,6 +27,27 @@ public final class NetworkNames implements SequentialModel<String> {
 
   private static final String FREE = "";
   private static final String TAKEN = "?";
+
+  /** What calls with an answer have made: no id is given twice, so no other call made these. */
+  private final Set<String> made;
+
+  /** Of any name. */
+  public NetworkNames() {
+    this(Set.of());
+  }
+
+  private NetworkNames(Set<String> made) {
+    this.made = made;
+  }
+
+  @Override
+  public NetworkNames among(List<Call> calls) {
+    return new NetworkNames(
+        calls.stream()
+            .filter(call -> call.f().equals(CREATE) && !call.answer().isNull())
+            .map(call -> id(call.answer()))
+            .collect(Collectors.toCollection(TreeSet::new)));
+  }
 
   @Override
   public String initial() {
@@ -59,10 +84,11 @@ public final class NetworkNames implements SequentialModel<String> {
   }
 
   /** Whether an answer names just what is there. */
-  private static boolean isThere(String state, JsonNode answer) {
+  private boolean isThere(String state, JsonNode answer) {
     return state.equals(FREE)
         ? answer.isNull()
-        : !answer.isNull() && (state.equals(TAKEN) || state.equals(id(answer)));
+        : !answer.isNull()
+            && (state.equals(TAKEN) ? !made.contains(id(answer)) : state.equals(id(answer)));
   }
 
   private static String id(JsonNode answer) {

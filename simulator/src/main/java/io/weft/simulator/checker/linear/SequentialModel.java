@@ -1,5 +1,6 @@
 package io.weft.simulator.checker.linear;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,11 @@ public interface SequentialModel<S> {
    * Whether the operation leaves the state as it is, so that one without an answer says nothing.
    */
   boolean readsOnly(String f);
+
+  /** The model for the search among just these calls, which may rule some guesses out. */
+  default SequentialModel<S> among(List<Call> calls) {
+    return this;
+  }
 
   /**
    * Does it. An operation that never returned may have had any answer.

@@ -137,10 +137,15 @@ public final class TrafficChecker implements Checker {
       }
     }
 
-    /** Whether it carried a block after the heal. Who has parted may still lose its endpoint. */
+    /**
+     * Whether it carried a block after the heal. Who has parted may still lose its endpoint, and a
+     * way that the cluster is mending may be half open: those have the bound.
+     */
     private boolean hadHealed(Talk.Break broken) {
-      boolean parting = faults.stream().anyMatch(f -> f.parts(talk.from()) || f.parts(talk.to()));
-      return broken.fromNanos() - healedNanos(faults) > (parting ? BOUND_NANOS : 0);
+      boolean lingers =
+          faults.stream()
+              .anyMatch(f -> f.parts(talk.from()) || f.parts(talk.to()) || f.isLeftToTheCluster());
+      return broken.fromNanos() - healedNanos(faults) > (lingers ? BOUND_NANOS : 0);
     }
 
     void judgeHealing() {

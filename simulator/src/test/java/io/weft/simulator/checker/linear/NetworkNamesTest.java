@@ -66,6 +66,8 @@ class NetworkNamesTest {
         "a> create, a< create 1, b> read, b< read null",
         // what is gone came back
         "a> create, a< create 1, a> remove, a< remove 1, b> read, b< read 1",
+        // nor does one that nobody answered explain that
+        "a> create, a< create 1, a> remove, a< remove 1, c> create, c? create, b> read, b< read 1",
         // two see different ones
         "a> create, a? create, b> read, b< read 7, c> read, c< read 8",
         // what failed was done

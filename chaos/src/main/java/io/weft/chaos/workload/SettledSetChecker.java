@@ -1,0 +1,31 @@
+package io.weft.chaos.workload;
+
+import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.SetFullChecker;
+import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.AddressCalls;
+import io.weft.simulator.history.Operation;
+import java.util.List;
+
+/**
+ * Set-full takes each host's last read for its last word. In a round that was cut short before the
+ * hosts were read after the heal it is none: what it misses may have been on its way.
+ */
+final class SettledSetChecker implements Checker {
+  private final Checker setFull = new SetFullChecker();
+
+  @Override
+  public String name() {
+    return setFull.name();
+  }
+
+  @Override
+  public Verdict check(List<Operation> history) {
+    Verdict verdict = setFull.check(history);
+    if (history.stream().anyMatch(line -> line.f().equals(AddressCalls.READ))) {
+      return verdict;
+    }
+    return Verdict.of(
+        name(), List.of(), List.of("the hosts were not read after the heal"), verdict.judged());
+  }
+}
