@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * (INV-SEC-1); when the threads, this object or the process end, there is none.
  *
  * <p>Each peer belongs to one of these queues ({@link Steering}), and the kernel does the sorting:
- * by routes outwards, by a socket filter inwards. So the threads share nothing, neither counter nor
- * replay window, and a peer's packets leave in the order of their numbers (INV-SEC-2).
+ * by routes outwards, by a socket filter inwards. So the threads share neither counter nor replay
+ * window, and a peer's packets leave in the order of their numbers (INV-SEC-2). Only {@link Strays}
+ * pass between them.
  *
  * <p>{@code publish} is for one thread at a time, the readers for any.
  */
