@@ -24,6 +24,7 @@ final class PacketQueue implements AutoCloseable {
   private static final int NFQNL_MSG_PACKET = 0x300;
   private static final int NFQNL_MSG_VERDICT = 0x301;
   private static final int NFQNL_MSG_CONFIG = 0x302;
+  private static final int NFQNL_MSG_VERDICT_BATCH = 0x303;
   private static final int NFQA_PACKET_HDR = 1;
   private static final int NFQA_VERDICT_HDR = 2;
   private static final int NFQA_PAYLOAD = 10;
@@ -98,18 +99,36 @@ final class PacketQueue implements AutoCloseable {
 
   /** Lets it go on its way. */
   void release(Packet packet) {
-    byte[] verdict = ByteBuffer.allocate(8).putInt(NF_ACCEPT).putInt(packet.id()).array();
-    send(message(NFQNL_MSG_VERDICT).attribute(NFQA_VERDICT_HDR, verdict));
+    send(accept(NFQNL_MSG_VERDICT, packet.id()));
+  }
+
+  /** Lets all go that are held, taken or not, in their order, and holds none from then on. */
+  void open() {
+    // The second time for those that came meanwhile. In one call: later ones pass as soon as the
+    // length is 0, and this thread may have to wait for a processor between two.
+    send(
+        accept(NFQNL_MSG_VERDICT_BATCH, Integer.MAX_VALUE),
+        message(NFQNL_MSG_CONFIG).attributeBe32(NFQA_CFG_QUEUE_MAXLEN, 0),
+        accept(NFQNL_MSG_VERDICT_BATCH, Integer.MAX_VALUE));
+  }
+
+  private MessageWriter accept(int type, int id) {
+    byte[] verdict = ByteBuffer.allocate(8).putInt(NF_ACCEPT).putInt(id).array();
+    return message(type).attribute(NFQA_VERDICT_HDR, verdict);
   }
 
   private MessageWriter message(int type) {
     return new MessageWriter(type, Netlink.REQUEST).u8(0).u8(0).be16(number);
   }
 
-  private void send(MessageWriter message) {
-    byte[] bytes = message.finish(0);
-    buffer.copyFrom(MemorySegment.ofArray(bytes));
-    Sockets.sendto(fd, buffer, bytes.length, 0, null);
+  private void send(MessageWriter... messages) {
+    long length = 0;
+    for (MessageWriter message : messages) {
+      byte[] bytes = message.finish(0);
+      MemorySegment.copy(bytes, 0, buffer, ValueLayout.JAVA_BYTE, length, bytes.length);
+      length += bytes.length;
+    }
+    Sockets.sendto(fd, buffer, length, 0, null);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
@@ -34,7 +35,11 @@ public final class Shim implements AutoCloseable {
   /** The first so many are replayed in the end: the oldest. */
   private static final int MOST_KEPT = 1_000;
 
+  /** More than come in a turn, to catch up; not all, as packets are held until the next turn. */
+  private static final int DUE_A_TURN = 4;
+
   private static final int IDLE_MILLIS = 50;
+  private static final long KEPT_PAUSE_NANOS = 1_000_000;
 
   private record Due(long nanos, Packet packet) {}
 
@@ -83,20 +88,28 @@ public final class Shim implements AutoCloseable {
   private void forward() {
     try (queue;
         sender) {
-      boolean drained = false;
-      while (!drained) {
-        boolean last = ending;
-        List<Packet> come = queue.take(waitMillis());
-        come.forEach(this::meet);
-        while (!waiting.isEmpty() && waiting.element().nanos() <= System.nanoTime()) {
-          pass(waiting.remove().packet());
-        }
-        drained = last && come.isEmpty() && waiting.isEmpty();
+      while (!ending) {
+        queue.take(waitMillis()).forEach(this::meet);
+        passDue();
+      }
+      // Before the rule goes: what is overtaken by a replay window's worth of packets is lost.
+      queue.open();
+      while (mischief.copies() && !waiting.isEmpty()) {
+        LockSupport.parkNanos(waiting.element().nanos() - System.nanoTime());
+        passDue();
       }
       for (Packet old : kept) {
         pass(old);
         // All at once would overrun the receiver's socket, and that is loss.
-        queue.take(1).forEach(queue::release);
+        LockSupport.parkNanos(KEPT_PAUSE_NANOS);
+      }
+    }
+  }
+
+  private void passDue() {
+    for (int i = 0; i < DUE_A_TURN && !waiting.isEmpty(); i++) {
+      if (waiting.element().nanos() <= System.nanoTime()) {
+        pass(waiting.remove().packet());
       }
     }
   }
@@ -138,10 +151,10 @@ public final class Shim implements AutoCloseable {
   /** Takes no more packets, and returns when all that it has are on their way. */
   @Override
   public void close() {
+    ending = true;
+    work.join();
     if (!network.run(rule("-D", mischief))) {
       throw new ApiException(ErrorKind.REFUSED, "iptables does not give up the shim's rule");
     }
-    ending = true;
-    work.join();
   }
 }
