@@ -40,6 +40,7 @@ class ModuleRulesTest {
               "io.weft.vxlan.netlink..",
               "io.weft.vxlan.netns..",
               "io.weft.vxlan.reconcile..",
+              "io.weft.vxlan.roaming..",
               "io.weft.vxlan.user..",
               "io.weft.vxlan.detached..",
               "io.weft.vxlan.xfrm..")

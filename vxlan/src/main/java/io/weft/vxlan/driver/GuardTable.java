@@ -4,10 +4,10 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.VxlanSettings;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.OwnTable;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableCounters;
-import io.weft.vxlan.nftables.TableState;
 import io.weft.vxlan.xfrm.Xfrm;
 import java.util.List;
 import java.util.SortedMap;
@@ -52,7 +52,7 @@ final class GuardTable {
 
   private final NetworkNamespace host;
   private final int vxlanPort;
-  private TableState written = TableState.NONE;
+  private final OwnTable table = new OwnTable(NAME);
   private List<ApplyFailure> failures = List.of();
   private boolean everSet;
   private long failedNanos;
@@ -86,19 +86,11 @@ final class GuardTable {
   }
 
   private List<String> reconcile() {
-    if (!written.equals(TableState.NONE) && written.equals(TableState.read(NAME))) {
+    if (table.stands()) {
       return List.of();
     }
-    try {
-      // Chains stay, so that no packet passes between an old and a new one; counters stay too.
-      fill(new TableChange(NAME).flush());
-    } catch (LibcException e) {
-      // It was dormant, or somebody made chains of our names and of another kind.
-      new TableChange(NAME).delete().commit();
-      fill(new TableChange(NAME));
-    }
+    table.write(this::fill);
     everSet = true;
-    written = TableState.read(NAME);
     return List.of("the table " + NAME + ", which drops clear frames, was changed or gone");
   }
 
@@ -126,7 +118,6 @@ final class GuardTable {
     // An opened frame that finds no device, or that a firewall rejects, goes back inside an error.
     change.rule(OUTPUT).unreachableUdp(false, vxlanPort).count(CLEAR_QUOTED).drop();
     change.rule(OUTPUT).unreachableUdp(true, vxlanPort).count(CLEAR_QUOTED).drop();
-    change.commit();
   }
 
   private RuleWriter frame(TableChange change, String chain) {
@@ -148,13 +139,6 @@ final class GuardTable {
 
   /** Takes it from the calling thread's network namespace; after the last VXLAN device is gone. */
   static void remove() {
-    try {
-      // Looked at first: a transaction takes the kernel's time, and wakes all who watch the rules.
-      if (!TableCounters.read(NAME).isEmpty()) {
-        new TableChange(NAME).delete().commit();
-      }
-    } catch (LibcException | NetlinkException e) {
-      LOG.debug("No nf_tables to clean up: {}", e.getMessage());
-    }
+    OwnTable.remove(NAME);
   }
 }

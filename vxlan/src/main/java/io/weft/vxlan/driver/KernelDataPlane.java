@@ -12,11 +12,13 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.roaming.KernelRoaming;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.XfrmProbe;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +48,7 @@ final class KernelDataPlane implements DataPlane {
   private final EncapsulationSocket encapsulation;
   private final NetworkNamespace namespace = NetworkNamespace.current();
   private final GuardTable table;
+  private final KernelRoaming roaming;
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
 
@@ -74,6 +77,9 @@ final class KernelDataPlane implements DataPlane {
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
     table = new GuardTable(namespace, config.vxlanPort());
+    roaming =
+        new KernelRoaming(
+            namespace, xfrm, new InetSocketAddress(config.local(), config.espUdpPort()));
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
   }
@@ -133,6 +139,7 @@ final class KernelDataPlane implements DataPlane {
       return made;
     } catch (RuntimeException | Error e) {
       made.policies.close();
+      made.roaming.close();
       made.xfrm.close();
       made.namespace.close();
       throw e;
@@ -187,25 +194,38 @@ final class KernelDataPlane implements DataPlane {
     List<ApplyFailure> failures = new ArrayList<>(table.failures());
     keys.failures().forEach(text -> failures.add(new ApplyFailure(null, text)));
     xfrm.rivals(config.vxlanPort()).forEach(text -> failures.add(new ApplyFailure(null, text)));
+    ApplyReport followed = follow();
+    failures.addAll(followed.failures());
     lastError = failures.isEmpty() ? null : failures.getLast().text();
     failures.addAll(devices.failures());
     found.addAll(keys.found());
     found.addAll(devices.found());
+    found.addAll(followed.found());
     damage.addAll(keys.damage());
     damage.addAll(devices.damage());
+    damage.addAll(followed.damage());
     return new ApplyReport(found, damage, failures, keys.lost(), keys.refused());
+  }
+
+  /** After the keys, as it has to know the new ones before the peer is told to use them. */
+  private ApplyReport follow() {
+    KernelRoaming.Report report = roaming.look();
+    List<ApplyFailure> failures =
+        report.failures().stream().map(text -> new ApplyFailure(null, text)).toList();
+    return new ApplyReport(report.mended(), report.mended(), failures);
   }
 
   /** Keys go before devices, as they come after them; what blocks clear frames goes last. */
   private ApplyReport removeAll(DesiredState nothing) {
     associations.removeKeys();
+    ApplyReport home = follow();
     encapsulation.release(namespace);
     ApplyReport gone = networks.apply(nothing).and(probes.apply(nothing.tunnels()));
     if (gone.complete()) {
       associations.removeAll();
       namespace.run(GuardTable::remove);
     }
-    return gone;
+    return gone.and(home);
   }
 
   /** The kernel forgets an SA's counters with the SA: they are read before one can go. */
@@ -249,7 +269,7 @@ final class KernelDataPlane implements DataPlane {
         received.bytes(),
         received.replayDrops(),
         received.authDrops(),
-        null,
+        roaming.away(tunnel.peer()),
         lastError);
   }
 
@@ -277,6 +297,7 @@ final class KernelDataPlane implements DataPlane {
     }
     closed = true;
     policies.close();
+    roaming.close();
     probes.close();
     encapsulation.close();
     xfrm.close();

@@ -9,6 +9,7 @@ import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
+import io.weft.vxlan.roaming.KernelRoaming;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
@@ -98,6 +99,7 @@ final class NetworkApplier implements AutoCloseable {
   static void deleteGuards(DataPlaneConfig config) {
     cleanXfrm(config, XfrmReconciler::removeAll);
     GuardTable.remove();
+    KernelRoaming.removeTable();
   }
 
   /**

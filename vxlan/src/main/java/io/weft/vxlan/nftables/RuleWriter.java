@@ -6,6 +6,7 @@ import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.netlink.MessageWriter;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,7 @@ public final class RuleWriter {
   private static final int TRANSPORT_HEADER = 2;
   private static final int NFPROTO_IPV4 = 2;
   private static final int NFPROTO_IPV6 = 10;
+  private static final int TYPE_INTEGER = 4;
   private static final int TYPE_IPV4 = 7;
   private static final int TYPE_IPV6 = 8;
   private static final int CMP_EQ = 0;
@@ -40,12 +42,17 @@ public final class RuleWriter {
   private static final int NG_RANDOM = 1;
   private static final int BYTEORDER_HTON = 1;
   private static final int XFRM_KEY_REQID = 5;
+  private static final int XFRM_KEY_SPI = 6;
   private static final int XFRM_IN = 0;
   private static final int XFRM_OUT = 1;
   private static final int ICMP = 1;
   private static final int UDP = 17;
   private static final int ICMPV6 = 58;
   private static final int ICMP_HEADER_BYTES = 8;
+  private static final int UDP_HEADER_BYTES = 8;
+  private static final int IPV4_CHECKSUM_OFFSET = 10;
+  private static final int CSUM_INET = 1;
+  private static final int L4CSUM_PSEUDOHDR = 1;
   private static final int DROP = 0;
   private static final int ACCEPT = 1;
   private static final int JUMP = -3;
@@ -105,6 +112,17 @@ public final class RuleWriter {
     return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_LTE, port(last));
   }
 
+  /** Its TCP or UDP source port is this. */
+  public RuleWriter fromPort(int port) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_EQ, port(port));
+  }
+
+  /** Taken as ESP in UDP (RFC 3948), it has one of these SPIs: at least one. */
+  public RuleWriter espInUdpUnder(List<Integer> spis) {
+    return numbers("payload", REG, TRANSPORT_HEADER, UDP_HEADER_BYTES, Integer.BYTES)
+        .amongSpis(spis);
+  }
+
   /** It has IPv4 options, or between its IPv6 header and UDP there is another. */
   public RuleWriter withOptions(boolean ipv6) {
     return family(ipv6)
@@ -132,12 +150,17 @@ public final class RuleWriter {
 
   /** It came out of an IPsec association with this request id. */
   public RuleWriter openedBy(int requestId) {
-    return association(XFRM_IN, requestId);
+    return association(XFRM_IN, XFRM_KEY_REQID).compare(CMP_EQ, hostOrder(requestId));
+  }
+
+  /** It came out of an IPsec association with one of these SPIs: at least one. */
+  public RuleWriter openedUnder(List<Integer> spis) {
+    return association(XFRM_IN, XFRM_KEY_SPI).amongSpis(spis);
   }
 
   /** Its route leads into an IPsec association with this request id. */
   public RuleWriter toBeSealedBy(int requestId) {
-    return association(XFRM_OUT, requestId);
+    return association(XFRM_OUT, XFRM_KEY_REQID).compare(CMP_EQ, hostOrder(requestId));
   }
 
   /** Its source lies in this prefix. */
@@ -159,6 +182,14 @@ public final class RuleWriter {
             ipv6 ? TYPE_IPV6 : TYPE_IPV4, addresses.stream().map(InetAddress::getAddress).toList());
   }
 
+  /** Its destination is this. */
+  public RuleWriter to(InetAddress address) {
+    boolean ipv6 = address instanceof Inet6Address;
+    return family(ipv6)
+        .numbers("payload", REG, NETWORK_HEADER, destinationAt(ipv6), ipv6 ? 16 : 4)
+        .compare(CMP_EQ, address.getAddress());
+  }
+
   /** It goes to whoever began its connection. */
   public RuleWriter reply() {
     return numbers("ct", REG, CT_DIRECTION).compare(CMP_EQ, octet(CT_REPLY));
@@ -174,7 +205,7 @@ public final class RuleWriter {
     // "Less than" compares octet by octet, which is right for the network's order only.
     return numbers("numgen", REG, scale, NG_RANDOM, 0)
         .numbers("byteorder", REG, REG, BYTEORDER_HTON, Integer.BYTES, Integer.BYTES)
-        .compare(CMP_LT, ByteBuffer.allocate(Integer.BYTES).putInt(share).array());
+        .compare(CMP_LT, networkOrder(share));
   }
 
   /** Adds it to a {@link TableChange#counter}, if the conditions so far hold. */
@@ -184,9 +215,28 @@ public final class RuleWriter {
         () -> rule.attributeBe32(1, TableChange.OBJECT_COUNTER).attributeString(2, counter));
   }
 
+  /** Gives it this source, if the conditions so far hold and it is of that family. */
+  public RuleWriter setSource(InetAddress address) {
+    boolean ipv6 = address instanceof Inet6Address;
+    return family(ipv6).set(NETWORK_HEADER, sourceAt(ipv6), address.getAddress(), !ipv6);
+  }
+
+  /** Gives it this destination; the conditions so far must say that it is UDP of that family. */
+  public RuleWriter setUdpDestination(InetSocketAddress to) {
+    boolean ipv6 = to.getAddress() instanceof Inet6Address;
+    return set(NETWORK_HEADER, destinationAt(ipv6), to.getAddress().getAddress(), !ipv6)
+        .set(TRANSPORT_HEADER, 2, port(to.getPort()), false);
+  }
+
   /** Lets it pass this table. */
   public void accept() {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
+  }
+
+  /** The same with a comment, as of {@link #drop(String)}. */
+  public void accept(String comment) {
+    accept();
+    comment(comment);
   }
 
   /** Asks another chain, and goes on here if that has no verdict. */
@@ -202,23 +252,53 @@ public final class RuleWriter {
   /** The same, with a comment of under 128 ASCII characters in the form that nft(8) shows. */
   public void drop(String comment) {
     drop();
+    comment(comment);
+  }
+
+  private void comment(String comment) {
     byte[] text = comment.getBytes(StandardCharsets.US_ASCII);
     int mark = rule.begin(USERDATA);
     rule.u8(0).u8(text.length + 1).bytes(text).u8(0).end(mark);
   }
 
-  private RuleWriter association(int direction, int requestId) {
+  private RuleWriter association(int direction, int key) {
     return expression(
-            "xfrm",
-            () ->
-                rule.attributeBe32(1, REG)
-                    .attributeBe32(2, XFRM_KEY_REQID)
-                    .attributeU8(3, direction))
-        .compare(CMP_EQ, hostOrder(requestId));
+        "xfrm", () -> rule.attributeBe32(1, REG).attributeBe32(2, key).attributeU8(3, direction));
   }
 
   private RuleWriter source(boolean ipv6) {
-    return family(ipv6).numbers("payload", REG, NETWORK_HEADER, ipv6 ? 8 : 12, ipv6 ? 16 : 4);
+    return family(ipv6).numbers("payload", REG, NETWORK_HEADER, sourceAt(ipv6), ipv6 ? 16 : 4);
+  }
+
+  private static int sourceAt(boolean ipv6) {
+    return ipv6 ? 8 : 12;
+  }
+
+  private static int destinationAt(boolean ipv6) {
+    return ipv6 ? 24 : 16;
+  }
+
+  /** Writes into a header, and mends the checksums; one of UDP that is 0, for none, stays so. */
+  private RuleWriter set(int header, int offset, byte[] value, boolean inIpv4Header) {
+    expression(
+        "immediate",
+        () -> {
+          rule.attributeBe32(1, REG);
+          nested(2, () -> rule.attribute(1, value));
+        });
+    return expression(
+        "payload",
+        () -> {
+          rule.attributeBe32(2, header).attributeBe32(3, offset).attributeBe32(4, value.length);
+          rule.attributeBe32(5, REG).attributeBe32(8, L4CSUM_PSEUDOHDR);
+          if (inIpv4Header) {
+            rule.attributeBe32(6, CSUM_INET).attributeBe32(7, IPV4_CHECKSUM_OFFSET);
+          }
+        });
+  }
+
+  private RuleWriter amongSpis(List<Integer> spis) {
+    return among(TYPE_INTEGER, spis.stream().map(RuleWriter::networkOrder).toList());
   }
 
   private RuleWriter among(int keyType, List<byte[]> keys) {
@@ -281,6 +361,10 @@ public final class RuleWriter {
 
   private static byte[] port(int value) {
     return ByteBuffer.allocate(Short.BYTES).putShort((short) value).array();
+  }
+
+  private static byte[] networkOrder(int value) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
   }
 
   private static byte[] hostOrder(int... values) {

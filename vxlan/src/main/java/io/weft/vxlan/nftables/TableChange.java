@@ -84,9 +84,18 @@ public final class TableChange {
 
   /** Makes a chain that a hook calls, if there is none; lower priorities are called first. */
   public void chain(String name, int hook, int priority) {
+    hook(name, hook, priority, "filter");
+  }
+
+  /** The same at {@link #OUTPUT}, where what gets another destination is routed anew. */
+  public void routingChain(String name, int priority) {
+    hook(name, OUTPUT, priority, "route");
+  }
+
+  private void hook(String name, int hook, int priority, String type) {
     MessageWriter chain = add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
     int mark = chain.begin(4 | NESTED);
-    chain.attributeBe32(1, hook).attributeBe32(2, priority).end(mark).attributeString(7, "filter");
+    chain.attributeBe32(1, hook).attributeBe32(2, priority).end(mark).attributeString(7, type);
   }
 
   /** Makes a counter, if there is none. What it counts changes no {@link TableState}. */

@@ -51,11 +51,18 @@ public record TableState(String digest, List<String> comments) {
    * @throws NetlinkException why the kernel refused
    */
   public static TableState read(String table) {
+    return read(table, MAX_COMMENTS);
+  }
+
+  /** The same with up to so many comments. */
+  public static TableState read(String table, int mostComments) {
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
       NetlinkMessage head = socket.get(TableChange.message(GETTABLE, Netlink.ACK, table));
       return head.attributes(FIXED_BYTES).u32(TABLE_FLAGS, 0) != 0
           ? NONE
-          : of(socket.dump(TableChange.message(GETRULE, Netlink.DUMP, table), MAX_DUMP_BYTES));
+          : of(
+              socket.dump(TableChange.message(GETRULE, Netlink.DUMP, table), MAX_DUMP_BYTES),
+              mostComments);
     } catch (NetlinkException e) {
       if (e.errno() == Errno.ENOENT) {
         return NONE;
@@ -67,13 +74,13 @@ public record TableState(String digest, List<String> comments) {
     }
   }
 
-  private static TableState of(List<NetlinkMessage> dump) {
+  private static TableState of(List<NetlinkMessage> dump, int mostComments) {
     MessageDigest digest = sha256();
     List<String> comments = new ArrayList<>();
     for (NetlinkMessage rule : dump) {
       digest.update(rule.payload().duplicate().position(FIXED_BYTES));
       byte[] data = rule.attributes(FIXED_BYTES).octets(RuleWriter.USERDATA);
-      if (data != null && data.length > 3 && comments.size() < MAX_COMMENTS) {
+      if (data != null && data.length > 3 && comments.size() < mostComments) {
         // type, length, text, zero
         comments.add(new String(data, 2, data.length - 3, StandardCharsets.US_ASCII));
       }

@@ -2,6 +2,7 @@ package io.weft.vxlan.user;
 
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
+import io.weft.vxlan.roaming.Whereabouts;
 import java.net.InetAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -29,11 +29,13 @@ final class XfrmCodec {
   private static final int DELPOLICY = 20;
   private static final int GETPOLICY = 21;
   private static final int UPDPOLICY = 25;
+  private static final int MAPPING = 38;
   private static final int XFRMA_ENCAP = 4;
   private static final int XFRMA_TMPL = 5;
   private static final int XFRMA_ALG_AEAD = 18;
   private static final int XFRMA_REPLAY_ESN_VAL = 23;
   private static final int XFRMA_IF_ID = 31;
+  private static final int XFRMA_MTIMER_THRESH = 32;
   private static final int XFRMA_SA_DIR = 33;
   private static final int XFRMA_SA_PCPU = 35;
   private static final int SA_DIR_OUT = 2;
@@ -79,6 +81,10 @@ final class XfrmCodec {
       int mark = message.begin(XFRMA_ENCAP);
       message.u16(UDP_ENCAP_ESPINUDP).be16(udp.sourcePort()).be16(udp.destinationPort());
       message.u16(0).zeros(ADDRESS_BYTES).end(mark);
+      if (sender == null) {
+        // The same mapping is told every other second; before Linux 5.17, with each packet.
+        message.attributeU32(XFRMA_MTIMER_THRESH, 1);
+      }
     }
     return message;
   }
@@ -205,6 +211,17 @@ final class XfrmCodec {
             Integer.toUnsignedLong(sa.getInt(196)),
             Integer.toUnsignedLong(sa.getInt(200)),
             message.attributes(SA_BYTES).find(XFRMA_ALG_AEAD) == null));
+  }
+
+  /** A {@code struct xfrm_user_mapping} about an association of Weft's; else empty. */
+  static Optional<Mapping> decodeMapping(NetlinkMessage message) {
+    ByteBuffer mapping = message.payload();
+    if (message.type() != MAPPING || mapping.getInt(24) != Xfrm.REQUEST_ID) {
+      return Optional.empty();
+    }
+    int family = mapping.getShort(20);
+    return Mapping.of(
+        address(mapping, 28, family), address(mapping, 44, family), be16(mapping, 62));
   }
 
   /** A policy of Weft's; empty for any other. */

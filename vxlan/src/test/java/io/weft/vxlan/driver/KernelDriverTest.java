@@ -23,6 +23,7 @@ class KernelDriverTest {
         KernelAttackCases.class,
         KernelProcessorCases.class,
         KernelPeerCases.class,
+        KernelRoamingCases.class,
         LinuxXfrmCases.class);
   }
 

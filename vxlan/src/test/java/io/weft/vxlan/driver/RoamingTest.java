@@ -55,9 +55,11 @@ class RoamingTest {
   }
 
   /** As a NAT would that forwards nothing: only what is sent to this address and port arrives. */
-  private static void appearAs(TwoHosts hosts, String address, int port) throws Exception {
+  static void appearAs(TwoHosts hosts, String address, int port) throws Exception {
     NetworkNamespace host = hosts.one.namespace;
     boolean six = hosts.ipv6Underlay;
+    // The kernel's ESP in UDP has none over IPv4, and an older nft(8) would "mend" that 0.
+    String checksum = six ? "" : "udp checksum set 0";
     Namespaces.ip(host, "address add " + address + (six ? "/64 nodad" : "/24") + " dev eth0");
     sh(
         host,
@@ -65,16 +67,22 @@ class RoamingTest {
         nft 'flush ruleset; table %1$s roam {
           chain out {
             type filter hook postrouting priority 0
-            udp sport %4$d %1$s saddr set %2$s udp sport set %3$d
+            udp sport %4$d %1$s saddr set %2$s udp sport set %3$d %6$s
           }
           chain in {
             type filter hook prerouting priority 0
-            %1$s daddr %2$s udp dport %3$d %1$s daddr set %5$s udp dport set %4$d accept
-            iif eth0 meta l4proto udp drop
+            %1$s daddr %2$s udp dport %3$d %1$s daddr set %5$s udp dport set %4$d %6$s accept
+            iif eth0 udp dport %4$d drop
           }
         }'
         """
-            .formatted(six ? "ip6" : "ip", address, port, PORT, hosts.one.vtep().getHostAddress()));
+            .formatted(
+                six ? "ip6" : "ip",
+                address,
+                port,
+                PORT,
+                hosts.one.vtep().getHostAddress(),
+                checksum));
   }
 
   @Test
@@ -115,11 +123,19 @@ class RoamingTest {
 
   /** The last packet that the first host has sent, with another source address. */
   private static byte[] lastFromElsewhere(TwoHosts hosts, RawLink wire) {
-    byte[] frame =
-        UserDriverTest.esp(wire.drain()).stream()
-            .filter(each -> UserDriverTest.isFrom(each, hosts.one.vtep()))
-            .toList()
-            .getLast();
+    return fromElsewhere(sent(hosts, wire).getLast());
+  }
+
+  /** The packets that the first host has sent since the last look. */
+  static List<byte[]> sent(TwoHosts hosts, RawLink wire) {
+    return UserDriverTest.esp(wire.drain()).stream()
+        .filter(each -> UserDriverTest.isFrom(each, hosts.one.vtep()))
+        .toList();
+  }
+
+  /** A copy that comes from 10.98.0.99. */
+  static byte[] fromElsewhere(byte[] original) {
+    byte[] frame = original.clone();
     ByteBuffer bytes = ByteBuffer.wrap(frame);
     bytes.put(14 + 15, (byte) 99).putShort(14 + 10, (short) 0);
     int sum = 0;

@@ -27,6 +27,7 @@ final class HostileNetlink {
               Stream.<Function<NetlinkMessage, Object>>of(
                   XfrmCodec::decodeAssociation,
                   XfrmCodec::decodePolicy,
+                  XfrmCodec::decodeMapping,
                   message -> XfrmCodec.decodeRival(message, 7943)))
           .toList();
 

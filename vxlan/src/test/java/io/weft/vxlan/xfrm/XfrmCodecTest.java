@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Offsets and sizes are those that a C compiler gives for {@code linux/xfrm.h}. */
@@ -38,7 +42,9 @@ class XfrmCodecTest {
     int aead = HEADER + XfrmCodec.SA_BYTES;
     int replay = aead + 4 + 72 + 36;
     int encap = replay + 4 + 24 + 2048 / 8;
-    assertThat(octets).hasSize(encap + 4 + 24);
+    int timer = encap + 4 + 24;
+    assertThat(octets).hasSize(timer + 4 + 4);
+    assertThat(message.getShort(timer + 2)).as("XFRMA_MTIMER_THRESH").isEqualTo((short) 32);
     assertThat(Arrays.copyOfRange(octets, HEADER + 56, HEADER + 60)).isEqualTo(PEER.getAddress());
     assertThat(Arrays.copyOfRange(octets, HEADER + 72, HEADER + 77))
         .containsExactly(1, 2, 3, 4, 50); // SPI in network order, ESP
@@ -55,6 +61,24 @@ class XfrmCodecTest {
     assertThat(message.getInt(replay + 24)).as("packets of the window").isEqualTo(2048);
     assertThat(Arrays.copyOfRange(octets, encap + 6, encap + 10))
         .containsExactly(7942 >> 8, (byte) 7942, 7950 >> 8, (byte) 7950);
+  }
+
+  @Test
+  void aMappingIsReadUnlessItsSourceOnlyStandsForOneOfIpv4() {
+    assertThat(mappingFrom("fd000000000000000000000000000002"))
+        .contains(
+            new Mapping(
+                InetAddress.ofLiteral("fd00::1"),
+                new InetSocketAddress(InetAddress.ofLiteral("fd00::2"), 40_000)));
+    assertThat(mappingFrom("00000000000000000000ffff0a000002")).isEmpty();
+  }
+
+  private static Optional<Mapping> mappingFrom(String hex) {
+    ByteBuffer mapping = ByteBuffer.allocate(64).putShort(62, (short) 40_000);
+    mapping.order(ByteOrder.nativeOrder()).putShort(20, (short) 10).putInt(24, Xfrm.REQUEST_ID);
+    mapping.put(28, InetAddress.ofLiteral("fd00::1").getAddress());
+    mapping.put(44, HexFormat.of().parseHex(hex));
+    return XfrmCodec.decodeMapping(new NetlinkMessage(38, 0, 0, mapping));
   }
 
   @Test

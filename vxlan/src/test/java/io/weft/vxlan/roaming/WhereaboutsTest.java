@@ -1,7 +1,7 @@
-package io.weft.vxlan.user;
+package io.weft.vxlan.roaming;
 
-import static io.weft.vxlan.user.Whereabouts.QUIET_NANOS;
-import static io.weft.vxlan.user.Whereabouts.STAY_NANOS;
+import static io.weft.vxlan.roaming.Whereabouts.QUIET_NANOS;
+import static io.weft.vxlan.roaming.Whereabouts.STAY_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.ffi.SocketAddresses;

@@ -1,4 +1,4 @@
-package io.weft.vxlan.user;
+package io.weft.vxlan.roaming;
 
 import io.weft.vxlan.ffi.SocketAddresses;
 import java.lang.foreign.Arena;
@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a peer's packets are sent: home, which its signed record names, or to where its newest
- * authentic packet came from (RFC 7296, section 2.23). For the thread of the peer's queue; any may
- * ask for {@link #away}. Times are those of {@link System#nanoTime}.
+ * authentic packet came from (RFC 7296, section 2.23). For one thread; any may ask for {@link
+ * #away}. Times are those of {@link System#nanoTime}.
  *
  * <p>ESP does not vouch for a packet's source, so whoever is quicker with a copy could draw the
  * tunnel away. Hence home comes first: anything from its address, by whatever port a NAT has given
  * it, brings the tunnel back, and that leaves only once home has fallen silent (decision 0054).
  */
-final class Whereabouts {
+public final class Whereabouts {
   /** A peer in use is heard more often, so that copies of its packets move nothing. */
   static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -29,7 +29,8 @@ final class Whereabouts {
   private long heardElsewhereNanos;
   private volatile @Nullable InetSocketAddress away;
 
-  Whereabouts(InetSocketAddress home, long nowNanos) {
+  /** Of a peer that is at home, and has been silent for a while. */
+  public Whereabouts(InetSocketAddress home, long nowNanos) {
     Arena arena = Arena.ofAuto();
     this.home = SocketAddresses.encode(arena, home.getAddress(), home.getPort());
     elsewhere = arena.allocate(this.home.byteSize(), 8);
@@ -42,7 +43,7 @@ final class Whereabouts {
    * @param source its {@code struct sockaddr}
    * @param newest whether it was authentic, and was sent after all that have come
    */
-  void heard(MemorySegment source, boolean newest, long nowNanos) {
+  public void heard(MemorySegment source, boolean newest, long nowNanos) {
     if (SocketAddresses.sameAddress(source, home)) {
       heardAtHomeNanos = nowNanos;
       if (away != null) {
@@ -59,8 +60,15 @@ final class Whereabouts {
     }
   }
 
+  /** The same of an authentic packet, for one who has no haste. */
+  void heard(InetSocketAddress source, long nowNanos) {
+    try (Arena arena = Arena.ofConfined()) {
+      heard(SocketAddresses.encode(arena, source.getAddress(), source.getPort()), true, nowNanos);
+    }
+  }
+
   /** The {@code struct sockaddr} to send to. */
-  MemorySegment destination(long nowNanos) {
+  public MemorySegment destination(long nowNanos) {
     if (away != null && nowNanos - heardElsewhereNanos > STAY_NANOS) {
       away = null;
     }
@@ -68,7 +76,7 @@ final class Whereabouts {
   }
 
   /** Where the last packet was sent or the next will be; null for home. */
-  @Nullable InetSocketAddress away() {
+  public @Nullable InetSocketAddress away() {
     return away;
   }
 }

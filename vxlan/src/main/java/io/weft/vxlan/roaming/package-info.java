@@ -1,0 +1,8 @@
+/**
+ * A tunnel follows its peer to where authentic packets come from: one rule for both drivers, and
+ * the means by which the kernel is made to keep it (decisions 0054 and 0055).
+ */
+@NullMarked
+package io.weft.vxlan.roaming;
+
+import org.jspecify.annotations.NullMarked;
