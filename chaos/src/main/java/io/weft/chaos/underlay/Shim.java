@@ -92,9 +92,8 @@ public final class Shim implements AutoCloseable {
         queue.take(waitMillis()).forEach(this::meet);
         passDue();
       }
-      // Before the rule goes: what is overtaken by a replay window's worth of packets is lost.
-      queue.open();
-      while (mischief.copies() && !waiting.isEmpty()) {
+      letAllGo();
+      while (!waiting.isEmpty()) {
         LockSupport.parkNanos(waiting.element().nanos() - System.nanoTime());
         passDue();
       }
@@ -104,6 +103,24 @@ public final class Shim implements AutoCloseable {
         LockSupport.parkNanos(KEPT_PAUSE_NANOS);
       }
     }
+  }
+
+  /**
+   * Before the rule goes: what is overtaken by a replay window's worth of packets is lost. One by
+   * one as far as that goes, since a burst may overrun a queue of the kernel's.
+   */
+  private void letAllGo() {
+    while (!mischief.copies() && !waiting.isEmpty()) {
+      queue.release(waiting.remove().packet());
+    }
+    for (int i = 0; i < MOST_WAITING; i++) {
+      List<Packet> come = queue.take(0);
+      if (come.isEmpty()) {
+        break;
+      }
+      come.forEach(queue::release);
+    }
+    queue.open();
   }
 
   private void passDue() {
@@ -152,9 +169,11 @@ public final class Shim implements AutoCloseable {
   @Override
   public void close() {
     ending = true;
-    work.join();
+    // Also when it has failed: its rule must not stay.
+    work.exceptionally(_ -> null).join();
     if (!network.run(rule("-D", mischief))) {
       throw new ApiException(ErrorKind.REFUSED, "iptables does not give up the shim's rule");
     }
+    work.join();
   }
 }
