@@ -107,8 +107,10 @@ final class DetourTable {
     if (table.stands()) {
       for (Entry entry : written) {
         String counter = counter(entry.peer());
-        boolean same = counted.getOrDefault(counter, 0L).equals(before.getOrDefault(counter, 0L));
-        listened.put(entry.peer(), same ? AtHome.SILENT : AtHome.HEARD);
+        long more = counted.getOrDefault(counter, 0L) - before.getOrDefault(counter, 0L);
+        if (more >= 0) { // else it has begun anew
+          listened.put(entry.peer(), more == 0 ? AtHome.SILENT : AtHome.HEARD);
+        }
       }
     }
     return listened;
@@ -120,6 +122,7 @@ final class DetourTable {
     if (entries.isEmpty() && there) {
       table.delete();
     } else if (spoilt || !entries.equals(written)) {
+      written = List.of(); // should it fail, nothing is known to stand
       table.write(change -> fill(change, entries));
     }
     there = !entries.isEmpty();

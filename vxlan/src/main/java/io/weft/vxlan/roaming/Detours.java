@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Does no I/O. Times are those of {@link System#nanoTime}.
  *
  * <p>Nobody listens for a peer at home until it was heard elsewhere. So the first news only begins
- * a watch, and it takes more, with silence at home in between, to move the tunnel.
+ * a watch, and it takes more, after two looks that found home silent, to move the tunnel.
  */
 final class Detours {
   /**
@@ -35,6 +35,7 @@ final class Detours {
   private record Watch(InetSocketAddress home, Whereabouts where, long toldNanos) {}
 
   private final SortedMap<InetAddress, Watch> watches = new TreeMap<>(AddressOrder.BY_OCTETS);
+  private Map<InetAddress, AtHome> listenedBefore = Map.of();
 
   /** Goes on where a former run had followed a peer to. */
   void resume(InetSocketAddress home, InetSocketAddress away, long nowNanos) {
@@ -62,11 +63,14 @@ final class Detours {
       InetSocketAddress home = homes.get(mapping.peer());
       if (home != null && !mapping.from().getAddress().equals(mapping.peer())) {
         Whereabouts where = watch(home, nowNanos);
-        if (listened.get(mapping.peer()) == AtHome.SILENT) {
+        // The news of a copy may come a look later than the count of its original.
+        if (listened.get(mapping.peer()) == AtHome.SILENT
+            && listenedBefore.get(mapping.peer()) == AtHome.SILENT) {
           where.heard(mapping.from(), nowNanos);
         }
       }
     }
+    listenedBefore = listened;
     watches.values().removeIf(watch -> nowNanos - watch.toldNanos() > Whereabouts.STAY_NANOS);
     return watches.values().stream()
         .map(watch -> new Detour(watch.home(), watch.where().away()))

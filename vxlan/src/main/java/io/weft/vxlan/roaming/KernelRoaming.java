@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +29,14 @@ public final class KernelRoaming implements AutoCloseable {
    * What a look did, in words.
    *
    * @param mended what others had spoilt
-   * @param failures what could not be done; the next look tries it again
+   * @param failures what could not be done; a later look tries it again
    */
   public record Report(List<String> mended, List<String> failures) {
     private static final Report NOTHING = new Report(List.of(), List.of());
   }
+
+  /** Between tries that may cost much: a kernel that lacks a module runs modprobe at each. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final NetworkNamespace host;
   private final Xfrm xfrm;
@@ -42,6 +46,8 @@ public final class KernelRoaming implements AutoCloseable {
   private final DetourTable table;
   private List<Mapping> former;
   private List<Detour> watched = List.of();
+  private @Nullable Report failed;
+  private long triedNanos = System.nanoTime();
 
   /**
    * One that goes on where a former run has left off (INV-NET-4).
@@ -62,7 +68,16 @@ public final class KernelRoaming implements AutoCloseable {
   public Report look() {
     // Before the counters are read, so that they have the original of each copy among these.
     List<Mapping> news = mappings.take();
+    boolean rested = System.nanoTime() - triedNanos >= PAUSE_NANOS;
+    if (failed != null && !table.isThere() && !rested) {
+      return failed;
+    }
+    failed = null;
     if (news.isEmpty() && watched.isEmpty() && !table.isThere()) {
+      if (rested) { // it may have come back with a ruleset that somebody had saved
+        triedNanos = System.nanoTime();
+        host.run(KernelRoaming::removeTable);
+      }
       return Report.NOTHING;
     }
     List<SaState> inbound =
@@ -77,7 +92,9 @@ public final class KernelRoaming implements AutoCloseable {
       String text =
           "tunnels cannot follow the peers %s, whose packets come from other addresses, as the table %s cannot be set: %s; mend their 'advertise', or take the user driver"
               .formatted(peers, DetourTable.NAME, e.getMessage());
-      return new Report(List.of(), List.of(text));
+      triedNanos = System.nanoTime();
+      failed = new Report(List.of(), List.of(text));
+      return failed;
     }
   }
 

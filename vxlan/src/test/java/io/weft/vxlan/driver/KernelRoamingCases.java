@@ -71,19 +71,24 @@ class KernelRoamingCases {
         hosts.two.plane().close();
         pings.awaitAnswers();
         hosts.two.open(DriverChoice.KERNEL);
-        apply(hosts.two, keys(hosts, mtu, 2));
+        apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(), null)); // it knows no keys
+        assertThat(hosts.two.stats().roamedTo()).isNotNull();
+        pings.awaitAnswers();
+        apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(3), null));
+        apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(2, 3), 3));
+        apply(hosts.two, keys(hosts, mtu, 3));
         pings.assertNoneLost(); // INV-SEC-3, INV-NET-4
       }
 
       sh(hosts.two.namespace, "nft delete table inet " + TABLE);
-      assertThat(hosts.two.plane().apply(keys(hosts, mtu, 2)).damage())
+      assertThat(hosts.two.plane().apply(keys(hosts, mtu, 3)).damage())
           .singleElement()
           .asString()
           .contains(TABLE);
       echoes(hosts, mtu);
 
       sh(hosts.one.namespace, "nft flush ruleset");
-      awaitAt(hosts, keys(hosts, mtu, 2), null);
+      awaitAt(hosts, keys(hosts, mtu, 3), null);
       assertThat(counters(hosts).values())
           .as("heard, not given up")
           .singleElement()
@@ -130,6 +135,7 @@ class KernelRoamingCases {
           .as("originals since the watch began")
           .containsExactly(2L);
 
+      apply(hosts.two, state);
       deliver(hosts, wire, RoamingTest.fromElsewhere(stopped.get(3)), 40_009);
       apply(hosts.two, state);
       assertThat(hosts.two.stats().roamedTo())

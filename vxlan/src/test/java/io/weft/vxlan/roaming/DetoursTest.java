@@ -54,6 +54,13 @@ class DetoursTest {
   }
 
   @Test
+  void theNewsOfACopyThatComesALookAfterItsOriginalMovesNothing() {
+    look(0, false, ELSEWHERE);
+    look(QUIET_NANOS, true);
+    assertThat(look(3 * QUIET_NANOS, false, ELSEWHERE)).containsExactly(WATCHED);
+  }
+
+  @Test
   void notToHaveListenedIsNoSilence() {
     look(0, false, ELSEWHERE);
     List<Mapping> news = List.of(new Mapping(PEER, ELSEWHERE));
