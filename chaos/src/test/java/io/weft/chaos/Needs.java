@@ -43,6 +43,13 @@ final class Needs {
     }
   }
 
+  /** The program by which faults are put into a host's network. */
+  static void iptables() {
+    if (!Files.exists(Path.of("/usr/sbin/iptables"))) {
+      missing("netns", "the package iptables is missing");
+    }
+  }
+
   /** A firewall that is asked about bridged frames, as wherever a container engine runs. */
   static void bridgeFirewall() {
     if (!Files.exists(Path.of("/proc/sys/net/bridge"))
