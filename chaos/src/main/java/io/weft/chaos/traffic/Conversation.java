@@ -7,6 +7,7 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class Conversation implements AutoCloseable {
               new AtomicReference<>(InetAddress.ofLiteral(party.address())),
               NetworkNamespace.open(party.namespace())));
     }
+    ends.forEach(end -> end.namespace().run(Conversation::takePlainTcp));
     for (Flow.End from : ends) {
       for (Flow.End to : ends) {
         if (!from.host().equals(to.host())) {
@@ -64,6 +66,19 @@ public final class Conversation implements AutoCloseable {
           flows.forEach(Flow::exchange);
           Thread.sleep(pace.datagramMillis());
         });
+  }
+
+  /**
+   * Reno, which every Linux has, whatever the machine's default. BBR takes one segment that a fault
+   * held up for the speed of the way, and then keeps a stream waiting long after the heal (decision
+   * 0047).
+   */
+  private static void takePlainTcp() {
+    try {
+      Files.writeString(Path.of("/proc/sys/net/ipv4/tcp_congestion_control"), "reno");
+    } catch (IOException readOnly) {
+      // The machine's choice stays: that may make a violation, and hides none.
+    }
   }
 
   private void repeat(Step step) {
