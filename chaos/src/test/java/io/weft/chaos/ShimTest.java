@@ -3,6 +3,7 @@ package io.weft.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.underlay.Mischief;
 import io.weft.chaos.underlay.Shim;
@@ -12,8 +13,11 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,18 +27,57 @@ final class ShimTest {
   private static final int DELAY_MILLIS = 60_000;
   private static final int PATIENCE_MILLIS = 60_000;
 
+  @BeforeAll
+  static void needs() {
+    Needs.netns();
+    Needs.iptables();
+  }
+
   /** A soak lost two datagrams as a shim was lifted: no replay window waits for ever. */
   @Test
   void whatItHoldsWhenItIsLiftedIsNotOvertaken() throws Exception {
-    Needs.netns();
-    Needs.iptables();
+    inOrderWhenLifted(Mischief.DELAY, new SplittableRandom(1), () -> {});
+  }
+
+  /** As in that soak: it only copies, but has had no processor, and the kernel holds the rest. */
+  @Test
+  void norIsWhatItHasNotYetTaken() throws Exception {
+    CompletableFuture<Long> drawn = new CompletableFuture<>();
+    // Its first draw keeps it waiting; this one doubles nothing.
+    inOrderWhenLifted(Mischief.DUPLICATE, drawn::join, () -> drawn.complete(2L << 32));
+  }
+
+  @Test
+  void oneThatCannotBeLiftedIsAnErrorOfTheRunAndTheOthersAreLifted() {
+    try (NetworkNamespace one = NetworkNamespace.createPrivate();
+        NetworkNamespace other = NetworkNamespace.createPrivate()) {
+      List<HostNetwork> networks = List.of(network(one), network(other));
+      List<Shim> shims =
+          networks.stream()
+              .map(n -> new Shim(n, Mischief.DELAY, 1, new SplittableRandom(1)))
+              .toList();
+      assertThat(networks.getFirst().run("iptables -w -t mangle -F")).isTrue();
+
+      assertThatThrownBy(() -> Shim.closeAll(shims)).isInstanceOf(ClusterException.class);
+      assertThat(networks.getLast().run("iptables -w -t mangle -S | grep -q NFQUEUE")).isFalse();
+    }
+  }
+
+  private static HostNetwork network(NetworkNamespace host) {
+    HostNetwork network =
+        new HostNetwork("/proc/" + ProcessHandle.current().pid() + "/fd/" + host.fd());
+    assertThat(network.run("ip link set lo name eth0 && ip link set eth0 up")).isTrue();
+    return network;
+  }
+
+  /** Sends before, while and after a shim is lifted; {@code late} comes when some have been. */
+  private static void inOrderWhenLifted(Mischief mischief, RandomGenerator random, Runnable late)
+      throws Exception {
     try (NetworkNamespace host = NetworkNamespace.createPrivate()) {
-      HostNetwork network =
-          new HostNetwork("/proc/" + ProcessHandle.current().pid() + "/fd/" + host.fd());
-      assertThat(network.run("ip link set lo name eth0 && ip link set eth0 up")).isTrue();
+      HostNetwork network = network(host);
       try (DatagramSocket socket =
           host.call(() -> new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1")))) {
-        Shim shim = new Shim(network, Mischief.DELAY, DELAY_MILLIS, new SplittableRandom(1));
+        Shim shim = new Shim(network, mischief, DELAY_MILLIS, random);
         for (int number = 0; number < HELD; number++) {
           send(socket, number);
         }
@@ -43,10 +86,11 @@ final class ShimTest {
             .isInstanceOf(SocketTimeoutException.class);
         socket.setSoTimeout(PATIENCE_MILLIS);
         CompletableFuture<Void> lifted = CompletableFuture.runAsync(shim::close);
-        for (int later = 0; later < 100 && !lifted.isDone(); later++) {
+        for (int later = 0; later < 50 && !lifted.isDone(); later++) {
           send(socket, HELD);
           Thread.sleep(20);
         }
+        late.run();
         lifted.join();
         send(socket, HELD);
 

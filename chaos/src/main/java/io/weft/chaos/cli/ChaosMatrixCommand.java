@@ -66,7 +66,9 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       names = "--nemesis",
       split = ",",
       paramLabel = "N",
-      description = "Only these, by comma, aimed ('kill:leader') or not; all but 'none' else.")
+      description =
+          "Only these, by comma, aimed ('kill:leader') or not; else all that need no lab or kernel"
+              + " of their own, but 'none'.")
   private List<String> nemeses = List.of();
 
   @Option(names = "--nodes", defaultValue = "5", paramLabel = "N", description = "Default: 5.")

@@ -320,7 +320,11 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public void heal() {
-    lab("heal");
+    try {
+      lab("heal");
+    } catch (ApiException e) {
+      throw new ClusterException("the lab's wires are not healed: " + e.line(), e);
+    }
   }
 
   @Override
@@ -352,7 +356,8 @@ public final class LabCluster implements LiveCluster {
       return new Heard(
           packets.path("esp").asLong() + packets.path("esp-in-udp").asLong(),
           packets.path("vxlan-in-clear").asLong(),
-          end.path("found").asLong());
+          end.path("found").asLong(),
+          end.path("missed").asLong());
     };
   }
 

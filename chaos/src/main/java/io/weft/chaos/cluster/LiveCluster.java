@@ -188,8 +188,11 @@ public interface LiveCluster extends AutoCloseable {
     Heard end();
   }
 
-  /** How many packets on the wires were ESP, were VXLAN in clear, and held the text in clear. */
-  record Heard(long tunnelPackets, long vxlanPackets, long found) {}
+  /**
+   * How many packets on the wires were ESP, were VXLAN in clear, and held the text in clear; and
+   * how many frames were not heard.
+   */
+  record Heard(long tunnelPackets, long vxlanPackets, long found, long missed) {}
 
   /** Begins to look for a text in clear on the wires between the hosts. */
   Wire listen(String text);

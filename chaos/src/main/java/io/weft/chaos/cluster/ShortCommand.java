@@ -20,8 +20,7 @@ final class ShortCommand {
       process.getOutputStream().close();
       return process.waitFor();
     } catch (IOException e) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "cannot run " + command.getFirst() + ": " + e.getMessage(), e);
+      throw new ClusterException("cannot run " + command.getFirst() + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(ErrorKind.REFUSED, "interrupted", e);

@@ -1,8 +1,7 @@
 package io.weft.chaos.containers;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.HostNetwork;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,13 +22,13 @@ final class Losses {
   private record Rule(HostNetwork network, String match) {
     void put() {
       if (!network.run("iptables -w -t raw -I " + match)) {
-        throw new ApiException(ErrorKind.REFUSED, "iptables does not take the rule " + match);
+        throw new ClusterException("iptables does not take the rule " + match);
       }
     }
 
     void remove() {
       if (!network.run("iptables -w -t raw -D " + match)) {
-        throw new ApiException(ErrorKind.REFUSED, "iptables does not give up the rule " + match);
+        throw new ClusterException("iptables does not give up the rule " + match);
       }
     }
   }

@@ -44,6 +44,7 @@ final class Wires implements LiveCluster.Wire {
   @Override
   public LiveCluster.Heard end() {
     taps.forEach(FrameTap::close);
-    return new LiveCluster.Heard(heard.get(), vxlan.get(), found.get());
+    return new LiveCluster.Heard(
+        heard.get(), vxlan.get(), found.get(), taps.stream().mapToLong(FrameTap::missed).sum());
   }
 }

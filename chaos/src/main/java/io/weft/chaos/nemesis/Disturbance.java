@@ -27,14 +27,15 @@ public interface Disturbance {
   /**
    * Sees that it holds.
    *
-   * @throws io.weft.node.api.ApiException when it does not
+   * @throws RuntimeException when it does not: an error of the run
    */
   void prove();
 
   /**
    * Lifts it, and returns once it was seen to be gone.
    *
-   * @throws io.weft.node.api.ApiException when it is not
+   * @throws io.weft.node.api.ApiException when an agent does not do its part: a violation
+   * @throws io.weft.chaos.cluster.ClusterException when the run cannot do its own: an error
    */
   void lift();
 

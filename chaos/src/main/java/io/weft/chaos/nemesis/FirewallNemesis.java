@@ -1,5 +1,6 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
@@ -117,7 +118,7 @@ final class FirewallNemesis implements HostsNemesis {
 
     private void must(String host, String command) {
       if (!cluster.run(host, command)) {
-        throw new ApiException(ErrorKind.REFUSED, "'" + command + "' failed on " + host);
+        throw new ClusterException("'" + command + "' failed on " + host);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -90,8 +91,7 @@ final class MtuNemesis implements HostsNemesis {
     private void expect(int mtu) {
       for (String host : hosts) {
         if (!has(cluster, host, mtu)) {
-          throw new ApiException(
-              ErrorKind.REFUSED, "%s of %s has no MTU of %d".formatted(UNDERLAY, host, mtu));
+          throw new ClusterException("%s of %s has no MTU of %d".formatted(UNDERLAY, host, mtu));
         }
       }
     }

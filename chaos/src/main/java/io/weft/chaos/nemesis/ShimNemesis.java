@@ -82,7 +82,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
 
     @Override
     public void lift() {
-      shims.forEach(Shim::close);
+      Shim.closeAll(shims);
     }
 
     /** Only now: one shim leaves marks like those of another. */

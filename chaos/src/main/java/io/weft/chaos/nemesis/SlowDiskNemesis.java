@@ -1,9 +1,8 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -119,8 +118,8 @@ final class SlowDiskNemesis implements HostsNemesis {
         }
         Pause.millis(BETWEEN_MILLIS);
       }
-      throw new ApiException(
-          ErrorKind.REFUSED, "the disk of " + host + (slow ? " is not slow" : " is still slow"));
+      throw new ClusterException(
+          "the disk of " + host + (slow ? " is not slow" : " is still slow"));
     }
 
     private long writeMillis(String host) {

@@ -1,5 +1,6 @@
 package io.weft.chaos.underlay;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.underlay.PacketQueue.Packet;
 import io.weft.node.api.ApiException;
@@ -165,6 +166,15 @@ public final class Shim implements AutoCloseable {
     }
   }
 
+  /** Closes each, whatever becomes of the others; the first failure is thrown. */
+  public static void closeAll(List<Shim> shims) {
+    if (!shims.isEmpty()) {
+      try (Shim _ = shims.getLast()) {
+        closeAll(shims.subList(0, shims.size() - 1));
+      }
+    }
+  }
+
   /** Takes no more packets, and returns when all that it has are on their way. */
   @Override
   public void close() {
@@ -172,7 +182,7 @@ public final class Shim implements AutoCloseable {
     // Also when it has failed: its rule must not stay.
     work.exceptionally(_ -> null).join();
     if (!network.run(rule("-D", mischief))) {
-      throw new ApiException(ErrorKind.REFUSED, "iptables does not give up the shim's rule");
+      throw new ClusterException("iptables does not give up the shim's rule");
     }
     work.join();
   }

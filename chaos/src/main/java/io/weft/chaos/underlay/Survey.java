@@ -1,8 +1,7 @@
 package io.weft.chaos.underlay;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.SocketChannel;
@@ -45,7 +44,7 @@ public final class Survey {
   /**
    * Sees that just these ways are open, and all others cut.
    *
-   * @throws ApiException which names a way that is not as it should be
+   * @throws ClusterException which names a way that is not as it should be
    */
   public static void expect(LiveCluster cluster, Predicate<Way> wanted) {
     Survey survey = new Survey();
@@ -84,7 +83,7 @@ public final class Survey {
       if (open.contains(way) != wanted.test(way)) {
         String wrong =
             open.contains(way) ? " is open though it was cut" : " is closed though nothing cuts it";
-        throw new ApiException(ErrorKind.REFUSED, "the way from " + way + wrong);
+        throw new ClusterException("the way from " + way + wrong);
       }
     }
   }

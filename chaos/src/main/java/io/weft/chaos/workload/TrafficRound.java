@@ -139,7 +139,7 @@ final class TrafficRound implements Workload.Round {
     try {
       LiveCluster.Heard heard = wire.end();
       return new Talked.Capture(
-          heard.tunnelPackets(), heard.found(), controls, heard.vxlanPackets());
+          heard.tunnelPackets(), heard.found(), controls, heard.vxlanPackets(), heard.missed());
     } catch (ApiException e) {
       return null; // the checker says so
     }

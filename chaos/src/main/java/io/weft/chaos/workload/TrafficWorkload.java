@@ -59,6 +59,9 @@ record TrafficWorkload(String name, String description, Pace pace) implements Wo
       Talked.Capture capture = talked.capture();
       if (capture != null) {
         all.put("captureTunnelPackets", capture.tunnelPackets());
+        if (capture.missed() != null) {
+          all.put("captureFramesMissed", capture.missed());
+        }
         all.put("captureInClear", capture.inClear());
         all.put("captureControlsSent", capture.controls());
         all.put("captureControlsFound", Math.min(capture.marked(), capture.controls()));

@@ -113,6 +113,13 @@ class TrafficCheckerTest {
         .startsWith(verdict);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, none, VALID", "16, none, INVALID", "16, crash, VALID"})
+  void aStreamCountsIfItBreaksOnceAllIsReady(int at, String f, String verdict) {
+    breaks.add(new Talk.Break(Script.SECOND / 2, at * Script.SECOND, "reset"));
+    assertThat(under(f, OF_B)).startsWith(verdict);
+  }
+
   @Test
   void aRoundThatWasCutShortAndNotListenedToIsNoPass() {
     steadyNanos = null;
@@ -131,7 +138,7 @@ class TrafficCheckerTest {
   })
   void aCaptureCountsIfItHeardTheTunnelsAndFoundItsControls(
       long heard, long marked, long controls, long vxlan, String verdict) {
-    capture = new Talked.Capture(heard, marked, controls, vxlan);
+    capture = new Talked.Capture(heard, marked, controls, vxlan, 0L);
     assertThat(under("none", "{}")).isEqualTo("VALID");
     assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);
   }

@@ -137,7 +137,8 @@ final class LabWireCommands {
       Table table = new Table("KIND", "PACKETS");
       view.packets().forEach((kind, count) -> table.row(kind, count));
       return table.format()
-          + (view.found() == null ? "" : "'" + text + "' in clear: " + view.found() + " packets\n");
+          + (view.found() == null ? "" : "'" + text + "' in clear: " + view.found() + " packets\n")
+          + (view.missed() == 0 ? "" : view.missed() + " frames came too fast to be heard\n");
     }
   }
 }

@@ -17,6 +17,8 @@ public final class FrameTap implements AutoCloseable {
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVBUFFORCE = 33;
   private static final int SO_RCVTIMEO = 20;
+  private static final int SOL_PACKET = 263;
+  private static final int PACKET_STATISTICS = 6;
   private static final int BUFFER_BYTES = 16 << 20;
   private static final int MAX_FRAME_BYTES = 1 << 17;
   private static final int POLL_MICROS = 100_000;
@@ -60,6 +62,7 @@ public final class FrameTap implements AutoCloseable {
   private final Consumer<Frame> sink;
   private final Thread thread;
   private volatile boolean closed;
+  private long missed;
 
   /**
    * One that hears from now on.
@@ -115,7 +118,15 @@ public final class FrameTap implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    MemorySegment packetsAndDrops = arena.allocate(JAVA_INT, 2); // struct tpacket_stats
+    Sockets.getsockopt(fd, SOL_PACKET, PACKET_STATISTICS, packetsAndDrops);
+    missed = Integer.toUnsignedLong(packetsAndDrops.getAtIndex(JAVA_INT, 1));
     Descriptors.close(fd);
     arena.close();
+  }
+
+  /** Once it is closed: how many frames came faster than the sink took them, and were not heard. */
+  public long missed() {
+    return missed;
   }
 }

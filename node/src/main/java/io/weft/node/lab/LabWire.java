@@ -96,12 +96,15 @@ final class LabWire {
     LabState.Namespace wire = store.wire(store.state());
     WireCount count = new WireCount(sought);
     long beganNanos = System.nanoTime();
-    try (NetworkNamespace namespace = wire.open();
-        FrameTap _ = new FrameTap(namespace, count::add)) {
+    FrameTap tap;
+    try (NetworkNamespace namespace = wire.open()) {
+      tap = new FrameTap(namespace, count::add);
+    }
+    try (tap) {
       Thread.sleep(millis);
     } catch (InterruptedException e) {
       // Whoever wanted to know has heard enough.
     }
-    return count.view((System.nanoTime() - beganNanos) / 1e9);
+    return count.view((System.nanoTime() - beganNanos) / 1e9, tap.missed());
   }
 }

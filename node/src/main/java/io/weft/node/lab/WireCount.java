@@ -74,9 +74,9 @@ final class WireCount {
     return u8(frame, at) << 8 | u8(frame, at + 1);
   }
 
-  synchronized WireView view(double seconds) {
+  synchronized WireView view(double seconds, long missed) {
     TreeMap<String, Long> all = new TreeMap<>();
     packets.forEach((kind, count) -> all.put(kind, count.get()));
-    return new WireView(seconds, all, sought.length == 0 ? null : found.get());
+    return new WireView(seconds, all, sought.length == 0 ? null : found.get(), missed);
   }
 }

@@ -8,5 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param packets how many of each kind: gossip, links, esp, esp-in-udp, vxlan-in-clear, other
  * @param found how many hold the bytes that were looked for; null when none were
+ * @param missed how many frames came too fast to be heard; a packet is two, coming and going
  */
-public record WireView(double seconds, SortedMap<String, Long> packets, @Nullable Long found) {}
+public record WireView(
+    double seconds, SortedMap<String, Long> packets, @Nullable Long found, long missed) {}

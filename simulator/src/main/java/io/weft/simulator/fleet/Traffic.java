@@ -134,7 +134,8 @@ final class Traffic {
               told.stream().mapToLong(Flow.Told::tunnelPackets).sum(),
               0,
               0,
-              told.stream().mapToLong(Flow.Told::clearPackets).sum());
+              told.stream().mapToLong(Flow.Told::clearPackets).sum(),
+              0L);
       List<Talk> talks = told.stream().map(Flow.Told::talk).toList();
       fleet.history().invoke(USER, Talked.F, null);
       fleet

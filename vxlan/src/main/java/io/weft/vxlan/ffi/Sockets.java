@@ -28,6 +28,10 @@ public final class Sockets {
       handle(
           "setsockopt",
           FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+  private static final MethodHandle GETSOCKOPT =
+      handle(
+          "getsockopt",
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
   private static final MethodHandle SENDTO =
       handle(
           "sendto",
@@ -96,6 +100,19 @@ public final class Sockets {
               Downcall.call(
                   (state, memory) -> (int) GETSOCKNAME.invokeExact(state, fd, address, length)));
       return length.get(JAVA_INT, 0);
+    }
+  }
+
+  /** getsockopt(2): fills the segment. */
+  public static void getsockopt(int fd, int level, int option, MemorySegment value) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment length = arena.allocateFrom(JAVA_INT, (int) value.byteSize());
+      int _ =
+          checked(
+              "getsockopt",
+              Downcall.call(
+                  (state, memory) ->
+                      (int) GETSOCKOPT.invokeExact(state, fd, level, option, value, length)));
     }
   }
 

@@ -34,8 +34,10 @@ public record Talked(
    * @param marked how many packets held the endpoints' text in clear
    * @param controls how many such the run has sent itself, to see that they are found
    * @param vxlanPackets how many packets of VXLAN in clear, whatever they held
+   * @param missed how many frames came too fast to be heard; null where that was not counted
    */
-  public record Capture(long tunnelPackets, long marked, long controls, long vxlanPackets) {
+  public record Capture(
+      long tunnelPackets, long marked, long controls, long vxlanPackets, @Nullable Long missed) {
     /** How many packets of the endpoints were heard in clear. */
     public long inClear() {
       return Math.max(vxlanPackets, marked - controls);

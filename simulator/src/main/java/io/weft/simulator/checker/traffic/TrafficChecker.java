@@ -128,13 +128,21 @@ public final class TrafficChecker implements Checker {
       }
       List<FaultSpan> lasting = faults.stream().filter(fault -> !fault.isHandover()).toList();
       for (Talk.Break broken : talk.breaks()) {
-        if (!explained(lasting, broken.fromNanos(), broken.untilNanos()) || hadHealed(broken)) {
+        if (!explained(lasting, owedFrom(broken), broken.untilNanos()) || hadHealed(broken)) {
           violated(
               invariant,
               broken.untilNanos(),
               "a stream broke with no fault between them: " + broken.why());
         }
       }
+    }
+
+    /** One that broke once all was ready counts from then, though its last block came before. */
+    private long owedFrom(Talk.Break broken) {
+      Long ready = talked.readyNanos();
+      return ready == null
+          ? broken.fromNanos()
+          : Math.max(broken.fromNanos(), Math.min(ready, broken.untilNanos()));
     }
 
     /**
