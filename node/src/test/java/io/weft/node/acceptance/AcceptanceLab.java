@@ -18,6 +18,7 @@ import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -141,6 +142,15 @@ final class AcceptanceLab implements AutoCloseable {
   NetworkNamespace wire() throws IOException {
     String holder = Files.readString(folder().resolve("holder")).strip();
     return NetworkNamespace.open(Path.of("/proc", holder, "ns", "net"));
+  }
+
+  /** Has nft(8) do something on the router between the hosts. */
+  void nftOnWire(String rules) throws IOException, InterruptedException {
+    try (NetworkNamespace wire = wire()) {
+      Process nft = wire.call(new ProcessBuilder("nft", rules).redirectErrorStream(true)::start);
+      String said = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      Assertions.assertEquals(0, nft.waitFor(), said);
+    }
   }
 
   NetworkView createNetwork(int host, String network, String subnet) {

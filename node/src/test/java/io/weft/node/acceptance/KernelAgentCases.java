@@ -26,6 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class KernelAgentCases {
   private static final int VXLAN_PORT = 7943;
   private static final int FORGED = 5;
+  private static final String NAT = "198.51.100.7";
   private static AcceptanceLab lab;
   private static NetworkView network;
   private static Attached first;
@@ -115,21 +116,60 @@ final class KernelAgentCases {
   @Test
   @Order(3)
   void anAgentThatIsKilledAndStartedAgainLosesNoPingAndGetsNewKeys() throws Exception {
-    long old = tunnel(1).spiOut();
+    restartUnderPings(2);
+  }
+
+  private static void restartUnderPings(int host) throws Exception {
+    int other = 3 - host;
+    long old = tunnel(other).spiOut();
     try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
         PingLoop pings = new PingLoop(endpoint, second.address())) {
-      lab.lab().kill(2);
-      lab.lab().start(2);
-      untilUp(2, "kernel");
-      AcceptanceLab.until("host 1 sends under a new key", () -> tunnel(1).spiOut() != old);
-      untilUp(1, "kernel");
+      lab.lab().kill(host);
+      lab.lab().start(host);
+      untilUp(host, "kernel");
+      AcceptanceLab.until("its peer sends under a new key", () -> tunnel(other).spiOut() != old);
+      untilUp(other, "kernel");
       PingLoop.Tally tally = pings.end();
       assertThat(tally.lost()).as(tally.toString()).isZero();
     }
   }
 
+  /** Without conntrack, which not every kernel of these tests has; so links pass as they are. */
   @Test
   @Order(4)
+  void aNatThatNobodyHasNamedIsFoundAndPassedAlsoThroughRestarts() throws Exception {
+    lab.nftOnWire(
+        """
+        table inet nat {
+          chain in {
+            type filter hook prerouting priority 0
+            ip daddr %2$s ip daddr set %1$s
+          }
+          chain out {
+            type filter hook postrouting priority 0
+            ip saddr %1$s meta l4proto { udp, esp } ip saddr set %2$s
+          }
+        }
+        """
+            .formatted(LabNetwork.address(2).getHostAddress(), NAT));
+    try {
+      assertThat(lab.pings(first, second)).as("protocol 50 passes it").isFalse();
+      AcceptanceLab.until("host 1 follows", () -> (NAT + ":7942").equals(tunnel(1).roamedTo()));
+      lab.untilAllPing(List.of(first, second));
+      assertThat(lab.eventsAbout(1, 2)).contains("nat-found");
+      untilUp(1, "kernel");
+      untilUp(2, "kernel");
+      restartUnderPings(1);
+      restartUnderPings(2);
+    } finally {
+      lab.nftOnWire("delete table inet nat");
+    }
+    AcceptanceLab.until("host 2 is at home", () -> tunnel(1).roamedTo() == null);
+    lab.untilAllPing(List.of(first, second));
+  }
+
+  @Test
+  @Order(5)
   void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOther() throws Exception {
     lab.lab().kill(2);
     String config = Files.readString(lab.config(2));

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
 import io.weft.node.lab.LabView;
-import io.weft.vxlan.netns.NetworkNamespace;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -104,11 +102,7 @@ final class RenumberTest {
         }
         """
             .formatted(lab.lab().status().hosts().get(host - 1).address(), outside, zone);
-    try (NetworkNamespace wire = lab.wire()) {
-      Process nft = wire.call(new ProcessBuilder("nft", rules).redirectErrorStream(true)::start);
-      String said = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(nft.waitFor()).as(said).isZero();
-    }
+    lab.nftOnWire(rules);
   }
 
   private static void untilAlive(AcceptanceLab lab, int observer, int host, String address)

@@ -11,6 +11,7 @@ import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -127,6 +128,11 @@ final class Directory {
   /** Whether a member is at this address; its host record may still be that of its last life. */
   boolean isAt(NodeId id, InetAddress address) {
     return gossip.member(id).filter(member -> member.address().ip().equals(address)).isPresent();
+  }
+
+  /** What is known of the other members' hosts, by id. */
+  SortedMap<NodeId, HostRecord> hosts() {
+    return Collections.unmodifiableSortedMap(hosts);
   }
 
   /** What is known of a member's host, or null. */

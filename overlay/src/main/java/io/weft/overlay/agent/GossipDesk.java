@@ -27,6 +27,7 @@ final class GossipDesk {
   private final GossipKeyring keyring;
   private final GossipCore core;
   private final Links links;
+  private final Nats nats;
   private final Consumer<GossipEvent> listener;
   private final Predicate<NodeId> shutOut;
   private final Deque<GossipInput> inputs = new ArrayDeque<>();
@@ -57,12 +58,14 @@ final class GossipDesk {
       GossipKeyring keyring,
       GossipCore core,
       Links links,
+      Nats nats,
       Consumer<GossipEvent> listener,
       Predicate<NodeId> shutOut) {
     this.context = context;
     this.keyring = keyring;
     this.core = core;
     this.links = links;
+    this.nats = nats;
     this.listener = listener;
     this.shutOut = shutOut;
   }
@@ -90,6 +93,7 @@ final class GossipDesk {
         if (shutOut.test(a.sender())) {
           rejected.merge("SENDER_REVOKED", 1L, Long::sum);
         } else {
+          nats.heard(a.sender(), from.ip());
           step(new GossipInput.DatagramReceived(from, a.sender(), a.payload()));
         }
       }

@@ -16,10 +16,8 @@ import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.NewEra;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
@@ -58,6 +56,7 @@ public final class HostCore {
   private final KeyRotation rotation;
   private final CaDesk caDesk;
   private final Directory directory;
+  private final Nats nats;
   private final PeerBook peerBook;
   private final Links links;
   private final Voters voters;
@@ -79,7 +78,7 @@ public final class HostCore {
   private final UserDesk users;
   private final Namesakes namesakes = new Namesakes();
   private final Reception reception;
-  private @Nullable HostRecord ownHost;
+  private final OwnHost ownHost;
   private boolean registryChanged = true;
   private boolean membersChanged;
 
@@ -117,6 +116,8 @@ public final class HostCore {
             signer,
             random);
     directory = new Directory(context.self, gossip);
+    nats = new Nats(context, directory);
+    ownHost = new OwnHost(options, this::gossipStep);
     peerBook = new PeerBook(context, directory, mirror);
     links =
         new Links(
@@ -136,7 +137,8 @@ public final class HostCore {
     registrar = new Registrar(context, links, voters, mirror);
     keyringDesk = new KeyringDesk(context, keyring, directory, links, mirror, registrar);
     rotation = new KeyRotation(context, directory, voters, mirror, registrar, keyringDesk);
-    gossipDesk = new GossipDesk(context, keyring, gossip, links, this::gossipEvent, this::isCut);
+    gossipDesk =
+        new GossipDesk(context, keyring, gossip, links, nats, this::gossipEvent, this::isCut);
     Authority authority = new Authority(context, directory, mirror);
     caDesk = new CaDesk(context, links, voters, mirror, registrar, authority);
     feed =
@@ -377,6 +379,7 @@ public final class HostCore {
       membersChanged = false;
       namesakes.tell(context, gossip::members);
       directory.refresh();
+      nats.refresh();
       directory.others().forEach(member -> tunnels.refresh(member.id()));
     }
     if (registryChanged) {
@@ -399,7 +402,7 @@ public final class HostCore {
     departure.runDue();
     comeback.runDue();
     takeover.runDue();
-    tellOwnHost();
+    ownHost.tell(nats.wish(), voters.ownRole(), mirror.index(), keyringDesk.held());
   }
 
   /** The last part of every step: disk first, then the plan. */
@@ -408,30 +411,9 @@ public final class HostCore {
     peerBook.saveIfChanged();
     // An endpoint that is taken back because the plan failed makes it stale once more.
     while (context.takePlanStale()) {
-      long version = plans.replan(endpoints.records(), endpoints::netnsOf);
+      long version = plans.replan(endpoints.records(), endpoints::netnsOf, nats.wish());
       tunnels.planned(version);
       endpoints.planned(version);
-    }
-  }
-
-  private void tellOwnHost() {
-    HostOptions options = context.options;
-    HostRecord host =
-        new HostRecord(
-            options.address().ip(),
-            options.espPort(),
-            options.driver(),
-            options.alwaysUdp(),
-            options.innerMtu(),
-            voters.ownRole(),
-            mirror.index(),
-            keyringDesk.held());
-    HostRecord told = ownHost;
-    if (told == null
-        || NewEra.of(told.registryIndex()) != NewEra.of(host.registryIndex())
-        || !host.equals(told.withRegistryIndex(host.registryIndex()))) {
-      ownHost = host;
-      gossipStep(new GossipInput.PutRecord(HostRecord.KEY, RecordCodec.encode(host)));
     }
   }
 

@@ -7,6 +7,7 @@ import io.weft.overlay.planner.PlannedPeer;
 import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.UdpWish;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class PlanDesk {
   }
 
   /** Plans, and hands the plan out if it differs from the last one. Says the version in force. */
-  long replan(List<EndpointRecord> localEndpoints, UnaryOperator<String> namespaces) {
+  long replan(List<EndpointRecord> localEndpoints, UnaryOperator<String> namespaces, UdpWish udp) {
     SortedMap<NodeId, List<EndpointRecord>> endpoints = directory.lastEndpoints();
     List<PlannedPeer> peers = new ArrayList<>();
     for (Member member : directory.others()) {
@@ -63,7 +64,7 @@ final class PlanDesk {
                 context.self,
                 options.address().ip(),
                 options.driver(),
-                options.alwaysUdp(),
+                udp,
                 options.innerMtu(),
                 mirror.view(),
                 localEndpoints,

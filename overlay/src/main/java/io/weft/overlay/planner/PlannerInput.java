@@ -2,6 +2,7 @@ package io.weft.overlay.planner;
 
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.UdpWish;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
@@ -14,7 +15,7 @@ import java.util.function.UnaryOperator;
  * @param self this host
  * @param localVtep where its tunnels end
  * @param driver its data plane
- * @param alwaysUdp whether even two kernel hosts put ESP into UDP (a firewall between them)
+ * @param udp with which other kernel hosts it wants ESP in UDP
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
  * @param registry networks and leases
  * @param localEndpoints those attached here
@@ -25,7 +26,7 @@ public record PlannerInput(
     NodeId self,
     InetAddress localVtep,
     DriverKind driver,
-    boolean alwaysUdp,
+    UdpWish udp,
     int innerMtu,
     RegistryView registry,
     List<EndpointRecord> localEndpoints,

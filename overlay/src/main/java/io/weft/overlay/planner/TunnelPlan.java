@@ -84,7 +84,7 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
     }
     boolean kernels = input.driver() == DriverKind.KERNEL && host.driver() == DriverKind.KERNEL;
     // Both ends must choose alike: a kernel drops what comes otherwise than it expects.
-    boolean udpWanted = input.alwaysUdp() || host.alwaysUdp();
+    boolean udpWanted = input.udp().covers(host.vtep()) || host.udp().covers(input.localVtep());
     Encapsulation encapsulation =
         kernels && !udpWanted ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
     return new DesiredTunnel(

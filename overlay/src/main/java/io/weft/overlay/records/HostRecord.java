@@ -10,7 +10,7 @@ import java.util.TreeSet;
  *
  * @param vtep where its tunnels end
  * @param espPort its UDP port for ESP in UDP (RFC 3948)
- * @param alwaysUdp whether it wants ESP in UDP also with hosts that could do without
+ * @param udp with which hosts it wants ESP in UDP though they could do without
  * @param innerMtu bytes of the largest overlay packet that its tunnels carry; 0 when not known
  * @param registryRole its part in the registry: {@code leader}, {@code follower}, {@code client}...
  * @param registryIndex the last index of the log that it had applied when it last had something
@@ -22,7 +22,7 @@ public record HostRecord(
     InetAddress vtep,
     int espPort,
     DriverKind driver,
-    boolean alwaysUdp,
+    UdpWish udp,
     int innerMtu,
     String registryRole,
     long registryIndex,
@@ -33,7 +33,7 @@ public record HostRecord(
 
   /** The same record, as of another index. */
   public HostRecord withRegistryIndex(long index) {
-    return new HostRecord(vtep, espPort, driver, alwaysUdp, innerMtu, registryRole, index, keys);
+    return new HostRecord(vtep, espPort, driver, udp, innerMtu, registryRole, index, keys);
   }
 
   /**

@@ -51,7 +51,9 @@ public final class RecordCodec {
         .setVtep(ByteString.copyFrom(h.vtep().getAddress()))
         .setEspPort(h.espPort())
         .setDriver(h.driver().text())
-        .setAlwaysUdp(h.alwaysUdp())
+        .setAlwaysUdp(h.udp().always())
+        .addAllUdpWith(
+            h.udp().with().stream().map(ip -> ByteString.copyFrom(ip.getAddress())).toList())
         .setInnerMtu(h.innerMtu())
         .setRegistryRole(h.registryRole())
         .setRegistryIndex(h.registryIndex())
@@ -164,12 +166,17 @@ public final class RecordCodec {
     if (proto.getKeyEpochsCount() > RecordLimits.MAX_KEY_EPOCHS) {
       return new Malformed<>("a host of " + proto.getKeyEpochsCount() + " gossip keys");
     }
+    List<InetAddress> udpWith =
+        proto.getUdpWithList().stream().flatMap(ip -> address(ip).stream()).toList();
+    if (udpWith.size() != proto.getUdpWithCount() || udpWith.size() > RecordLimits.MAX_UDP_PEERS) {
+      return new Malformed<>("a host's peers for ESP in UDP are too many, or no addresses");
+    }
     return new Valid<>(
         new HostRecord(
             vtep.get(),
             proto.getEspPort(),
             driver.get(),
-            proto.getAlwaysUdp(),
+            new UdpWish(proto.getAlwaysUdp(), udpWith),
             proto.getInnerMtu(),
             proto.getRegistryRole(),
             proto.getRegistryIndex(),

@@ -25,6 +25,9 @@ public final class RecordLimits {
   /** Gossip keys that a host may say it holds; it never holds more than three. */
   public static final int MAX_KEY_EPOCHS = 16;
 
+  /** Peers that a host may name in its {@link UdpWish}. */
+  public static final int MAX_UDP_PEERS = 8;
+
   /** Labels of a host. */
   public static final int MAX_HOST_LABELS = 32;
 

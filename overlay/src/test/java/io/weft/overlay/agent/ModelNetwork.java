@@ -85,9 +85,14 @@ final class ModelNetwork {
 
   private @Nullable SimHost at(PeerAddress address) {
     return hosts.values().stream()
-        .filter(h -> h.isRunning() && h.address.equals(address))
+        .filter(h -> h.isRunning() && (h.address.equals(address) || address.equals(h.nat)))
         .findFirst()
         .orElse(null);
+  }
+
+  private static PeerAddress seenBy(SimHost from, SimHost to) {
+    PeerAddress nat = from.nat;
+    return nat == null || to.nat != null ? from.address : nat;
   }
 
   private boolean isCut(int a, int b) {
@@ -125,11 +130,12 @@ final class ModelNetwork {
     if (lost || target == null || isCut(from.number, target.number)) {
       return;
     }
+    PeerAddress source = seenBy(from, target);
     clock.afterMillis(
         delay,
         () -> {
           if (!isCut(from.number, target.number)) {
-            target.put(new HostInput.Datagram(from.address, bytes));
+            target.put(new HostInput.Datagram(source, bytes));
           }
         });
   }

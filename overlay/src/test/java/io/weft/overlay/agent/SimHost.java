@@ -40,6 +40,10 @@ final class SimHost {
   final Path engineDirectory;
   PeerAddress address;
   boolean founds;
+  boolean alwaysUdp;
+
+  /** Where its datagrams seem to come from, to the hosts that have no such address. */
+  @Nullable PeerAddress nat;
 
   // What outlives the process.
   NodeIdentity identity;
@@ -160,7 +164,7 @@ final class SimHost {
         GossipConfig.defaults(),
         savedKeys,
         DriverKind.KERNEL,
-        false,
+        alwaysUdp,
         7942,
         0,
         1400,

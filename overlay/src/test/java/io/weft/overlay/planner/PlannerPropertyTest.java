@@ -67,7 +67,7 @@ class PlannerPropertyTest {
             input.self(),
             input.localVtep(),
             input.driver(),
-            input.alwaysUdp(),
+            input.udp(),
             input.innerMtu(),
             input.registry(),
             locals,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.planner.World.Peer;
 import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.records.UdpWish;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -102,14 +103,14 @@ class PlannerTest {
     Peer peer = world.peer(2);
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP);
-    world.alwaysUdp = true;
+    world.udp = UdpWish.ALWAYS;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);
-    world.alwaysUdp = false;
-    peer.alwaysUdp = true;
+    world.udp = UdpWish.NONE;
+    peer.udp = UdpWish.ALWAYS;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);
-    peer.alwaysUdp = false;
+    peer.udp = UdpWish.NONE;
     peer.driver = DriverKind.USER;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);

@@ -5,6 +5,7 @@ import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.records.UdpWish;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
@@ -33,7 +34,7 @@ final class World {
     PeerKeys keys = PeerKeys.NONE;
     int innerMtu;
     long fence;
-    boolean alwaysUdp;
+    UdpWish udp = UdpWish.NONE;
     boolean known = true;
     private final World world;
     private final int number;
@@ -58,7 +59,7 @@ final class World {
       }
       HostRecord host =
           new HostRecord(
-              vtep, 7942, driver, alwaysUdp, innerMtu, "client", 0, HostRecord.HeldKeys.UNKNOWN);
+              vtep, 7942, driver, udp, innerMtu, "client", 0, HostRecord.HeldKeys.UNKNOWN);
       return new PlannedPeer(id, state, generation, known ? host : null, records, keys);
     }
   }
@@ -68,7 +69,7 @@ final class World {
   final List<EndpointRecord> locals = new ArrayList<>();
   final Map<String, Map<String, String>> labelsByIp = new TreeMap<>();
   int innerMtu = 1_500;
-  boolean alwaysUdp;
+  UdpWish udp = UdpWish.NONE;
   private long index;
 
   World(int hosts) {
@@ -144,7 +145,7 @@ final class World {
         host(SELF),
         vtep(SELF),
         DriverKind.KERNEL,
-        alwaysUdp,
+        udp,
         innerMtu,
         registry,
         locals,

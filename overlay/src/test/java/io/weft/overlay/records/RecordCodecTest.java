@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -33,12 +34,31 @@ class RecordCodecTest {
             IP,
             7942,
             DriverKind.USER,
-            true,
+            new UdpWish(true, List.of(IP, InetAddress.ofLiteral("fd00::1"))),
             1400,
             "leader",
             12,
             new HostRecord.HeldKeys(new TreeSet<>(List.of(1, 2)), 1));
     assertThat(RecordCodec.host(RecordCodec.encode(host))).isEqualTo(new Parsed.Valid<>(host));
+  }
+
+  @Example
+  void a_wish_for_more_peers_than_a_record_names_is_one_for_all() {
+    List<InetAddress> peers =
+        IntStream.rangeClosed(0, RecordLimits.MAX_UDP_PEERS)
+            .mapToObj(i -> InetAddress.ofLiteral("10.0.0." + i))
+            .toList();
+    assertThat(UdpWish.of(peers.subList(1, peers.size())).covers(peers.getFirst())).isFalse();
+    assertThat(peers).allMatch(UdpWish.of(peers)::covers);
+    assertThat(read(UdpWish.of(peers))).isInstanceOf(Parsed.Valid.class);
+    assertThat(read(new UdpWish(false, peers))).isInstanceOf(Parsed.Malformed.class);
+  }
+
+  private static Parsed<HostRecord> read(UdpWish udp) {
+    return RecordCodec.host(
+        RecordCodec.encode(
+            new HostRecord(
+                IP, 7942, DriverKind.KERNEL, udp, 1400, "", 0, HostRecord.HeldKeys.UNKNOWN)));
   }
 
   @Example
@@ -58,7 +78,14 @@ class RecordCodecTest {
             RecordCodec.host(
                 RecordCodec.encode(
                     new HostRecord(
-                        IP, 0, DriverKind.USER, false, 1400, "", 0, HostRecord.HeldKeys.UNKNOWN))))
+                        IP,
+                        0,
+                        DriverKind.USER,
+                        UdpWish.NONE,
+                        1400,
+                        "",
+                        0,
+                        HostRecord.HeldKeys.UNKNOWN))))
         .isInstanceOf(Parsed.Malformed.class);
     assertThat(RecordCodec.host(new byte[RecordLimits.MAX_RECORD_BYTES + 1]))
         .isInstanceOf(Parsed.Malformed.class);

@@ -1,0 +1,149 @@
+package io.weft.overlay.agent;
+
+import static io.weft.vxlan.desired.Encapsulation.ESP;
+import static io.weft.vxlan.desired.Encapsulation.ESP_IN_UDP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.Encapsulation;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three hosts with the {@code kernel} driver; what the third sends may pass a NAT. */
+class NatTest {
+  private static final PeerAddress NAT = PeerAddress.parse("198.51.100.7:40000");
+
+  @TempDir Path directory = Path.of("set by JUnit");
+  private HostWorld world = new HostWorld(0, directory);
+
+  @BeforeEach
+  void world() {
+    world = new HostWorld(56, directory).grown(3);
+    world.until("all speak protocol 50", () -> third(ESP));
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  /** What a host's plan has for its tunnel to another: nothing, or one. */
+  private List<Encapsulation> planned(int host, int peer) {
+    DesiredState plan = world.get(host).plan;
+    List<DesiredTunnel> all = plan == null ? List.of() : plan.tunnels();
+    return all.stream()
+        .filter(tunnel -> tunnel.peer().equals(world.get(peer).address.ip()))
+        .map(DesiredTunnel::encapsulation)
+        .toList();
+  }
+
+  private boolean both(int a, int b, Encapsulation wanted) {
+    return planned(a, b).contains(wanted) && planned(b, a).contains(wanted);
+  }
+
+  private boolean third(Encapsulation wanted) {
+    return both(1, 3, wanted) && both(2, 3, wanted);
+  }
+
+  private void behindANat() {
+    world.get(3).nat = NAT;
+    world.until("the third host's tunnels are in UDP", () -> third(ESP_IN_UDP));
+  }
+
+  @Test
+  void bothEndsPutEspIntoUdpAndOtherTunnelsStayAsTheyAre() {
+    behindANat();
+
+    assertThat(both(1, 2, ESP)).isTrue();
+    assertThat(world.get(1).events)
+        .filteredOn(event -> event.type().equals("nat-found"))
+        .singleElement()
+        .isEqualTo(
+            new HostEvent(
+                "nat-found",
+                "host-3",
+                "its gossip comes from 198.51.100.7, not 10.0.0.3; their ESP goes in UDP"));
+    assertThat(world.get(3).saw("nat-found")).isTrue();
+  }
+
+  @Test
+  void aFewDatagramsFromElsewhereAreNoNat() {
+    world.get(3).nat = NAT;
+    world.run(Nats.DOUBT_MILLIS - 1_000);
+    world.get(3).nat = null;
+    world.run(6 * Nats.DOUBT_MILLIS);
+
+    assertThat(third(ESP)).isTrue();
+  }
+
+  @Test
+  void norAreTwoThatAreLongApart() {
+    for (int stray = 0; stray < 2; stray++) {
+      world.get(3).nat = NAT;
+      world.run(Nats.DOUBT_MILLIS - 1_000);
+      world.get(3).nat = null;
+      world.run(Nats.LAPSE_MILLIS);
+    }
+
+    assertThat(third(ESP)).isTrue();
+  }
+
+  @Test
+  void aHostThatWantsUdpWithAllTakesNoPlaceInOthersRecords() {
+    behindANat();
+    world.get(3).crash();
+    world.get(3).alwaysUdp = true;
+    world.get(3).restart();
+    world.run(6 * Nats.DOUBT_MILLIS);
+
+    assertThat(third(ESP_IN_UDP)).isTrue();
+    assertThatTheFirstNamesNobody();
+  }
+
+  private void assertThatTheFirstNamesNobody() {
+    assertThat(world.get(2).core().host(world.get(1).id))
+        .satisfies(told -> assertThat(told.udp().with()).isEmpty());
+  }
+
+  /** INV-NET-4: a tunnel that changed its form would need new keys, and lose frames. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void eitherEndThatStartsAnewIsToldByTheOther(int host) {
+    behindANat();
+    world.run(5_000);
+    world.get(host).crash();
+    world.get(host).restart();
+
+    world.until(
+        "its tunnels are planned again",
+        () -> {
+          assertThat(List.of(planned(1, 3), planned(3, 1))).noneMatch(one -> one.contains(ESP));
+          return third(ESP_IN_UDP);
+        });
+    world.run(Nats.DOUBT_MILLIS / 2);
+    assertThat(third(ESP_IN_UDP)).isTrue();
+  }
+
+  @Test
+  void aHostThatMovesBeginsWithProtocol50Again() {
+    behindANat();
+    SimHost host = world.get(3);
+    host.crash();
+    host.nat = null;
+    host.address = ModelNetwork.address(33);
+    host.restart();
+
+    world.until("its tunnels speak protocol 50", () -> third(ESP));
+    world.run(6 * Nats.DOUBT_MILLIS);
+    assertThat(third(ESP)).isTrue();
+    assertThatTheFirstNamesNobody();
+  }
+}
