@@ -52,6 +52,9 @@ final class Nats {
     if (home == null || home.equals(from) || beyond.containsKey(peer)) {
       return; // one from home proves nothing: a NAT leaves answers alone
     }
+    if (!directory.isAt(peer, home)) {
+      return; // it has moved, and its record has yet to come
+    }
     Doubt doubt = doubts.get(peer);
     if (doubt == null || !doubt.from().equals(from) || context.now() > doubt.lapseNanos()) {
       doubts.put(

@@ -133,6 +133,21 @@ class NatTest {
   }
 
   @Test
+  void aMoveWhoseRecordComesLateIsNoNat() {
+    SimHost host = world.get(3);
+    for (int i = 0; i < 30; i++) { // more than a datagram holds, and no link carries anything
+      host.labels.put("label-" + i, "x".repeat(150));
+    }
+    world.network.filter = (from, to, channel, bytes) -> false;
+    host.crash();
+    host.address = ModelNetwork.address(33);
+    host.restart();
+    world.run(6 * Nats.DOUBT_MILLIS);
+
+    assertThat(world.live()).noneMatch(each -> each.saw("nat-found"));
+  }
+
+  @Test
   void aHostThatMovesBeginsWithProtocol50Again() {
     behindANat();
     SimHost host = world.get(3);
