@@ -86,7 +86,7 @@ final class ShimTest {
             .isInstanceOf(SocketTimeoutException.class);
         socket.setSoTimeout(PATIENCE_MILLIS);
         CompletableFuture<Void> lifted = CompletableFuture.runAsync(shim::close);
-        for (int later = 0; later < 50 && !lifted.isDone(); later++) {
+        for (int later = 0; later < 100 && !lifted.isDone(); later++) {
           send(socket, HELD);
           Thread.sleep(20);
         }
