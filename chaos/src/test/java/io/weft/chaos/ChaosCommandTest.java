@@ -139,7 +139,8 @@ class ChaosCommandTest {
     assertThat(out.toString())
         .contains("part 1  linearizable   VALID")
         .contains("part 2  linearizable   INVALID")
-        .contains("INV-RAFT-1: key \"n\"");
+        .contains("INV-RAFT-1: key \"n\"")
+        .endsWith("\nVIOLATED\n");
   }
 
   @Test

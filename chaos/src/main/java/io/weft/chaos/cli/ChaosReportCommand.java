@@ -4,6 +4,7 @@ import io.weft.chaos.run.Judgement;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunSummary;
 import io.weft.node.cli.OutputOption;
+import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,8 +52,9 @@ final class ChaosReportCommand implements Callable<Integer> {
       for (RunFolder run : runs) {
         all.addAll(Judgement.again(run));
       }
-      output.print(all, () -> text(all, many));
-      return Exit.of(all.stream().map(Judgement::outcome).toList());
+      List<Verdict.Outcome> outcomes = all.stream().map(Judgement::outcome).toList();
+      output.print(all, () -> text(all, many) + RunText.word(Exit.together(outcomes)) + "\n");
+      return Exit.of(outcomes);
     }
     if (many) {
       if (Files.isWritable(folder)) {

@@ -15,12 +15,20 @@ final class Exit {
   private Exit() {}
 
   /** What could not be judged is no pass, and neither is nothing at all. */
-  static int of(List<Verdict.Outcome> outcomes) {
+  static Verdict.Outcome together(List<Verdict.Outcome> outcomes) {
     if (outcomes.contains(Verdict.Outcome.INVALID)) {
-      return VIOLATED;
+      return Verdict.Outcome.INVALID;
     }
     return outcomes.isEmpty() || outcomes.contains(Verdict.Outcome.UNKNOWN)
-        ? ErrorKind.REFUSED.exitCode()
-        : HOLDS;
+        ? Verdict.Outcome.UNKNOWN
+        : Verdict.Outcome.VALID;
+  }
+
+  static int of(List<Verdict.Outcome> outcomes) {
+    return switch (together(outcomes)) {
+      case VALID -> HOLDS;
+      case INVALID -> VIOLATED;
+      case UNKNOWN -> ErrorKind.REFUSED.exitCode();
+    };
   }
 }

@@ -57,7 +57,7 @@ final class RunText {
     text.append(
         String.format(
             Locale.ROOT,
-            "%d of %d rounds in %d part%s, %d hosts, %.0f s: %d calls, %d answered, %d unknown%n",
+            "%d of %d rounds in %d part%s, %d hosts, %.0f s: %d calls, %d answered, %d failed, %d unknown%n",
             run.rounds(),
             run.wanted(),
             run.parts(),
@@ -66,6 +66,7 @@ final class RunText {
             run.seconds(),
             run.calls(),
             run.answered(),
+            run.calls() - run.answered() - run.unknown(),
             run.unknown()));
     run.writeless()
         .forEach(

@@ -74,15 +74,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     }
 
     private void fill(boolean full) {
-      for (String host : hosts) {
-        try {
-          shortage.set(cluster, host, full);
-        } catch (ApiException e) {
-          if (Shortage.runs(cluster, host)) {
-            throw e;
-          } // else it has ended meanwhile, as it may
-        }
-      }
+      hosts.forEach(host -> shortage.set(cluster, host, full));
     }
 
     /** Who has ended of it proves it as well. */

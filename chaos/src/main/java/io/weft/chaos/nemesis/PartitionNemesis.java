@@ -49,8 +49,9 @@ final class PartitionNemesis implements Nemesis {
   @Override
   public String description() {
     return "cut the network into halves, cut one host, the leader or a region off, lose what one host sends,"
-        + " leave one host as the only bridge, give each host another majority, cut one host off"
-        + " again and again, or lose only UDP or only TCP between halves";
+        + " leave one host as the only bridge, give each host another majority (from "
+        + FEWEST_IN_RING
+        + " hosts on), cut one host off again and again, or lose only UDP or only TCP between halves";
   }
 
   @Override

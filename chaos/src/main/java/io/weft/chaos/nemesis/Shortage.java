@@ -1,9 +1,11 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.Ballast;
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.nemesis.Nemesis.Turn;
+import io.weft.node.api.ApiException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -14,8 +16,14 @@ enum Shortage {
   LIMIT("full", "no room (EFBIG) on the disk of", Outfit.PLAIN, Turn.ANY) {
     @Override
     void set(LiveCluster cluster, String host, boolean full) {
-      if (runs(cluster, host)) {
-        cluster.fillDisk(host, full);
+      try {
+        if (runs(cluster, host)) {
+          cluster.fillDisk(host, full);
+        }
+      } catch (ApiException e) {
+        if (runs(cluster, host)) {
+          throw new ClusterException("the room of " + host + " is as it was: " + e.getMessage(), e);
+        } // else it has ended meanwhile, as it may
       }
     }
 
@@ -61,7 +69,11 @@ enum Shortage {
     this.turn = turn;
   }
 
-  /** Takes all room, or gives it back. */
+  /**
+   * Takes all room, or gives it back.
+   *
+   * @throws ClusterException when that cannot be done
+   */
   abstract void set(LiveCluster cluster, String host, boolean full);
 
   /** Whether there is none now. */

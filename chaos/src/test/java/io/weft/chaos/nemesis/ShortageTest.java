@@ -1,0 +1,43 @@
+package io.weft.chaos.nemesis;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.FileRoom;
+import io.weft.chaos.cluster.LiveCluster;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class ShortageTest {
+  /** One host whose limit prlimit(1) does not set; its agent ends at just that moment, or not. */
+  private static LiveCluster withoutPrlimit(boolean ends) {
+    AtomicBoolean ended = new AtomicBoolean();
+    return (LiveCluster)
+        Proxy.newProxyInstance(
+            LiveCluster.class.getClassLoader(),
+            new Class<?>[] {LiveCluster.class},
+            (_, method, _) -> {
+              if (method.getName().equals("fillDisk")) {
+                ended.set(ends);
+                new FileRoom("1", List.of("false")).set(false);
+              }
+              return ended.get() ? List.of() : List.of("a");
+            });
+  }
+
+  @Test
+  void aLimitThatStaysIsTheRunsErrorAndNoViolation() {
+    assertThatThrownBy(() -> Shortage.LIMIT.set(withoutPrlimit(false), "a", false))
+        .isInstanceOf(ClusterException.class)
+        .hasMessageContaining("the room of a");
+  }
+
+  @Test
+  void anAgentThatHasJustEndedHasNoLimitToLift() {
+    assertThatCode(() -> Shortage.LIMIT.set(withoutPrlimit(true), "a", false))
+        .doesNotThrowAnyException();
+  }
+}
