@@ -5,15 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.run.ChaosRun;
+import io.weft.chaos.run.Hold;
+import io.weft.chaos.run.RoundResult;
+import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunPlan;
 import io.weft.node.lab.Lab;
+import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -77,5 +89,31 @@ final class LabChaosTest {
       Needs.disks();
     }
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);
+  }
+
+  /** Beside a second fault no write is owed, and the end of 'roll' starts all agents again. */
+  @Test
+  void anAgentThatEndsUnstruckIsAViolationThoughItIsStartedAgain(@TempDir Path dir)
+      throws IOException {
+    List<String> first = cluster.hosts().subList(0, 1);
+    List<String> bystander = List.of(cluster.hosts().getLast());
+    CompletableFuture<Void> crash =
+        CompletableFuture.runAsync(
+            () -> {
+              Insistence.until("the fault holds", () -> cluster.alive(first).isEmpty());
+              cluster.kill(bystander);
+            });
+    RunPlan plan =
+        new RunPlan("lab", "names", "roll+none", HOSTS, 1, 5, 1, new Hold(5_000, 5_000), 0);
+    List<RoundResult> results = new ArrayList<>();
+
+    new ChaosRun(cluster, RunFolder.create(dir.resolve("run"), plan))
+        .run(System.nanoTime() + Long.MAX_VALUE / 2, results::add);
+
+    crash.join();
+    assertThat(cluster.alive(cluster.hosts())).isEqualTo(cluster.hosts());
+    assertThat(results.getFirst().violations())
+        .extracting(Verdict.Violation::detail)
+        .containsExactly("the agent of host3 does not run, and no fault is why");
   }
 }

@@ -75,6 +75,11 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
     }
 
     @Override
+    public List<String> mayEnd() {
+      return hosts;
+    }
+
+    @Override
     public void strike() {
       cluster.kill(hosts);
     }

@@ -1,6 +1,7 @@
 package io.weft.chaos.nemesis;
 
 import java.util.List;
+import java.util.Optional;
 
 /** One fault, drawn but not yet in place. */
 public interface Disturbance {
@@ -18,6 +19,11 @@ public interface Disturbance {
 
   /** The hosts that leave or are removed by it, and may come back without their endpoints. */
   default List<String> parted() {
+    return List.of();
+  }
+
+  /** The hosts whose agents may be gone while it holds. */
+  default List<String> mayEnd() {
     return List.of();
   }
 
@@ -46,4 +52,9 @@ public interface Disturbance {
    * @throws io.weft.node.api.ApiException when it does not
    */
   default void awaitMended() {}
+
+  /** What the cluster did only when it was asked again: nothing but another fault excuses that. */
+  default Optional<String> setback() {
+    return Optional.empty();
+  }
 }

@@ -69,6 +69,11 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     }
 
     @Override
+    public List<String> mayEnd() {
+      return hosts;
+    }
+
+    @Override
     public void strike() {
       fill(true);
     }

@@ -115,6 +115,11 @@ final class ProcessNemesis implements HostsNemesis {
     }
 
     @Override
+    public List<String> mayEnd() {
+      return blow.deadly ? hosts : List.of();
+    }
+
+    @Override
     public void strike() {
       struck = cluster.alive(hosts);
       if (struck.isEmpty() && blow != Blow.POWERCUT) {
@@ -124,7 +129,7 @@ final class ProcessNemesis implements HostsNemesis {
         case KILL, STORM -> cluster.kill(struck);
         case POWERCUT -> cluster.cutPower(hosts); // disks and encryptors are there without an agent
         case WRECK -> wreck();
-        case STOP -> cluster.terminate(struck);
+        case STOP -> StuckException.unlessDone(() -> cluster.terminate(struck));
         case PAUSE -> cluster.freeze(struck);
       }
     }

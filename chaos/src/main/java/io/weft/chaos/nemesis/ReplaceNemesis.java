@@ -101,6 +101,11 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
     }
 
     @Override
+    public List<String> mayEnd() {
+      return hosts();
+    }
+
+    @Override
     public void strike() {
       switch (parting) {
         case LEAVE -> hosts().forEach(this::leave);

@@ -52,8 +52,13 @@ final class RollingNemesis implements HostsNemesis {
     }
 
     @Override
+    public List<String> mayEnd() {
+      return hosts.subList(0, 1);
+    }
+
+    @Override
     public void strike() {
-      cluster.terminate(hosts.subList(0, 1));
+      StuckException.unlessDone(() -> cluster.terminate(hosts.subList(0, 1)));
     }
 
     @Override

@@ -5,8 +5,10 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.view.GossipKeysView;
 import io.weft.node.api.view.TunnelKeyView;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Has a host rotate keys, as an operator does: nobody may notice. */
 final class RotationNemesis implements Nemesis {
@@ -42,6 +44,7 @@ final class RotationNemesis implements Nemesis {
     final LiveCluster cluster;
     final String host;
     private final String kind;
+    @Nullable String setback;
 
     Rotation(LiveCluster cluster, String host, String kind) {
       this.cluster = cluster;
@@ -83,7 +86,7 @@ final class RotationNemesis implements Nemesis {
       try {
         begin();
       } catch (ApiException e) {
-        // Without a majority it cannot be now.
+        setback = kind + " was refused: " + e.line(); // as it is without a majority
       }
     }
 
@@ -97,6 +100,11 @@ final class RotationNemesis implements Nemesis {
     @Override
     public void awaitMended() {
       Insistence.until("only new keys are used since " + kind, this::isDone);
+    }
+
+    @Override
+    public Optional<String> setback() {
+      return Optional.ofNullable(setback);
     }
   }
 
@@ -122,6 +130,9 @@ final class RotationNemesis implements Nemesis {
       boolean steady =
           all.stream().allMatch(k -> k.phase().equals(GossipKeysView.STEADY) && k.epoch() == epoch);
       if (steady && epoch <= formerEpoch) {
+        if (setback == null) {
+          setback = "the rotation of the gossip key was given up";
+        }
         begin();
       }
       return steady && epoch > formerEpoch;

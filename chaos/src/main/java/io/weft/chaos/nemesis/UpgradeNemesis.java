@@ -1,5 +1,6 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
@@ -127,8 +128,10 @@ record UpgradeNemesis(String launcher) implements Nemesis {
       Reunion.await(cluster, "the " + kind());
     }
 
+    /** It is the first to strike and the last to be lifted: no other fault keeps an agent away. */
     private void change(String host) {
-      cluster.terminate(List.of(host));
+      Survivors.among(cluster, List.of(host));
+      StuckException.unlessDone(() -> cluster.terminate(List.of(host)));
       cluster.install(host, build);
       try {
         cluster.start(List.of(host));
@@ -138,11 +141,11 @@ record UpgradeNemesis(String launcher) implements Nemesis {
     }
 
     private void expect(List<String> changed) {
+      Survivors.among(cluster, cluster.hosts());
       for (String host : cluster.hosts()) {
         boolean there = runsThisBuild(cluster, host) == (build == null);
         if (there != changed.contains(host)) {
-          throw new ApiException(
-              ErrorKind.REFUSED,
+          throw new ClusterException(
               host + " does not run the build that it should: are the two the same?");
         }
       }

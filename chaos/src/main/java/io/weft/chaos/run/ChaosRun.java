@@ -10,12 +10,12 @@ import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.StuckException;
+import io.weft.chaos.nemesis.Survivors;
 import io.weft.chaos.workload.Acknowledged;
 import io.weft.chaos.workload.Load;
 import io.weft.chaos.workload.Observers;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
-import io.weft.node.api.ApiException;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.simulator.checker.Verdict;
@@ -158,6 +158,7 @@ public final class ChaosRun {
       judged.faults.forEach(fault -> fault.parted().forEach(work::cameBack));
       work.calm(plan.calmMillis());
       work.settle();
+      Survivors.besides(cluster, List.of());
     }
   }
 
@@ -227,15 +228,33 @@ public final class ChaosRun {
       if (writable) { // again: a registry may well stand still from when a failure is declared
         judged.writelessMillis = writes.longestSilence(beforeNanos, nextWrite(writes)) / 1e6;
       }
+      Survivors.besides(cluster, faults); // now: some faults start agents when they are lifted
     } catch (RuntimeException e) {
-      try {
-        lift(faults.subList(0, struck));
-      } catch (RuntimeException more) {
-        e.addSuppressed(more);
-      }
-      throw e;
+      throw liftedAfter(e, faults.subList(0, struck));
     }
-    lift(faults.subList(0, struck));
+    lift(faults);
+    Optional<String> setback = faults.size() == 1 ? faults.getFirst().setback() : Optional.empty();
+    if (setback.isPresent()) {
+      throw new StuckException(setback.get());
+    }
+  }
+
+  /**
+   * Lifts faults after a failure, and says which failure counts. To lift what did not take hold may
+   * fail for just that reason; but an agent that is gone then is the cluster's failure.
+   */
+  private RuntimeException liftedAfter(RuntimeException first, List<Disturbance> placed) {
+    try {
+      lift(placed);
+    } catch (RuntimeException more) {
+      first.addSuppressed(more);
+      if (!(first instanceof StuckException)
+          && more instanceof StuckException
+          && !cluster.alive(cluster.hosts()).equals(cluster.hosts())) {
+        return more;
+      }
+    }
+    return first;
   }
 
   /** Waits for a write that is asked for from now on, and says when it was acknowledged. */
@@ -252,7 +271,7 @@ public final class ChaosRun {
     List<RuntimeException> failures = new ArrayList<>();
     for (Disturbance fault : placed.reversed()) {
       try {
-        byTheCluster(
+        StuckException.unlessDone(
             () -> record(recorder, named(fault.end(), FaultSpan.LIFTS, fault), fault::lift));
       } catch (RuntimeException e) {
         failures.add(e);
@@ -265,16 +284,7 @@ public final class ChaosRun {
           .findFirst()
           .orElse(failures.getFirst());
     }
-    placed.forEach(fault -> byTheCluster(fault::awaitMended));
-  }
-
-  /** An agent that does not come back is the cluster's fault, not the run's. */
-  private static void byTheCluster(Runnable mending) {
-    try {
-      mending.run();
-    } catch (ApiException e) {
-      throw new StuckException(e.line());
-    }
+    placed.forEach(fault -> StuckException.unlessDone(fault::awaitMended));
   }
 
   private static Act named(Act act, String key, Disturbance fault) {

@@ -3,6 +3,7 @@ package io.weft.chaos.workload;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
 import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
@@ -77,7 +78,8 @@ final class RoundNetwork {
   /** With its endpoints. That is no longer judged, and so not written down. */
   void remove() {
     for (String host : cluster.hosts()) {
-      ownedBy(host).forEach(endpoint -> cluster.client(host).detach(endpoint.id()));
+      StuckException.unlessDone(
+          () -> ownedBy(host).forEach(endpoint -> cluster.client(host).detach(endpoint.id())));
     }
     Insistence.until("the network of the round is removed", this::removed);
   }

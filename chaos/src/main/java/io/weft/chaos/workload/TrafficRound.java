@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.StuckException;
 import io.weft.chaos.traffic.Conversation;
 import io.weft.chaos.traffic.Pace;
 import io.weft.node.api.ApiException;
@@ -13,6 +14,7 @@ import io.weft.simulator.checker.traffic.Talk;
 import io.weft.simulator.checker.traffic.Talked;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.OperationType;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -62,8 +64,9 @@ final class TrafficRound implements Workload.Round {
     network.make(reader, null);
     List<Conversation.Party> parties = new ArrayList<>();
     for (String host : cluster.hosts()) {
-      parties.add(
-          new Conversation.Party(host, network.attach(host).ip(), network.place(host).here()));
+      Path place = network.place(host).here();
+      StuckException.unlessDone(
+          () -> parties.add(new Conversation.Party(host, network.attach(host).ip(), place)));
     }
     conversation.begin(parties, mark, pace, recorder::nowNanos);
     readyNanos = allReach("before any fault", recorder.nowNanos());

@@ -1,0 +1,30 @@
+package io.weft.chaos.nemesis;
+
+import io.weft.chaos.cluster.LiveCluster;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An agent may end only of a fault that ends it. */
+public final class Survivors {
+  private Survivors() {}
+
+  /**
+   * Sees that all agents are there which none of these faults may have ended.
+   *
+   * @throws StuckException when one is not
+   */
+  public static void besides(LiveCluster cluster, List<Disturbance> faults) {
+    List<String> spared = new ArrayList<>(cluster.hosts());
+    faults.forEach(fault -> spared.removeAll(fault.mayEnd()));
+    among(cluster, spared);
+  }
+
+  static void among(LiveCluster cluster, List<String> hosts) {
+    List<String> ended = new ArrayList<>(hosts);
+    ended.removeAll(cluster.alive(hosts));
+    if (!ended.isEmpty()) {
+      throw new StuckException(
+          "the agent of " + String.join(", ", ended) + " does not run, and no fault is why");
+    }
+  }
+}
