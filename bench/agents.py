@@ -61,20 +61,20 @@ def until(holds, what):
         time.sleep(0.1)
 
 
-def attach_all(sockets):
+def attach_all(sockets, name=LAB):
     """Makes a network with an endpoint on each host; their addresses, by host."""
     weft("network", "create", "bench", "--subnet", "10.60.0.0/16", "--socket", sockets[1])
     addresses = {}
     for host, path in sockets.items():
         agent = Agent(path)
         until(lambda a=agent: a.ask("GET", "/v1/networks")["networks"], f"host {host} knows the network")
-        place = {"network": "bench", "netns": f"/run/netns/{namespace(host)}"}
+        place = {"network": "bench", "netns": f"/run/netns/{namespace(host, name)}"}
         addresses[host] = agent.ask("POST", "/v1/endpoints", place)["ip"]
     return addresses
 
 
-def namespace(host):
-    return f"{LAB}-e{host}"
+def namespace(host, name=LAB):
+    return f"{name}-e{host}"
 
 
 def percentile(values, share):
@@ -88,20 +88,20 @@ def spread(values, unit="s", scale=1):
 
 
 @contextlib.contextmanager
-def lab(hosts, driver, *options):
+def lab(hosts, driver, *options, name=LAB):
     """The sockets of agents that are up, by host, with a namespace for endpoints on each; all goes at the end."""
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda caught, _: sys.exit(128 + caught))
     weft("version")  # builds if it must, so that no figure has a build in it
     made = []
     try:
-        weft("lab", "up", "--hosts", str(hosts), "--name", LAB, "--driver", driver, *options)
+        weft("lab", "up", "--hosts", str(hosts), "--name", name, "--driver", driver, *options)
         for host in range(1, hosts + 1):
-            subprocess.run(["ip", "netns", "add", namespace(host)], check=True)
-            made.append(namespace(host))
-        status = json.loads(weft("lab", "status", "--name", LAB, "-o", "json"))
+            subprocess.run(["ip", "netns", "add", namespace(host, name)], check=True)
+            made.append(namespace(host, name))
+        status = json.loads(weft("lab", "status", "--name", name, "-o", "json"))
         yield {h["host"]: h["socket"] for h in status["hosts"]}
     finally:
-        for name in made:
-            subprocess.run(["ip", "netns", "del", name], check=False)
-        subprocess.run([WEFT, "lab", "down", "--name", LAB], check=False, stdout=subprocess.DEVNULL)
+        for each in made:
+            subprocess.run(["ip", "netns", "del", each], check=False)
+        subprocess.run([WEFT, "lab", "down", "--name", name], check=False, stdout=subprocess.DEVNULL)
