@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -353,10 +355,12 @@ public final class LabCluster implements LiveCluster {
         throw new ApiException(ErrorKind.REFUSED, "the wires of the lab could not be listened to");
       }
       JsonNode packets = end.path("packets");
+      SortedMap<String, Long> found = new TreeMap<>();
+      end.path("foundIn").forEachEntry((kind, count) -> found.put(kind, count.asLong()));
       return new Heard(
           packets.path("esp").asLong() + packets.path("esp-in-udp").asLong(),
           packets.path("vxlan-in-clear").asLong(),
-          end.path("found").asLong(),
+          found,
           end.path("missed").asLong());
     };
   }

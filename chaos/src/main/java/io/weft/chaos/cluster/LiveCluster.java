@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -189,10 +190,10 @@ public interface LiveCluster extends AutoCloseable {
   }
 
   /**
-   * How many packets on the wires were ESP, were VXLAN in clear, and held the text in clear; and
-   * how many frames were not heard.
+   * How many packets on the wires were ESP, were VXLAN in clear, and held the text in clear, by
+   * kind; and how many frames were not heard.
    */
-  record Heard(long tunnelPackets, long vxlanPackets, long found, long missed) {}
+  record Heard(long tunnelPackets, long vxlanPackets, SortedMap<String, Long> found, long missed) {}
 
   /** Begins to look for a text in clear on the wires between the hosts. */
   Wire listen(String text);

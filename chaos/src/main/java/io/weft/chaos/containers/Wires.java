@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Looks for a text in what leaves containers; inside of them endpoints talk in clear. */
@@ -15,7 +17,7 @@ final class Wires implements LiveCluster.Wire {
   private final byte[] sought;
   private final AtomicLong heard = new AtomicLong();
   private final AtomicLong vxlan = new AtomicLong();
-  private final AtomicLong found = new AtomicLong();
+  private final Map<String, Long> found = new ConcurrentHashMap<>();
   private final List<FrameTap> taps = new ArrayList<>();
 
   /**
@@ -37,7 +39,9 @@ final class Wires implements LiveCluster.Wire {
     if (frame.device() == device && frame.outgoing()) {
       heard.addAndGet(frame.isEsp() ? 1 : 0);
       vxlan.addAndGet(frame.isVxlan() ? 1 : 0);
-      found.addAndGet(frame.contains(sought) ? 1 : 0);
+      if (frame.contains(sought)) {
+        found.merge(frame.kind(), 1L, Long::sum);
+      }
     }
   }
 
@@ -45,6 +49,9 @@ final class Wires implements LiveCluster.Wire {
   public LiveCluster.Heard end() {
     taps.forEach(FrameTap::close);
     return new LiveCluster.Heard(
-        heard.get(), vxlan.get(), found.get(), taps.stream().mapToLong(FrameTap::missed).sum());
+        heard.get(),
+        vxlan.get(),
+        new TreeMap<>(found),
+        taps.stream().mapToLong(FrameTap::missed).sum());
   }
 }

@@ -142,7 +142,12 @@ final class TrafficRound implements Workload.Round {
     try {
       LiveCluster.Heard heard = wire.end();
       return new Talked.Capture(
-          heard.tunnelPackets(), heard.found(), controls, heard.vxlanPackets(), heard.missed());
+          heard.tunnelPackets(),
+          heard.found().values().stream().reduce(0L, Long::sum),
+          controls,
+          heard.vxlanPackets(),
+          heard.missed(),
+          heard.found());
     } catch (ApiException e) {
       return null; // the checker says so
     }

@@ -9,6 +9,8 @@ import io.weft.simulator.checker.traffic.TrafficChecker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +129,15 @@ class TrafficCheckerTest {
     assertThat(script.judgedBy(new CaptureChecker())).startsWith("UNKNOWN");
   }
 
+  @Test
+  void aControlThatWasMissedHidesNoOtherPacket() {
+    capture = new Talked.Capture(2000, 3, 3, 0, 9L, new TreeMap<>(Map.of("gossip", 2L, "esp", 1L)));
+    assertThat(under("none", "{}")).isEqualTo("VALID");
+    assertThat(script.judgedBy(new CaptureChecker()))
+        .startsWith("INVALID; INV-SEC-1 1 packets")
+        .contains("{esp=1, gossip=2}");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "2000, 3, 3, 0, VALID",
@@ -138,7 +149,7 @@ class TrafficCheckerTest {
   })
   void aCaptureCountsIfItHeardTheTunnelsAndFoundItsControls(
       long heard, long marked, long controls, long vxlan, String verdict) {
-    capture = new Talked.Capture(heard, marked, controls, vxlan, 0L);
+    capture = new Talked.Capture(heard, marked, controls, vxlan, 0L, null);
     assertThat(under("none", "{}")).isEqualTo("VALID");
     assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);
   }

@@ -138,6 +138,7 @@ final class LabWireCommands {
       view.packets().forEach((kind, count) -> table.row(kind, count));
       return table.format()
           + (view.found() == null ? "" : "'" + text + "' in clear: " + view.found() + " packets\n")
+          + (view.foundIn().isEmpty() ? "" : "by kind: " + view.foundIn() + "\n")
           + (view.missed() == 0 ? "" : view.missed() + " frames came too fast to be heard\n");
     }
   }

@@ -32,14 +32,19 @@ public final class FrameTap implements AutoCloseable {
   /** One frame with its Ethernet header, on some device. */
   @SuppressWarnings("ArrayRecordComponent") // looked into, never compared
   public record Frame(int device, boolean outgoing, byte[] bytes) {
+    /** What it is, in the words of {@link WireView#packets}. */
+    public String kind() {
+      return WireCount.kind(bytes);
+    }
+
     /** Whether it is a packet of a tunnel: ESP, bare or in UDP. */
     public boolean isEsp() {
-      return WireCount.kind(bytes).startsWith("esp");
+      return kind().startsWith("esp");
     }
 
     /** Whether it is a packet of Weft's VXLAN, in clear. */
     public boolean isVxlan() {
-      return WireCount.kind(bytes).equals(WireCount.VXLAN);
+      return kind().equals(WireCount.VXLAN);
     }
 
     /** Whether these bytes stand in it, in a row. */

@@ -171,6 +171,19 @@ public final class LabNetwork {
         });
   }
 
+  /**
+   * Has the router give these hosts copies of all packets, as a cable would; or again the senders'
+   * own memory, which is faster.
+   */
+  static void setCopying(NetworkNamespace wire, int hosts, boolean copying) {
+    wire.run(
+        () -> {
+          for (int host = 1; host <= hosts; host++) {
+            ScatterGather.set(wireDevice(host), !copying);
+          }
+        });
+  }
+
   /** Whether a failure of {@link #setFaults} means that the kernel cannot do it at all. */
   static boolean isUnsupported(LibcException e) {
     return e.errno() == Errno.EPROTONOSUPPORT

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 /** Makes hosts of a lab members of its cluster, by the commands that a user has. */
 record LabSetup(LabFolder folder, AgentProgram program) {
   private static final long TOKEN_TTL_MILLIS = TimeUnit.MINUTES.toMillis(30);
-  private static final int COMMAND_TIMEOUT_SECONDS = 180;
 
   /** The first node of a new cluster. */
   void found(LabState.Host host) throws IOException {
@@ -78,9 +77,9 @@ record LabSetup(LabFolder folder, AgentProgram program) {
     builder.redirectErrorStream(true).redirectOutput(output.toFile());
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(host.namespace().netns()))) {
       Process process = LabProcesses.startIn(namespace, builder);
-      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(LabAgents.START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw failed(host, "did not end within " + COMMAND_TIMEOUT_SECONDS + " s", output);
+        throw failed(host, "did not end within " + LabAgents.START_TIMEOUT_SECONDS + " s", output);
       }
       if (process.exitValue() != 0) {
         throw failed(host, "ended with " + process.exitValue(), output);

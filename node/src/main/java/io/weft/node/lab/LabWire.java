@@ -3,6 +3,10 @@ package io.weft.node.lab;
 import io.weft.gossip.IpText;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.vxlan.driver.DataPlaneConfig;
+import io.weft.vxlan.driver.DriverChoice;
+import io.weft.vxlan.driver.DriverKind;
+import io.weft.vxlan.driver.DriverProbe;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
@@ -92,14 +96,36 @@ final class LabWire {
         });
   }
 
+  /**
+   * The kernel's ESP decrypts where a packet lies, and hosts of a lab share that memory with the
+   * tap and with netem's duplicates: so while bytes are sought such hosts get copies (decision
+   * 0057).
+   */
   WireView listen(byte[] sought, long millis) {
-    LabState.Namespace wire = store.wire(store.state());
+    LabState state = store.state();
+    try (NetworkNamespace wire = store.wire(state).open()) {
+      if (sought.length == 0 || !decryptsInKernel(state, wire)) {
+        return listen(wire, sought, millis);
+      }
+      LabNetwork.setCopying(wire, state.hosts().size(), true);
+      try {
+        return listen(wire, sought, millis);
+      } finally {
+        LabNetwork.setCopying(wire, state.hosts().size(), false);
+      }
+    }
+  }
+
+  private static boolean decryptsInKernel(LabState state, NetworkNamespace wire) {
+    DataPlaneConfig any = DataPlaneConfig.of(DriverChoice.AUTO, InetAddress.getLoopbackAddress());
+    return List.of("auto", "kernel").contains(state.driver())
+        && wire.call(() -> DriverProbe.choose(any)).kind() == DriverKind.KERNEL;
+  }
+
+  private static WireView listen(NetworkNamespace wire, byte[] sought, long millis) {
     WireCount count = new WireCount(sought);
     long beganNanos = System.nanoTime();
-    FrameTap tap;
-    try (NetworkNamespace namespace = wire.open()) {
-      tap = new FrameTap(namespace, count::add);
-    }
+    FrameTap tap = new FrameTap(wire, count::add);
     try (tap) {
       Thread.sleep(millis);
     } catch (InterruptedException e) {

@@ -2,7 +2,6 @@ package io.weft.node.lab;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Sorts what passes between the hosts of a lab by what it is, and looks for bytes in clear. */
 final class WireCount {
@@ -22,8 +21,8 @@ final class WireCount {
   private static final int VXLAN_PORT = 7943;
 
   private final byte[] sought;
-  private final SortedMap<String, AtomicLong> packets = new TreeMap<>();
-  private final AtomicLong found = new AtomicLong();
+  private final SortedMap<String, Long> packets = new TreeMap<>();
+  private final SortedMap<String, Long> found = new TreeMap<>();
 
   /** A count that looks for these bytes; for none when they are none. */
   WireCount(byte[] sought) {
@@ -33,9 +32,10 @@ final class WireCount {
   /** Takes in what comes from a host; the same goes on to another. */
   synchronized void add(FrameTap.Frame frame) {
     if (!frame.outgoing()) {
-      packets.computeIfAbsent(kind(frame.bytes()), kind -> new AtomicLong()).incrementAndGet();
+      String kind = frame.kind();
+      packets.merge(kind, 1L, Long::sum);
       if (sought.length > 0 && frame.contains(sought)) {
-        found.incrementAndGet();
+        found.merge(kind, 1L, Long::sum);
       }
     }
   }
@@ -75,8 +75,7 @@ final class WireCount {
   }
 
   synchronized WireView view(double seconds, long missed) {
-    TreeMap<String, Long> all = new TreeMap<>();
-    packets.forEach((kind, count) -> all.put(kind, count.get()));
-    return new WireView(seconds, all, sought.length == 0 ? null : found.get(), missed);
+    Long all = sought.length == 0 ? null : found.values().stream().reduce(0L, Long::sum);
+    return new WireView(seconds, new TreeMap<>(packets), all, new TreeMap<>(found), missed);
   }
 }

@@ -8,7 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param packets how many of each kind: gossip, links, esp, esp-in-udp, vxlan-in-clear, other
  * @param found how many hold the bytes that were looked for; null when none were
+ * @param foundIn the same by kind
  * @param missed how many frames came too fast to be heard; a packet is two, coming and going
  */
 public record WireView(
-    double seconds, SortedMap<String, Long> packets, @Nullable Long found, long missed) {}
+    double seconds,
+    SortedMap<String, Long> packets,
+    @Nullable Long found,
+    SortedMap<String, Long> foundIn,
+    long missed) {}

@@ -135,7 +135,8 @@ final class Traffic {
               0,
               0,
               told.stream().mapToLong(Flow.Told::clearPackets).sum(),
-              0L);
+              0L,
+              null);
       List<Talk> talks = told.stream().map(Flow.Told::talk).toList();
       fleet.history().invoke(USER, Talked.F, null);
       fleet

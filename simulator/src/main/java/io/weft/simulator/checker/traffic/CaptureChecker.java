@@ -8,6 +8,7 @@ import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * INV-SEC-1: nothing that endpoints sent was on a wire in clear. A capture that found nothing
@@ -50,10 +51,18 @@ public final class CaptureChecker implements Checker {
             new Verdict.Violation(
                 "INV-SEC-1",
                 line.timeNanos(),
-                inClear + " packets on the wires held in clear what endpoints sent"));
+                inClear
+                    + " packets on the wires held in clear what endpoints sent"
+                    + kinds(capture)));
       }
     }
     return Verdict.of(name(), violations, gaps, judged);
+  }
+
+  private static String kinds(Talked.@Nullable Capture capture) {
+    return capture == null || capture.markedIn() == null
+        ? ""
+        : "; with the run's own controls, by kind: " + capture.markedIn();
   }
 
   private static Optional<String> doubt(Talked.Capture capture, long arrived) {

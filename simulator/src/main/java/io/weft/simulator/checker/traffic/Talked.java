@@ -6,6 +6,7 @@ import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +36,22 @@ public record Talked(
    * @param controls how many such the run has sent itself, to see that they are found
    * @param vxlanPackets how many packets of VXLAN in clear, whatever they held
    * @param missed how many frames came too fast to be heard; null where that was not counted
+   * @param markedIn the marked packets by kind, in which the controls are {@code gossip}; null
+   *     where that was not counted
    */
   public record Capture(
-      long tunnelPackets, long marked, long controls, long vxlanPackets, @Nullable Long missed) {
+      long tunnelPackets,
+      long marked,
+      long controls,
+      long vxlanPackets,
+      @Nullable Long missed,
+      @Nullable SortedMap<String, Long> markedIn) {
     /** How many packets of the endpoints were heard in clear. */
     public long inClear() {
-      return Math.max(vxlanPackets, marked - controls);
+      // A control that was missed makes no room for a packet of another kind.
+      long excused =
+          markedIn == null ? controls : Math.min(controls, markedIn.getOrDefault("gossip", 0L));
+      return Math.max(vxlanPackets, marked - excused);
     }
   }
 
