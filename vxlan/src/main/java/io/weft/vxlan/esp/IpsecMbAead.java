@@ -49,7 +49,10 @@ final class IpsecMbAead implements Aead {
   /** Constants for the compiler's sake; where the library is missing, the first use fails. */
   private static final class Library {
     private static final SymbolLookup SYMBOLS =
-        LIBRARIES.stream().flatMap(name -> open(name).stream()).findFirst().orElseThrow();
+        LIBRARIES.stream()
+            .flatMap(name -> NativeLibrary.open(name).stream())
+            .findFirst()
+            .orElseThrow();
     static final String SUFFIX = variant().orElseThrow().suffix();
     private static final FunctionDescriptor ONE =
         FunctionDescriptor.ofVoid(
@@ -59,14 +62,6 @@ final class IpsecMbAead implements Aead {
         handle("aes_gcm_pre_256_", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
     static final MethodHandle SEAL = handle("aes_gcm_enc_256_", ONE);
     static final MethodHandle OPEN = handle("aes_gcm_dec_256_", ONE);
-
-    private static Optional<SymbolLookup> open(String name) {
-      try {
-        return Optional.of(SymbolLookup.libraryLookup(name, Arena.global()));
-      } catch (IllegalArgumentException missing) {
-        return Optional.empty();
-      }
-    }
 
     private static boolean isUsable(Variant variant, List<String> cpu) {
       return cpu.containsAll(variant.flags())

@@ -1,118 +1,89 @@
 package io.weft.vxlan.esp;
 
+import static io.weft.vxlan.esp.OpenSslCipher.DECRYPT_INIT;
+import static io.weft.vxlan.esp.OpenSslCipher.ENCRYPT_INIT;
+import static io.weft.vxlan.esp.OpenSslCipher.FINAL;
+import static io.weft.vxlan.esp.OpenSslCipher.GET_PARAMETERS;
+import static io.weft.vxlan.esp.OpenSslCipher.UPDATE;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SymbolLookup;
-import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.util.Optional;
 
 /**
- * AES-256-GCM of OpenSSL 3 through its EVP interface (EVP_EncryptInit(3)). The cipher context is
- * freed, and with it the key wiped, once this object is unreachable.
+ * AES-256-GCM of OpenSSL. The cipher's contexts are freed, and with them the key wiped, once this
+ * object is unreachable.
  */
 @SuppressWarnings("restricted")
 final class OpenSslAead implements Aead {
-  private static final String LIBRARY = "libcrypto.so.3";
-
-  /** EVP_CTRL_AEAD_GET_TAG and EVP_CTRL_AEAD_SET_TAG (openssl/evp.h). */
-  private static final int GET_TAG = 0x10;
-
-  private static final int SET_TAG = 0x11;
   private static final int CONTEXT_UNKNOWN_SIZE = 1;
 
-  /**
-   * The library's functions. Constants, because the compiler makes a direct call of a handle only
-   * when it knows it; where the library is missing, the first use of this class fails.
-   */
-  private static final class Library {
-    private static final SymbolLookup SYMBOLS = SymbolLookup.libraryLookup(LIBRARY, Arena.global());
-    static final MethodHandle NEW = handle("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
-    static final MethodHandle FREE =
-        handle("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
-    static final MethodHandle AES_256_GCM =
-        handle("EVP_aes_256_gcm", FunctionDescriptor.of(ADDRESS));
-    static final MethodHandle INIT =
-        fast(
-            "EVP_CipherInit_ex",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
-    static final MethodHandle UPDATE =
-        fast(
-            "EVP_CipherUpdate",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_INT));
-    static final MethodHandle FINAL =
-        fast("EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS));
-    static final MethodHandle CONTROL =
-        fast(
-            "EVP_CIPHER_CTX_ctrl",
-            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, JAVA_LONG));
+  /** OSSL_PARAM (openssl/core.h): name 0, type 8, data 16, its size 24, the size given back 32. */
+  private static final int PARAMETER_BYTES = 40;
 
-    private static MethodHandle handle(String name, FunctionDescriptor shape) {
-      return Linker.nativeLinker().downcallHandle(SYMBOLS.findOrThrow(name), shape);
-    }
-
-    /** For calls of at most a few microseconds: without a thread state transition. */
-    private static MethodHandle fast(String name, FunctionDescriptor shape) {
-      return Linker.nativeLinker()
-          .downcallHandle(SYMBOLS.findOrThrow(name), shape, Linker.Option.critical(false));
-    }
-  }
+  private static final int OCTET_STRING = 5;
+  private static final int DATA_AT = 16;
 
   private final Arena arena = Arena.ofAuto();
   private final MemorySegment sealing;
   private final MemorySegment opening;
-  private final MemorySegment written = arena.allocate(JAVA_INT);
+  private final MemorySegment written = arena.allocate(JAVA_LONG);
+
+  /** A list of one parameter, the tag, and the empty one that ends it. */
+  private final MemorySegment tag = arena.allocate(2L * PARAMETER_BYTES, Long.BYTES);
 
   private OpenSslAead(byte[] key32) throws Throwable {
+    tag.set(ADDRESS, 0, arena.allocateFrom("tag"));
+    tag.set(JAVA_INT, 8, OCTET_STRING);
+    tag.set(JAVA_LONG, 24, Esp.ICV_BYTES);
     sealing = context();
     opening = context();
     try (Arena wiped = Arena.ofConfined()) {
       MemorySegment key = wiped.allocateFrom(JAVA_BYTE, key32);
-      MemorySegment cipher = (MemorySegment) Library.AES_256_GCM.invokeExact();
-      init(sealing, cipher, key, MemorySegment.NULL, 1);
-      init(opening, cipher, key, MemorySegment.NULL, 0);
+      long at = key.address();
+      int seals = (int) ENCRYPT_INIT.invokeExact(sealing, at, key.byteSize(), 0L, 0L, 0L);
+      int opens = (int) DECRYPT_INIT.invokeExact(opening, at, key.byteSize(), 0L, 0L, 0L);
       key.fill((byte) 0);
+      must("taking the key", seals & opens);
     }
   }
 
   private MemorySegment context() throws Throwable {
-    MemorySegment raw = (MemorySegment) Library.NEW.invokeExact();
+    MemorySegment raw =
+        (MemorySegment) OpenSslCipher.NEW.invokeExact(OpenSslCipher.PROVIDER_CONTEXT);
     if (raw.address() == 0) {
-      throw new OutOfMemoryError("EVP_CIPHER_CTX_new");
+      throw new OutOfMemoryError("OpenSSL makes no context for its cipher");
     }
     return raw.reinterpret(
         CONTEXT_UNKNOWN_SIZE,
         arena,
         context -> {
           try {
-            Library.FREE.invokeExact(context);
+            OpenSslCipher.FREE.invokeExact(context);
           } catch (Throwable t) {
-            throw new AssertionError("EVP_CIPHER_CTX_free", t);
+            throw new AssertionError("freeing a context", t);
           }
         });
   }
 
-  private void init(
-      MemorySegment context,
-      MemorySegment cipher,
-      MemorySegment key,
-      MemorySegment nonce,
-      int encrypt)
-      throws Throwable {
-    must(
-        "EVP_CipherInit_ex",
-        (int) Library.INIT.invokeExact(context, cipher, MemorySegment.NULL, key, nonce, encrypt));
+  /** Where the tag is, or goes; as the parameters that the cipher takes. */
+  private long tagAt(long address) {
+    tag.set(JAVA_LONG, DATA_AT, address);
+    return tag.address();
   }
 
-  private void update(MemorySegment context, long out, long in, int length) throws Throwable {
-    must("EVP_CipherUpdate", (int) Library.UPDATE.invokeExact(context, out, written, in, length));
+  /** With {@code out} 0 the bytes are only authenticated. */
+  private void update(MemorySegment context, long out, long in, long length) throws Throwable {
+    must("update", (int) UPDATE.invokeExact(context, out, written.address(), length, in, length));
+  }
+
+  private int finish(MemorySegment context, long out) throws Throwable {
+    return (int) FINAL.invokeExact(context, out, written.address(), 0L);
   }
 
   private static void must(String call, int result) {
@@ -134,15 +105,13 @@ final class OpenSslAead implements Aead {
     long in = from.address() + at;
     long out = to.address() + toAt;
     try {
-      init(sealing, MemorySegment.NULL, MemorySegment.NULL, nonce, 1);
-      update(sealing, 0L, aad.address(), (int) aad.byteSize());
-      if (length > 0) {
-        update(sealing, out, in, length);
-      }
-      must("EVP_CipherFinal_ex", (int) Library.FINAL.invokeExact(sealing, out + length, written));
       must(
-          "EVP_CIPHER_CTX_ctrl",
-          (int) Library.CONTROL.invokeExact(sealing, GET_TAG, Esp.ICV_BYTES, out + length));
+          "init",
+          (int) ENCRYPT_INIT.invokeExact(sealing, 0L, 0L, nonce.address(), nonce.byteSize(), 0L));
+      update(sealing, 0L, aad.address(), aad.byteSize());
+      update(sealing, out, in, length);
+      must("final", finish(sealing, out + length));
+      must("getting the tag", (int) GET_PARAMETERS.invokeExact(sealing, tagAt(out + length)));
     } catch (RuntimeException e) {
       throw e;
     } catch (Throwable t) {
@@ -163,15 +132,15 @@ final class OpenSslAead implements Aead {
     long in = from.address() + at;
     long out = to.address() + toAt;
     try {
-      init(opening, MemorySegment.NULL, MemorySegment.NULL, nonce, 0);
-      update(opening, 0L, aad.address(), (int) aad.byteSize());
-      if (length > 0) {
-        update(opening, out, in, length);
-      }
+      long expected = tagAt(in + length);
       must(
-          "EVP_CIPHER_CTX_ctrl",
-          (int) Library.CONTROL.invokeExact(opening, SET_TAG, Esp.ICV_BYTES, in + length));
-      return (int) Library.FINAL.invokeExact(opening, out + length, written) == 1;
+          "init",
+          (int)
+              DECRYPT_INIT.invokeExact(
+                  opening, 0L, 0L, nonce.address(), nonce.byteSize(), expected));
+      update(opening, 0L, aad.address(), aad.byteSize());
+      update(opening, out, in, length);
+      return finish(opening, out + length) == 1;
     } catch (RuntimeException e) {
       throw e;
     } catch (Throwable t) {
@@ -185,12 +154,12 @@ final class OpenSslAead implements Aead {
     /** Empty where the library is not installed. */
     static Optional<Provider> load() {
       try {
-        MethodHandles.lookup().ensureInitialized(Library.class);
+        MethodHandles.lookup().ensureInitialized(OpenSslCipher.class);
         return Optional.of(new Provider());
       } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
         return Optional.empty();
       } catch (IllegalAccessException e) {
-        throw new AssertionError("a nested class can be reached", e);
+        throw new AssertionError("a class of this package can be reached", e);
       }
     }
 
@@ -201,7 +170,7 @@ final class OpenSslAead implements Aead {
 
     @Override
     public String name() {
-      return "OpenSSL (" + LIBRARY + ")";
+      return "OpenSSL (" + OpenSslCipher.LIBRARY + ")";
     }
 
     @Override

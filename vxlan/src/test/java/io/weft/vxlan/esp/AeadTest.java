@@ -2,12 +2,17 @@ package io.weft.vxlan.esp;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -109,12 +114,46 @@ class AeadTest {
             + "15956c96");
   }
 
+  /** A library that is there and not found would leave all other tests green. */
+  @Test
+  void openSslIsFoundWhereItIsInstalled() throws IOException {
+    try (Stream<Path> found =
+        Files.find(Path.of("/usr/lib"), 2, (file, _) -> file.endsWith("libcrypto.so.3"))) {
+      assumeTrue(found.findAny().isPresent(), "OpenSSL 3 is not installed");
+    }
+    assertThat(providers()).extracting(AeadProvider::id).contains("openssl");
+  }
+
+  /** One object serves all packets under a key: none may be judged by the tag of another. */
+  @ParameterizedTest
+  @MethodSource("providers")
+  void nothingOfOnePacketStaysForTheNext(AeadProvider with) {
+    byte[] key = new byte[32];
+    byte[] zeros = new byte[12];
+    byte[] sealed = seal(providers().getLast(), key, zeros, zeros, new byte[100]);
+    Aead aead = with.create(key);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment twelve = arena.allocate(12);
+      MemorySegment opened = arena.allocate(100);
+      for (int flipped : new int[] {-1, 115, -1, 100, 0, -1}) {
+        byte[] packet = sealed.clone();
+        if (flipped >= 0) {
+          packet[flipped] ^= 1;
+        }
+        assertThat(
+                aead.open(twelve, twelve, arena.allocateFrom(JAVA_BYTE, packet), 0, 100, opened, 0))
+            .as("byte %d flipped", flipped)
+            .isEqualTo(flipped < 0);
+      }
+    }
+  }
+
   @Test
   void allImplementationsGiveIdenticalBytes() {
     List<AeadProvider> all = providers();
     assertThat(all).isNotEmpty();
     Random random = new Random(7);
-    for (int length : new int[] {1, 4, 15, 16, 17, 60, 1400, 8999, 60_000}) {
+    for (int length : new int[] {0, 1, 4, 15, 16, 17, 60, 1400, 8999, 60_000}) {
       byte[] key = new byte[32];
       byte[] nonce = new byte[12];
       byte[] aad = new byte[12];
