@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,20 +90,25 @@ final class LabChaosTest {
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);
   }
 
-  /** Beside a second fault no write is owed, and the end of 'roll' starts all agents again. */
-  @Test
-  void anAgentThatEndsUnstruckIsAViolationThoughItIsStartedAgain(@TempDir Path dir)
-      throws IOException {
-    List<String> first = cluster.hosts().subList(0, 1);
-    List<String> bystander = List.of(cluster.hosts().getLast());
+  /**
+   * The end of 'roll' starts all agents again. The last host's dies when the first's has ended,
+   * while the fault holds (beside a second one no write is owed); or when the second's has, while
+   * it is lifted.
+   */
+  @ParameterizedTest
+  @CsvSource({"roll+none, host1, 5000", "roll, host2, 0"})
+  void anAgentThatEndsUnstruckIsAViolationThoughItIsStartedAgain(
+      String nemesis, String before, long holdMillis, @TempDir Path dir) throws IOException {
+    Path program = cluster.process(before).resolve("exe");
+    Path bystander = cluster.process("host3");
     CompletableFuture<Void> crash =
         CompletableFuture.runAsync(
             () -> {
-              Insistence.until("the fault holds", () -> cluster.alive(first).isEmpty());
-              cluster.kill(bystander);
+              Insistence.until(before + " has ended", () -> !Files.exists(program));
+              cluster.kill("host3", bystander);
             });
     RunPlan plan =
-        new RunPlan("lab", "names", "roll+none", HOSTS, 1, 5, 1, new Hold(5_000, 5_000), 0);
+        new RunPlan("lab", "names", nemesis, HOSTS, 1, 5, 1, new Hold(holdMillis, holdMillis), 0);
     List<RoundResult> results = new ArrayList<>();
 
     new ChaosRun(cluster, RunFolder.create(dir.resolve("run"), plan))

@@ -53,7 +53,10 @@ public interface Disturbance {
    */
   default void awaitMended() {}
 
-  /** What the cluster did only when it was asked again: nothing but another fault excuses that. */
+  /**
+   * What went wrong in the cluster on the way, and was made up for: nothing but another fault
+   * excuses that.
+   */
   default Optional<String> setback() {
     return Optional.empty();
   }

@@ -2,7 +2,9 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.simulator.history.Fault;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Ends one agent after the other in order, and starts it again before the next: an upgrade. */
@@ -25,11 +27,16 @@ final class RollingNemesis implements HostsNemesis {
   @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
-    return new Upgrade(cluster, hosts, Victims.voters(cluster));
+    return new Upgrade(cluster, hosts, Victims.voters(cluster), new ArrayList<>());
   }
 
-  /** The first host is away while the fault holds, the others have their turn when it is lifted. */
-  private record Upgrade(LiveCluster cluster, List<String> hosts, List<String> voters)
+  /**
+   * The first host is away while the fault holds, the others have their turn when it is lifted.
+   *
+   * @param gone those whose agents had ended before their turn
+   */
+  private record Upgrade(
+      LiveCluster cluster, List<String> hosts, List<String> voters, List<String> gone)
       implements Disturbance {
     @Override
     public String kind() {
@@ -58,7 +65,14 @@ final class RollingNemesis implements HostsNemesis {
 
     @Override
     public void strike() {
-      StuckException.unlessDone(() -> cluster.terminate(hosts.subList(0, 1)));
+      stop(hosts.getFirst());
+    }
+
+    private void stop(String host) {
+      if (cluster.alive(List.of(host)).isEmpty()) {
+        gone.add(host);
+      }
+      StuckException.unlessDone(() -> cluster.terminate(List.of(host)));
     }
 
     @Override
@@ -72,9 +86,14 @@ final class RollingNemesis implements HostsNemesis {
     public void lift() {
       cluster.start(hosts.subList(0, 1));
       for (String next : hosts.subList(1, hosts.size())) {
-        cluster.terminate(List.of(next));
+        stop(next);
         cluster.start(List.of(next));
       }
+    }
+
+    @Override
+    public Optional<String> setback() {
+      return gone.isEmpty() ? Optional.empty() : Optional.of(Survivors.missing(gone));
     }
   }
 }

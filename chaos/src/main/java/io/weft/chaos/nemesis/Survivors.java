@@ -23,8 +23,11 @@ public final class Survivors {
     List<String> ended = new ArrayList<>(hosts);
     ended.removeAll(cluster.alive(hosts));
     if (!ended.isEmpty()) {
-      throw new StuckException(
-          "the agent of " + String.join(", ", ended) + " does not run, and no fault is why");
+      throw new StuckException(missing(ended));
     }
+  }
+
+  static String missing(List<String> hosts) {
+    return "the agent of " + String.join(", ", hosts) + " does not run, and no fault is why";
   }
 }

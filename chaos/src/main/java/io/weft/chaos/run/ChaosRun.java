@@ -1,6 +1,7 @@
 package io.weft.chaos.run;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.Footprint;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Act;
@@ -16,6 +17,7 @@ import io.weft.chaos.workload.Load;
 import io.weft.chaos.workload.Observers;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
+import io.weft.node.api.ApiException;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.simulator.checker.Verdict;
@@ -121,7 +123,7 @@ public final class ChaosRun {
     RuntimeException failed = null;
     RoundMark.record(recorder, cluster.hosts(), number);
     try (Observers _ = Observers.begin(cluster, recorder, number)) {
-      round(number, judged);
+      roundOrItsCause(number, judged);
     } catch (StuckException e) {
       judged.violations.add(
           new Verdict.Violation(
@@ -146,6 +148,20 @@ public final class ChaosRun {
     RoundResult result = judged.result(number, (System.nanoTime() - roundNanos) / 1e9);
     folder.add(result);
     return result;
+  }
+
+  /** Where the run fails because an agent has ended, that is what counts. */
+  private void roundOrItsCause(int number, Judged judged) {
+    try {
+      round(number, judged);
+    } catch (ApiException | ClusterException e) {
+      try {
+        Survivors.besides(cluster, judged.faults);
+      } catch (ApiException | ClusterException unknown) {
+        e.addSuppressed(unknown);
+      }
+      throw e;
+    }
   }
 
   private void round(int number, Judged judged) {
