@@ -77,7 +77,7 @@ final class EncryptorLoop {
   private final Coalescer coalescer;
   private volatile TunnelTable table = TunnelTable.empty();
   private volatile boolean stopping;
-  private long movedBytes;
+  private long sentBytes;
 
   /**
    * Takes descriptors, owns none of them; the arena must outlive the loop.
@@ -154,14 +154,14 @@ final class EncryptorLoop {
       }
       long nowNanos = System.nanoTime();
       pace.rested(restNanos, nowNanos);
-      movedBytes = 0;
+      sentBytes = 0;
       if (ready > 0 && polled.get(JAVA_SHORT, BELL_EVENTS_AT) != 0) {
         fromOtherQueues();
       }
       // The TAP is read in any case: what has just been written to it is often answered by now.
       boolean onlyTap = ready > 0 && polled.get(JAVA_SHORT, SOCKET_EVENTS_AT) == 0;
       boolean _ = onlyTap ? fromTap(table) : turn();
-      pace.moved(movedBytes, nowNanos);
+      pace.sent(sentBytes, nowNanos);
     }
   }
 
@@ -183,7 +183,7 @@ final class EncryptorLoop {
         throw new IllegalStateException(
             "the encryptor's device is gone: " + Errno.name((int) -read));
       }
-      movedBytes += read;
+      sentBytes += read;
       outgoing(now, READ_AT + read);
     }
     batch.flush();
@@ -290,7 +290,6 @@ final class EncryptorLoop {
     for (Strays.Stray stray : strays.take()) {
       straySource.copyFrom(MemorySegment.ofArray(stray.source()));
       strayPacket.copyFrom(MemorySegment.ofArray(stray.packet())); // ciphers take native memory
-      movedBytes += stray.packet().length;
       datagram(table, straySource, strayPacket, 0, stray.packet().length, System.nanoTime());
     }
     coalescer.flush();
@@ -299,7 +298,6 @@ final class EncryptorLoop {
   private void incoming(TunnelTable now, int message) {
     MemorySegment in = receiver.buffer(message);
     int length = receiver.length(message);
-    movedBytes += length;
     int size = Math.max(1, receiver.size(message));
     long nowNanos = System.nanoTime();
     for (int at = 0; at < length; at += size) {

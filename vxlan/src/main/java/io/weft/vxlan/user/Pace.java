@@ -17,13 +17,16 @@ final class Pace {
   /** So much in one turn is a stream, and no conversation. */
   private static final int STREAM_BYTES = 16 * 1024;
 
+  /** A stream whose frames lie further apart is slow: looking for them costs more than waking. */
+  static final long STREAM_GAP_NANOS = 250_000;
+
   private long begunNanos;
   private long streamedNanos;
   private long breaks;
 
   Pace(long nowNanos) {
     begunNanos = nowNanos;
-    streamedNanos = nowNanos - STINT_NANOS;
+    streamedNanos = nowNanos - STREAM_GAP_NANOS;
   }
 
   /** The length of the break that has to be taken now; 0 for none. */
@@ -46,7 +49,8 @@ final class Pace {
         Math.min(nowNanos, begunNanos + (nowNanos - fromNanos) * (STINT_NANOS / breakNanos()));
   }
 
-  void moved(long bytes, long nowNanos) {
+  /** Of what endpoints sent in a turn. What arrives for them pushes no sender of ours aside. */
+  void sent(long bytes, long nowNanos) {
     if (bytes >= STREAM_BYTES) {
       streamedNanos = nowNanos;
     }
@@ -57,6 +61,6 @@ final class Pace {
    * its interrupts back: it would push the sender aside for each frame.
    */
   boolean isStreaming(long nowNanos) {
-    return nowNanos - streamedNanos < STINT_NANOS;
+    return nowNanos - streamedNanos < STREAM_GAP_NANOS;
   }
 }

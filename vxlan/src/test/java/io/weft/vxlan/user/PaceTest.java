@@ -35,10 +35,16 @@ class PaceTest {
 
   @Test
   void onlyAStreamIsHeldBackAndOnlyWhileItLasts() {
-    pace.moved(1_500, 0);
+    pace.sent(1_500, 0);
     assertThat(pace.isStreaming(1)).isFalse();
-    pace.moved(60_000, 10);
+    pace.sent(60_000, 10);
     assertThat(pace.isStreaming(11)).isTrue();
-    assertThat(pace.isStreaming(10 + Pace.STINT_NANOS)).isFalse();
+    assertThat(pace.isStreaming(10 + Pace.STREAM_GAP_NANOS)).isFalse();
+  }
+
+  @Test
+  void afterTheLastFrameOfAStreamItLooksForMoreThreeTimesAtMost() {
+    pace.sent(60_000, 0);
+    assertThat(pace.isStreaming(3 * Pace.BREAK_NANOS)).isFalse();
   }
 }
