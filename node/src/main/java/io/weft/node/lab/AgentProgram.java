@@ -39,19 +39,22 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
 
   /** The same Java, class path and archive that run this process, with that main class. */
   public static AgentProgram ofThisProcess(String mainClass) {
+    List<String> archive =
+        ownArguments().stream().filter(argument -> argument.startsWith(ARCHIVE_FLAG)).toList();
+    return of(archive, System.getProperty("java.class.path"), mainClass);
+  }
+
+  /** The same Java that runs this process, with more flags, on that class path. */
+  public static AgentProgram of(List<String> flags, String classPath, String mainClass) {
     List<String> java = new ArrayList<>();
     java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     java.addAll(COMMON_FLAGS);
-    for (String argument : ownArguments()) {
-      if (argument.startsWith(ARCHIVE_FLAG)) {
-        java.add(argument);
-      }
-    }
+    java.addAll(flags);
     String more = System.getenv().getOrDefault(FLAGS_VARIABLE, "").strip();
     if (!more.isEmpty()) {
       java.addAll(List.of(more.split("\\s+", -1)));
     }
-    List<String> main = List.of("-cp", System.getProperty("java.class.path"), mainClass);
+    List<String> main = List.of("-cp", classPath, mainClass);
     List<String> quick = new ArrayList<>(java);
     quick.add("-XX:TieredStopAtLevel=1");
     java.addAll(main);

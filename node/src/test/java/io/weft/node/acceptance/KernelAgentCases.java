@@ -7,6 +7,7 @@ import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.TableCounters;
 import java.net.DatagramPacket;
@@ -116,22 +117,32 @@ final class KernelAgentCases {
   @Test
   @Order(3)
   void anAgentThatIsKilledAndStartedAgainLosesNoPingAndGetsNewKeys() throws Exception {
-    restartUnderPings(2);
+    try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
+        PingFlood pings = new PingFlood(endpoint::call, second.address())) {
+      pings.awaitAnswers();
+      restart(2);
+      pings.assertNoneLost();
+    }
   }
 
+  /** Unlike a flood these count as lost what the endpoint could not even send. */
   private static void restartUnderPings(int host) throws Exception {
-    int other = 3 - host;
-    long old = tunnel(other).spiOut();
     try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
         PingLoop pings = new PingLoop(endpoint, second.address())) {
-      lab.lab().kill(host);
-      lab.lab().start(host);
-      untilUp(host, "kernel");
-      AcceptanceLab.until("its peer sends under a new key", () -> tunnel(other).spiOut() != old);
-      untilUp(other, "kernel");
+      restart(host);
       PingLoop.Tally tally = pings.end();
       assertThat(tally.lost()).as(tally.toString()).isZero();
     }
+  }
+
+  private static void restart(int host) throws Exception {
+    int other = 3 - host;
+    long old = tunnel(other).spiOut();
+    lab.lab().kill(host);
+    lab.lab().start(host);
+    untilUp(host, "kernel");
+    AcceptanceLab.until("its peer sends under a new key", () -> tunnel(other).spiOut() != old);
+    untilUp(other, "kernel");
   }
 
   /** Without conntrack, which not every kernel of these tests has; so links pass as they are. */

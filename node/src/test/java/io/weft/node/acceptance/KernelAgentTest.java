@@ -31,6 +31,7 @@ final class KernelAgentTest {
         "this kernel has no ESP, and agents in QEMU take many minutes: WEFT_REQUIRE="
             + WORD
             + " runs them");
+    var _ = PackedProgram.get(); // here, where nothing is emulated
     EspKernel.run(here, MINUTES, KernelAgentCases.class);
   }
 

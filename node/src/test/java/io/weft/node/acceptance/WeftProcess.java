@@ -1,6 +1,5 @@
 package io.weft.node.acceptance;
 
-import io.weft.node.cli.WeftMain;
 import io.weft.node.lab.AgentProgram;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs {@code weft} as a process of its own, as a user's shell would. */
 final class WeftProcess {
   /** The program of this very class path. */
-  static final AgentProgram PROGRAM = AgentProgram.ofThisProcess(WeftMain.class.getName());
+  static final AgentProgram PROGRAM = PackedProgram.get();
 
   private static final int TIMEOUT_SECONDS = 60;
   private static final int STILL_RUNNING = -1;

@@ -6,6 +6,7 @@ import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class KernelGuardTest {
       TwoHosts.Host host = start(hosts);
       host.plane().close();
       sh(host.namespace, "ip xfrm policy flush");
-      try (PingFlood pings = PingFlood.paced(host, hosts.one)) {
+      try (PingFlood pings = Floods.paced(host, hosts.one)) {
         pings.awaitRequests();
         assertThat(KernelHosts.inClear(wire)).isEmpty();
         assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
@@ -70,7 +71,7 @@ class KernelGuardTest {
         RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
       TwoHosts.Host host = start(hosts);
       sh(host.namespace, "for way in in out; do ip xfrm policy add dst 10.0.0.0/8 dir $way; done");
-      try (PingFlood pings = PingFlood.paced(host, hosts.one)) {
+      try (PingFlood pings = Floods.paced(host, hosts.one)) {
         pings.awaitRequests();
       }
       assertThat(KernelHosts.inClear(wire)).isEmpty();

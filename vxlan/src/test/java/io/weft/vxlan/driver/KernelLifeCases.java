@@ -6,6 +6,7 @@ import static io.weft.vxlan.driver.KernelHosts.state;
 import static io.weft.vxlan.driver.KernelHosts.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
@@ -33,7 +34,7 @@ class KernelLifeCases {
     try (TwoHosts hosts = new TwoHosts(false)) {
       int mtu = up(hosts, peer, DriverChoice.KERNEL, how);
       echoes(hosts, mtu);
-      try (PingFlood pings = PingFlood.full(hosts)) {
+      try (PingFlood pings = Floods.full(hosts)) {
         pings.awaitAnswers();
         // New inbound first, then the sender switches, then the old one goes.
         for (int old = 1; old <= 3; old++) {
@@ -56,7 +57,7 @@ class KernelLifeCases {
     try (TwoHosts hosts = new TwoHosts(false)) {
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, ESP);
       echoes(hosts, mtu);
-      try (PingFlood pings = PingFlood.full(hosts)) {
+      try (PingFlood pings = Floods.full(hosts)) {
         pings.awaitAnswers();
         hosts.one.plane().close();
         Restarts.takeOver(hosts, DriverChoice.KERNEL, mtu, ESP);
@@ -84,8 +85,8 @@ class KernelLifeCases {
       KernelHosts.copyOntoTheCable(hosts);
       int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP_IN_UDP);
       echoes(hosts, mtu);
-      try (PingFlood out = PingFlood.paced(hosts.one, hosts.two);
-          PingFlood in = PingFlood.paced(hosts.two, hosts.one)) {
+      try (PingFlood out = Floods.paced(hosts.one, hosts.two);
+          PingFlood in = Floods.paced(hosts.two, hosts.one)) {
         out.awaitAnswers();
         int generation = 1;
         for (DriverChoice next : List.of(DriverChoice.USER, DriverChoice.KERNEL)) {

@@ -5,6 +5,7 @@ import static io.weft.vxlan.driver.KernelHosts.echoes;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
@@ -153,7 +154,7 @@ class KernelPeerCases {
       hosts.two.attach(mtu);
       apply(hosts.two, hosts.desired(hosts.two, mtu));
       // It sends first: an answer would leave by the forwarded port.
-      try (PingFlood first = PingFlood.paced(hosts.two, hosts.one)) {
+      try (PingFlood first = Floods.paced(hosts.two, hosts.one)) {
         first.awaitRequests();
       }
       hosts.one.attach(mtu);

@@ -5,6 +5,7 @@ import static io.weft.vxlan.driver.DriverChoice.KERNEL;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.xfrm.LinuxXfrm;
@@ -29,7 +30,7 @@ class KernelProcessorCases {
         return;
       }
       KernelHosts.echoes(hosts, mtu);
-      try (PingFlood pings = PingFlood.full(hosts)) {
+      try (PingFlood pings = Floods.full(hosts)) {
         pings.awaitAnswers();
         for (int next = 2; next <= 5; next++) {
           apply(hosts, hosts.two, mtu, next, next - 1);

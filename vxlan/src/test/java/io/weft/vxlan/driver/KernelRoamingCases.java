@@ -7,6 +7,7 @@ import static io.weft.vxlan.driver.UserDriverTest.content;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.nftables.TableCounters;
@@ -61,7 +62,7 @@ class KernelRoamingCases {
       assertThat(sh(hosts.two.namespace, "nft list table inet " + TABLE))
           .contains("dport set 40012");
 
-      try (PingFlood pings = PingFlood.paced(hosts.one, hosts.two)) {
+      try (PingFlood pings = Floods.paced(hosts.one, hosts.two)) {
         pings.awaitAnswers();
         apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(1, 2), 1));
         apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(1, 2), 2));

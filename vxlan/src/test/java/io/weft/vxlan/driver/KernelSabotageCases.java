@@ -5,6 +5,7 @@ import static io.weft.vxlan.driver.KernelHosts.up;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.Encapsulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,8 +57,8 @@ class KernelSabotageCases {
           "here=%s there=%s; "
               .formatted(host.vtep().getHostAddress(), hosts.two.vtep().getHostAddress());
       int keys = 1;
-      try (PingFlood out = PingFlood.paced(host, hosts.two);
-          PingFlood in = PingFlood.paced(hosts.two, host)) {
+      try (PingFlood out = Floods.paced(host, hosts.two);
+          PingFlood in = Floods.paced(hosts.two, host)) {
         out.awaitAnswers();
         for (String sabotage : round.sabotages()) {
           if (round.stopped()) {
@@ -95,7 +96,7 @@ class KernelSabotageCases {
           echo 0 >/proc/sys/net/ipv4/icmp_ratemask
           nft 'table ip others { chain in { type filter hook input priority 0; udp dport 7943 reject; }; }'
           """);
-      try (PingFlood in = PingFlood.paced(hosts.two, hosts.one)) {
+      try (PingFlood in = Floods.paced(hosts.two, hosts.one)) {
         in.awaitRequests();
         assertThat(KernelHosts.inClear(wire)).isEmpty();
         assertThat(hosts.one.plane().drops().getOrDefault(GuardTable.CLEAR_QUOTED, 0L))

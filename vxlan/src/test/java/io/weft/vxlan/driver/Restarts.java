@@ -4,6 +4,7 @@ import static io.weft.vxlan.driver.KernelHosts.apply;
 import static io.weft.vxlan.driver.KernelHosts.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
@@ -26,7 +27,7 @@ final class Restarts {
     try {
       assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
       assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).isTrue();
-      try (PingFlood pings = PingFlood.full(hosts)) {
+      try (PingFlood pings = Floods.full(hosts)) {
         pings.awaitAnswers();
         process.destroyForcibly().waitFor();
         pings.awaitAnswers();
