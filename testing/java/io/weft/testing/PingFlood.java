@@ -29,14 +29,17 @@ public final class PingFlood implements AutoCloseable {
   private final Endpoint endpoint;
   private final Process ping;
 
-  /** Requests of others in that namespace that had had no answer when this began. */
+  /** Earlier requests of that namespace whose loss does not count. */
   private final long lostBefore;
 
   /** Begins; without options of ping(8) against it, as fast as answers come. */
   public PingFlood(Endpoint from, InetAddress to, String... options) {
+    this(from, to, 0, options);
+  }
+
+  private PingFlood(Endpoint from, InetAddress to, long lostBefore, String... options) {
     endpoint = from;
-    List<String> before = statistics(from);
-    lostBefore = counted(before, "OutEchos") - counted(before, "InEchoReps");
+    this.lostBefore = lostBefore;
     List<String> command = new ArrayList<>(List.of("ping", "-fqn"));
     command.addAll(List.of(options));
     command.add(to.getHostAddress());
@@ -45,6 +48,12 @@ public final class PingFlood implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD);
     ping = endpoint.call(builder::start);
+  }
+
+  /** From an endpoint that has pinged in vain before, as while it waited for its tunnel. */
+  public static PingFlood afterLosses(Endpoint from, InetAddress to) {
+    List<String> before = statistics(from);
+    return new PingFlood(from, to, counted(before, "OutEchos") - counted(before, "InEchoReps"));
   }
 
   /** Waits until some more have been sent. */

@@ -118,11 +118,12 @@ final class KernelAgentCases {
   @Order(3)
   void anAgentThatIsKilledAndStartedAgainLosesNoPingAndGetsNewKeys() throws Exception {
     try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
-        PingFlood pings = new PingFlood(endpoint::call, second.address())) {
+        PingFlood pings = PingFlood.afterLosses(endpoint::call, second.address())) {
       pings.awaitAnswers();
       restart(2);
       pings.assertNoneLost();
     }
+    restartUnderPings(2);
   }
 
   /** Unlike a flood these count as lost what the endpoint could not even send. */
