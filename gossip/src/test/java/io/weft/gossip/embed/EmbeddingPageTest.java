@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -136,7 +137,8 @@ class EmbeddingPageTest {
   }
 
   private static int[] freePorts() {
-    return IntStream.range(FIRST_PORT, FIRST_PORT + 1_000)
+    int first = FIRST_PORT + ThreadLocalRandom.current().nextInt(10_000); // builds side by side
+    return IntStream.range(first, first + 1_000)
         .filter(EmbeddingPageTest::isFree)
         .limit(2)
         .toArray();
