@@ -31,8 +31,9 @@ public final class Mends {
           new OneChangeAtATime(),
           new StandOnlyWithAll());
 
-  /** What makes it fit into Weft: no libraries it hardly uses, our clock and our thread. */
-  public static final List<Mend> FITTINGS = List.of(new InjectRuntime(), new RenameLibraries());
+  /** What makes it fit into Weft: no libraries it hardly uses, our clock, times and thread. */
+  public static final List<Mend> FITTINGS =
+      List.of(new ReadElectionTimeout(), new InjectRuntime(), new RenameLibraries());
 
   private Mends() {}
 

@@ -57,9 +57,14 @@ final class Calls {
     return patience.millis(to);
   }
 
+  /** The most that {@link #timeoutMillis} becomes. */
+  long longestTimeoutMillis() {
+    return patience.mostMillis();
+  }
+
   /** As {@link Patience#led}. */
-  void leaderIsHeard() {
-    patience.led(runtime.monotonicNanos());
+  void leaderIsHeard(MemberId leader) {
+    patience.led(leader, runtime.monotonicNanos());
   }
 
   /** Sends the frame; the future fails when no valid answer of that kind comes in time. */
@@ -88,6 +93,18 @@ final class Calls {
     return answer.thenApply(read);
   }
 
+  /** Waits for the answer to no poll any more; it is still learnt from when it comes. */
+  void giveUpPolls() {
+    for (var entry : new TreeMap<>(open).entrySet()) {
+      Call call = entry.getValue();
+      if (call.expected() == Frame.BodyCase.POLL_REPLY) {
+        call.timer().cancel();
+        expire(entry.getKey());
+        call.answer().completeExceptionally(new TimeoutException("another voter stands first"));
+      }
+    }
+  }
+
   private void expire(long id) {
     Call call = open.remove(id);
     if (call != null && AT_ONCE.contains(call.expected())) {
@@ -103,7 +120,7 @@ final class Calls {
     Call late = overdue.get(frame.getCall());
     if (late != null && Frames.sameMember(late.to(), from)) {
       overdue.remove(frame.getCall());
-      patience.late(from, late.askedNanos(), runtime.monotonicNanos());
+      patience.answered(from, late.askedNanos(), runtime.monotonicNanos());
     }
     Call call = open.get(frame.getCall());
     if (call == null || !Frames.sameMember(call.to(), from)) {
@@ -115,7 +132,9 @@ final class Calls {
     }
     open.remove(frame.getCall());
     call.timer().cancel();
-    patience.timely(from, call.askedNanos(), runtime.monotonicNanos());
+    if (AT_ONCE.contains(call.expected())) {
+      patience.answered(from, call.askedNanos(), runtime.monotonicNanos());
+    }
     if (failure) {
       call.answer().completeExceptionally(new ConnectException(from + " cannot answer now"));
     } else {

@@ -3,11 +3,15 @@ package io.weft.overlay.registry.atomix;
 import io.atomix.cluster.MemberId;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long each peer's answer is waited for (decision 0052). Raft makes no progress unless answers
- * take much less than an election timeout (Raft paper, section 5.6): where they keep coming too
- * late, it is the timeout that is wrong. No safety rests on it.
+ * take much less than an election timeout (Raft paper, section 5.6): where they come too late, it
+ * is the timeout that is wrong. No safety rests on it.
+ *
+ * <p>A peer's last answer counts at once and only until the next; what keeps coming late counts for
+ * longer.
  */
 final class Patience {
   /** Fewer are a stall or a cut, after which all is as quick as before. */
@@ -16,19 +20,30 @@ final class Patience {
   /** So many timely answers make up for a late one: a starved host gives some of both. */
   private static final int TIMELY_FOR_A_LATE = 8;
 
-  /** A leader that is gone must still be replaced while clients wait. */
-  private static final int MOST_TIMES = 8;
+  /** With slower answers no request is done within its 15 s. */
+  private static final int MOST_TIMES = 16;
 
-  /** Ten seconds of heartbeats, by default. */
-  private static final int PROMPT_IN_A_ROW = 40;
+  /** So many heartbeats in a row show that a stall is over. */
+  private static final int PROMPT_AFTER_A_STALL = 3;
+
+  /** And so many that nobody is slow any more: ten seconds, by default. */
+  private static final int PROMPT_AFTER_SLOWNESS = 40;
 
   private final class Peer {
-    long millis = leastMillis;
+    /** By what has kept coming late. */
+    long learntMillis = leastMillis;
+
+    /** By its last answer. */
+    long lastMillis = leastMillis;
 
     /** How many timely answers it takes until the late ones are made up for. */
     int owed;
 
     long lastLateNanos;
+
+    long millis() {
+      return Math.max(learntMillis, lastMillis);
+    }
   }
 
   private final long leastMillis;
@@ -37,11 +52,13 @@ final class Patience {
   /** Only those that were late; by id. */
   private final TreeMap<String, Peer> peers = new TreeMap<>();
 
+  private @Nullable MemberId leader;
   private long ledNanos;
+  private boolean ledLate;
   private int promptInARow;
 
   /**
-   * The same for all at first.
+   * The least at first.
    *
    * @param longest hears, in milliseconds, how long the slowest peer is waited for now
    */
@@ -52,52 +69,86 @@ final class Patience {
 
   long millis(MemberId of) {
     Peer peer = peers.get(of.id());
-    return peer == null ? leastMillis : peer.millis;
+    return peer == null ? leastMillis : peer.millis();
   }
 
-  /** An answer has come in time. */
-  void timely(MemberId from, long askedNanos, long nowNanos) {
-    Peer peer = peers.get(from.id());
-    if (peer == null) {
+  long mostMillis() {
+    return MOST_TIMES * leastMillis;
+  }
+
+  /** An answer has come, also one that was no longer waited for. */
+  void answered(MemberId from, long askedNanos, long nowNanos) {
+    long tookMillis = millisBetween(askedNanos, nowNanos);
+    if (tookMillis < leastMillis && !peers.containsKey(from.id())) {
       return;
     }
-    peer.owed = Math.max(0, peer.owed - 1);
-    if (peer.owed == 0 && 4 * millisBetween(askedNanos, nowNanos) < peer.millis) {
-      peer.millis -= Math.ceilDiv(peer.millis, 8);
-    }
-    if (peer.owed == 0 && peer.millis <= leastMillis) {
+    Peer peer = learn(from, askedNanos, nowNanos);
+    peer.lastMillis = tookMillis < leastMillis ? leastMillis : enoughFor(tookMillis);
+    if (peer.owed == 0 && peer.learntMillis <= leastMillis) {
       peers.remove(from.id());
     }
     tell();
   }
 
-  /** An answer has come that was no longer waited for. */
-  void late(MemberId from, long askedNanos, long nowNanos) {
-    Peer peer = peers.computeIfAbsent(from.id(), _ -> new Peer());
+  private Peer learn(MemberId of, long askedNanos, long nowNanos) {
+    Peer peer = peers.computeIfAbsent(of.id(), _ -> new Peer());
+    long tookMillis = millisBetween(askedNanos, nowNanos);
+    if (tookMillis >= peer.learntMillis) {
+      late(peer, askedNanos, nowNanos);
+    } else {
+      timely(peer, tookMillis);
+    }
+    return peer;
+  }
+
+  private long enoughFor(long tookMillis) {
+    return Math.clamp(2 * tookMillis, leastMillis, mostMillis());
+  }
+
+  private static void timely(Peer peer, long tookMillis) {
+    peer.owed = Math.max(0, peer.owed - 1);
+    if (peer.owed == 0 && 4 * tookMillis < peer.learntMillis) {
+      peer.learntMillis -= Math.ceilDiv(peer.learntMillis, 8);
+    }
+  }
+
+  private void late(Peer peer, long askedNanos, long nowNanos) {
     if (peer.owed > 0 && askedNanos - peer.lastLateNanos < 0) {
       return; // it has waited out the same stall as the last one
     }
     peer.lastLateNanos = nowNanos;
     peer.owed = Math.min(peer.owed + TIMELY_FOR_A_LATE, LATE_TIMES * TIMELY_FOR_A_LATE);
     if (peer.owed > (LATE_TIMES - 1) * TIMELY_FOR_A_LATE) {
-      long twice = 2 * millisBetween(askedNanos, nowNanos);
-      peer.millis = Math.clamp(twice, peer.millis, MOST_TIMES * leastMillis);
-      tell();
+      peer.learntMillis = enoughFor(millisBetween(askedNanos, nowNanos));
     }
   }
 
   /**
    * The leader is heard. A follower asks nothing, and so learns from no answer; but the next
-   * heartbeat is sent only once the last is answered, so that prompt ones show a quick way.
+   * heartbeat is sent only once the last is answered, so that the time between two shows the way.
    */
-  void led(long nowNanos) {
+  void led(MemberId by, long nowNanos) {
+    // The leader's own pause between two is half the least, and no lateness.
+    long dueNanos = Math.min(ledNanos + leastMillis * 1_000_000 / 2, nowNanos);
+    boolean same = leader != null && Frames.sameMember(leader, by);
+    boolean late = same && millisBetween(dueNanos, nowNanos) >= leastMillis;
+    if (late && !ledLate) {
+      // One alone may be the end of a cut, and the last word of a leader that leaves.
+      var _ = learn(by, dueNanos, nowNanos);
+    } else if (same) {
+      answered(by, dueNanos, nowNanos);
+    }
+    ledLate = late;
     boolean prompt = millisBetween(ledNanos, nowNanos) < leastMillis;
+    leader = by;
     ledNanos = nowNanos;
     promptInARow = prompt && !peers.isEmpty() ? promptInARow + 1 : 0;
-    if (promptInARow >= PROMPT_IN_A_ROW) {
+    if (promptInARow >= PROMPT_AFTER_SLOWNESS) {
       peers.clear();
-      tell();
+    } else if (promptInARow >= PROMPT_AFTER_A_STALL) {
+      peers.values().forEach(peer -> peer.lastMillis = leastMillis);
     }
+    tell();
   }
 
   /** Its link is down: nobody waits longer for its sake. */
@@ -107,8 +158,7 @@ final class Patience {
   }
 
   private void tell() {
-    longest.accept(
-        peers.values().stream().mapToLong(peer -> peer.millis).max().orElse(leastMillis));
+    longest.accept(peers.values().stream().mapToLong(Peer::millis).max().orElse(leastMillis));
   }
 
   private static long millisBetween(long fromNanos, long untilNanos) {

@@ -46,13 +46,14 @@ final class Peers extends ServerOnlyProtocol {
     this.term = term;
   }
 
+  /** Polls are repeated by a timer of their own, and the first may be the one that is answered. */
   @Override
   public CompletableFuture<PollResponse> poll(MemberId to, PollRequest request) {
     return calls.call(
         to,
         Frame.newBuilder().setPoll(Frames.write(request)),
         Frame.BodyCase.POLL_REPLY,
-        calls.timeoutMillis(to),
+        calls.longestTimeoutMillis(),
         frame -> Frames.readPoll(heed(frame.getPollReply())));
   }
 

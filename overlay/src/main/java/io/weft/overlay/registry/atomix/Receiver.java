@@ -104,7 +104,7 @@ final class Receiver {
 
   /**
    * Atomix waits ever longer for a member that gave no answer, up to a minute. There is news of it
-   * now: its link is up, or it asks to be a member, or to be one no more.
+   * now: its link is up, its answer comes late, or it asks to be a member, or to be one no more.
    */
   void heardOf(MemberId member) {
     RaftMemberContext state = raft.getCluster().getMemberState(member);
@@ -123,7 +123,12 @@ final class Receiver {
             frame,
             WeftHooks.isJoining(raft) ? r -> WeftHooks.pollWhileJoining(raft, r) : server.onPoll,
             request,
-            (out, r) -> out.setPollReply(Frames.write(r, runtime.agreedMillis())));
+            (out, r) -> {
+              if (r.accepted()) {
+                giveWayTo(from);
+              }
+              out.setPollReply(Frames.write(r, runtime.agreedMillis()));
+            });
       }
       case VOTE -> {
         var request = Frames.read(frame.getVote());
@@ -138,7 +143,7 @@ final class Receiver {
       case APPEND -> {
         var request = WeftHooks.beyondCommitted(raft, Frames.read(frame.getAppend()));
         check(from, request.leader(), request.term());
-        calls.leaderIsHeard();
+        calls.leaderIsHeard(from);
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
         // 0: a voter that does not say it yet.
         if (leaderMillis > 0 && request.term() >= raft.getTerm()) {
@@ -196,10 +201,21 @@ final class Receiver {
           SUBMIT_REPLY,
           FAILURE -> {
         if (!calls.answered(from, frame)) {
+          heardOf(from);
           throw new IllegalArgumentException("an answer that nobody waits for");
         }
       }
       case BODY_NOT_SET -> throw new IllegalArgumentException("an empty frame");
+    }
+  }
+
+  /**
+   * Where answers take longer than followers' timers differ, all would stand at once and split the
+   * vote. Of those whose polls cross, the first by its id stands.
+   */
+  private void giveWayTo(MemberId poller) {
+    if (poller.id().compareTo(raft.getCluster().getMember().memberId().id()) < 0) {
+      calls.giveUpPolls();
     }
   }
 

@@ -42,6 +42,7 @@ final class Voter {
   private final Calls calls;
   private final Peers peers;
   private final RaftContext raft;
+  private final ElectionTimeout electionTimeout;
   private final Proposer proposer;
   private final Submissions submissions;
   private final Receiver receiver;
@@ -82,7 +83,7 @@ final class Voter {
             type,
             EngineContext::new,
             false);
-    raft.setElectionTimeout(Duration.ofMillis(config.electionTimeoutMillis()));
+    electionTimeout = new ElectionTimeout(raft, runtime, config);
     raft.setHeartbeatInterval(Duration.ofMillis(config.heartbeatMillis()));
     configurations = new Configurations(raft, self);
     report = new StatusReport(raft, config.self(), configurations, reachability);
@@ -97,10 +98,8 @@ final class Voter {
     tick();
   }
 
-  /** Elections leave twice the time for an answer; {@link EngineConfig} has the same ratio. */
   private void waitFor(long answerMillis) {
-    long more = answerMillis - config.requestTimeoutMillis();
-    raft.setElectionTimeout(Duration.ofMillis(config.electionTimeoutMillis() + 2 * more));
+    electionTimeout.follow(answerMillis);
   }
 
   /** A leader or candidate of an older term is none any more (Raft paper, figure 2). */

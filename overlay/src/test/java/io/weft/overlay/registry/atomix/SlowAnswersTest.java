@@ -52,6 +52,80 @@ class SlowAnswersTest {
     assertThat(asked).filteredOn(one -> one.state() == Future.State.SUCCESS).hasSizeGreaterThan(70);
   }
 
+  /**
+   * Found by the matrix, in a starved machine that took seconds for each answer: they were waited
+   * for only after three in a row, and never for more than four seconds.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 2500", "2, 2500", "3, 2500", "1, 3500", "2, 3500"})
+  void votersThatTurnVerySlowCommitAgainWithinTheChaosSuitesMinute(long seed, int eachWayMillis) {
+    VirtualCluster starved = new VirtualCluster(seed).grown(5);
+    starved.delay(eachWayMillis);
+    starved.world.run(10_000); // what was under way has ended
+    Node asker = starved.get(3);
+    int before = asker.committed.size();
+
+    for (int second = 10; second < 60 && asker.committed.size() == before; second++) {
+      var _ = asker.engine.submit(new byte[] {'a'});
+      starved.world.run(1_000);
+    }
+
+    assertThat(asker.committed).hasSizeGreaterThan(before);
+    starved.close();
+  }
+
+  /** Its followers have learnt from its heartbeats, and would wait for many seconds. */
+  @Test
+  void aSlowLeaderWhoseLinksEndIsReplacedAtOnce() {
+    Node leader = cluster.grown(3).leader();
+    long term = leader.engine.status().term();
+    for (int eachWayMillis = 200; eachWayMillis <= 1_500; eachWayMillis += 100) {
+      cluster.delay(eachWayMillis);
+      cluster.world.run(20_000);
+    }
+    assertThat(leader.engine.status().term()).as("nobody has given it up").isEqualTo(term);
+
+    cluster.kill(cluster.numberOf(leader));
+    cluster.world.run(1_600); // its last words arrive
+    cluster.delay(0);
+    cluster.nodes.values().forEach(node -> node.engine.peerDown(leader.id));
+
+    assertThat(
+            cluster.world.runUntil(
+                () -> VirtualCluster.leaderNow(cluster.nodes.values()) != null, 5_000))
+        .isTrue();
+  }
+
+  /** All polls of the cut are answered at its end, late: all stand at once, and split the vote. */
+  @ParameterizedTest
+  @CsvSource({"3, 4000", "3, 7000", "4, 4000", "4, 7000", "5, 4000", "5, 7000", "5, 12000"})
+  void theLateAnswersAtTheEndOfACutSlowNoElection(int voters, int cutMillis) {
+    for (int seed = 1; seed <= 10; seed++) {
+      VirtualCluster cut = new VirtualCluster(seed).grown(voters);
+      cut.nodes.keySet().forEach(number -> cut.stall(number, cutMillis));
+      cut.world.run(cutMillis + 100);
+
+      assertThat(
+              cut.world.runUntil(() -> VirtualCluster.leaderNow(cut.nodes.values()) != null, 5_000))
+          .as("a leader with seed %d", seed)
+          .isTrue();
+      cut.close();
+    }
+  }
+
+  @Test
+  void aLeaderThatWasElectedInSlowTimesStepsDownAsSoonAsEver() {
+    cluster.grown(3).delay(2_000);
+    cluster.world.run(90_000);
+    cluster.delay(0);
+    cluster.world.run(60_000);
+    Node leader = cluster.leader();
+
+    cluster.isolate(cluster.numberOf(leader));
+
+    assertThat(cluster.world.runUntil(() -> !leader.leads(), 4_000)).isTrue();
+  }
+
   @Test
   void onceTheyAreQuickAgainALeaderIsReplacedAsSoonAsEver() {
     cluster.grown(3).delay(1_100);

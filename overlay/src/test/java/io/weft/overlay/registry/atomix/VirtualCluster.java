@@ -89,13 +89,21 @@ final class VirtualCluster {
 
   /** What follows a message that is held up waits behind it, as on a link. */
   private long heldUp(String path) {
-    if (heldUpPercent == 0) {
-      return 0;
-    }
     long now = world.nowMillis();
+    if (heldUpPercent == 0) {
+      return Math.max(0, heldUntilMillis.getOrDefault(path, now) - now);
+    }
     long own =
         world.random().nextInt(100) < heldUpPercent ? world.random().nextLong(heldUpMillis) : 0;
     return heldUntilMillis.merge(path, now + own, Math::max) - now;
+  }
+
+  /** A cut that the links outlast: what is sent to or by this node meanwhile comes at its end. */
+  void stall(int number, long millis) {
+    for (int other : nodes.keySet()) {
+      heldUntilMillis.put(number + ">" + other, world.nowMillis() + millis);
+      heldUntilMillis.put(other + ">" + number, world.nowMillis() + millis);
+    }
   }
 
   /** Cuts all links between these and the rest, both ways. */

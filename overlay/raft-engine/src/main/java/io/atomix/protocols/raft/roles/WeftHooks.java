@@ -21,6 +21,7 @@ import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.system.Configuration;
 import io.atomix.storage.journal.Indexed;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,19 @@ public final class WeftHooks {
   public static void heartbeat(RaftContext raft) {
     if (raft.getRaftRole() instanceof LeaderRole leader) {
       var _ = appenderOf(leader).appendEntries();
+    }
+  }
+
+  /** A follower's time to hear of a leader begins anew, by the election timeout as it is now. */
+  public static void awaitLeaderAnew(RaftContext raft) {
+    if (raft.getRaftRole() instanceof FollowerRole follower) {
+      try {
+        Method reset = FollowerRole.class.getDeclaredMethod("resetHeartbeatTimeout");
+        reset.setAccessible(true);
+        reset.invoke(follower);
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("this is not the Atomix that Weft is built for", e);
+      }
     }
   }
 
