@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class AppLayer {
   /** Raised when this class writes other content from the same inputs. */
-  static final String FORM = "app-3";
+  static final String FORM = "app-4";
 
   /** Where busybox stands: before the base's own tools, so that all bases have the same. */
   static final String TOOLS_DIRECTORY = "/usr/local/bin";
@@ -107,13 +107,10 @@ final class AppLayer {
     return """
       FROM %1$s
       COPY %2$s/ /
-      RUN weft version >/dev/null && { \\
-        java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \\
-          -XX:ArchiveClassesAtExit=%3$s/../weft.jsa -cp "$(echo %3$s/*.jar | tr ' ' :)" \\
-          io.weft.node.agent.StartupTraining >/dev/null 2>&1 || true; }
+      RUN weft version >/dev/null && { weft prepare >/dev/null 2>&1 || true; }
       ENTRYPOINT []
       CMD ["weft", "agent"]
       """
-        .formatted(base, ROOT, ImageContent.LIB);
+        .formatted(base, ROOT);
   }
 }

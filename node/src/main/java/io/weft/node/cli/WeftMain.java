@@ -23,6 +23,8 @@ import picocli.CommandLine.Command;
       "Of the launcher, in a checkout:",
       "  ./weft test        Build and run all tests.",
       "  ./weft install     Install what was built; ./weft uninstall removes it.",
+      "Also where it is installed:",
+      "  weft prepare       Make quick starts work again after a change of the JDK.",
       "",
       "Example:",
       "  weft demo"

@@ -3,6 +3,7 @@ package io.weft.node.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.agent.StartupTraining;
+import io.weft.node.agent.UnsignedJars;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.lab.AgentProgram;
 import java.io.File;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +45,7 @@ final class PackedProgram {
             .toList();
     List<String> jars = new ArrayList<>();
     for (Path entry : entries) {
-      jars.add((Files.isDirectory(entry) ? FOLDER.resolve(jars.size() + ".jar") : entry) + "");
+      jars.add((isCopied(entry) ? FOLDER.resolve(jars.size() + ".jar") : entry) + "");
     }
     String classPath = String.join(File.pathSeparator, jars);
     try {
@@ -62,6 +64,23 @@ final class PackedProgram {
         List.of("-XX:SharedArchiveFile=" + ARCHIVE), classPath, WeftMain.class.getName());
   }
 
+  /** Weft's own jars too: training writes beside them. */
+  private static boolean isCopied(Path entry) {
+    return Files.isDirectory(entry) || isOurs(entry) || losesItsSignature(entry);
+  }
+
+  private static boolean isOurs(Path jar) {
+    return jar.getFileName().toString().startsWith("weft-");
+  }
+
+  private static boolean losesItsSignature(Path jar) {
+    try {
+      return UnsignedJars.isToBeCopied(jar);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** A folder counts too: it is changed when a file is taken out of it. */
   private static String stamp(List<Path> entries) throws IOException {
     StringBuilder stamp = new StringBuilder(Runtime.version() + "\n");
@@ -74,12 +93,16 @@ final class PackedProgram {
     return stamp.toString();
   }
 
-  private static void pack(List<Path> entries, List<String> jars) {
+  private static void pack(List<Path> entries, List<String> jars) throws IOException {
     ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
     for (int i = 0; i < entries.size(); i++) {
       if (Files.isDirectory(entries.get(i))) {
         String[] line = {"-c0f", jars.get(i), "-C", entries.get(i).toString(), "."};
         assertThat(jar.run(System.out, System.err, line)).as("jar %s", List.of(line)).isZero();
+      } else if (isOurs(entries.get(i))) {
+        Files.copy(entries.get(i), Path.of(jars.get(i)), StandardCopyOption.REPLACE_EXISTING);
+      } else if (losesItsSignature(entries.get(i))) {
+        UnsignedJars.copy(entries.get(i), Path.of(jars.get(i)));
       }
     }
   }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +88,34 @@ final class LauncherTest {
     assertThat(weft(jdk, "agent").lines())
         .doesNotContain("-XX:TieredStopAtLevel=1")
         .contains("-Xmx1g", "--enable-native-access=ALL-UNNAMED");
+  }
+
+  @Test
+  void aCopyWithoutSignatureStandsInUnlessItsJarIsNewerOrTheJdkWantsSignatures() throws Exception {
+    addJars("a.jar");
+    Path jar = home.toRealPath().resolve("lib/a.jar");
+    Path copy = Files.createDirectory(home.toRealPath().resolve("unsigned")).resolve("a.jar");
+    Files.setLastModifiedTime(Files.createFile(copy), FileTime.fromMillis(2_000_000));
+    assertThat(weft(jdk, "members").lines()).contains(jar.toString());
+
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+    assertThat(weft(jdk, "members").lines()).contains(copy.toString());
+
+    Files.writeString(
+        jdk.resolve("release"), "IMPLEMENTOR=\"Oracle Corporation\"\n", StandardOpenOption.APPEND);
+    assertThat(weft(jdk, "members").lines()).contains(jar.toString());
+  }
+
+  @Test
+  void prepareSaysSoWhenNoArchiveComesOfItAndLeavesNoOldOne() throws Exception {
+    addJars("a.jar", "encryptor-old.aot");
+    Files.createFile(home.resolve("weft.jsa"));
+
+    Outcome outcome = weft(jdk, "prepare");
+
+    assertThat(outcome.code()).isEqualTo(5);
+    assertThat(outcome.lines()).singleElement().asString().contains("has made no archive");
+    assertThat(home.resolve("lib").toFile().list()).containsExactly("a.jar");
   }
 
   @Test

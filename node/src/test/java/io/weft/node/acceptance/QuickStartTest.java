@@ -1,0 +1,73 @@
+package io.weft.node.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.weft.node.lab.AgentProgram;
+import io.weft.node.lab.Families;
+import io.weft.node.lab.Lab;
+import io.weft.node.lab.LabOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What makes a start cheap is used (decision 0058). A JVM that cannot use it says nothing, and on a
+ * starved host the start then misses its bounds.
+ */
+@Tag("netns")
+final class QuickStartTest {
+  private final String name = "quick-" + ProcessHandle.current().pid();
+  private final Path loaded;
+  private final Lab lab;
+
+  QuickStartTest(@TempDir Path folder) {
+    AcceptanceLab.requireNamespaces();
+    loaded = folder.resolve("loaded");
+    List<String> agent = new ArrayList<>(WeftProcess.PROGRAM.agentPrefix());
+    agent.add(agent.indexOf("-cp"), "-Xlog:class+load:file=" + loaded + ":none");
+    lab = new Lab(name, new AgentProgram(agent, WeftProcess.PROGRAM.shortPrefix()));
+  }
+
+  @AfterEach
+  void down() throws IOException {
+    lab.down();
+  }
+
+  private ProcessHandle agent() throws IOException {
+    lab.up(
+        new LabOptions(name, 1, "user", AcceptanceLab.MTU, false, false, null, Families.DUAL),
+        (step, detail) -> {},
+        false);
+    return ProcessHandle.of(Objects.requireNonNull(lab.status().hosts().getFirst().pid()))
+        .orElseThrow();
+  }
+
+  @Test
+  void anAgentTakesBouncyCastleFromItsArchive() throws IOException {
+    assumeFalse(
+        System.getProperty("java.vendor").startsWith("Oracle"), "this JDK wants signatures");
+    var _ = agent();
+
+    assertThat(Files.readAllLines(loaded))
+        .filteredOn(line -> line.startsWith("org.bouncycastle.jce.provider.BouncyCastleProvider "))
+        .singleElement()
+        .asString()
+        .contains("source: shared objects file");
+  }
+
+  @Test
+  void anEncryptorHasItsCacheMapped() throws IOException {
+    long encryptor = agent().children().findFirst().orElseThrow().pid();
+
+    assertThat(Files.readString(Path.of("/proc/" + encryptor + "/maps")))
+        .containsPattern("/encryptor-.*\\.aot\n");
+  }
+}
