@@ -57,6 +57,11 @@ final class Calls {
     return patience.millis(to);
   }
 
+  /** That of the slowest peer: for what may be passed on to any. */
+  long slowestTimeoutMillis() {
+    return patience.slowestMillis();
+  }
+
   /** The most that {@link #timeoutMillis} becomes. */
   long longestTimeoutMillis() {
     return patience.mostMillis();

@@ -72,6 +72,10 @@ final class Patience {
     return peer == null ? leastMillis : peer.millis();
   }
 
+  long slowestMillis() {
+    return peers.values().stream().mapToLong(Peer::millis).max().orElse(leastMillis);
+  }
+
   long mostMillis() {
     return MOST_TIMES * leastMillis;
   }
@@ -158,7 +162,7 @@ final class Patience {
   }
 
   private void tell() {
-    longest.accept(peers.values().stream().mapToLong(Peer::millis).max().orElse(leastMillis));
+    longest.accept(slowestMillis());
   }
 
   private static long millisBetween(long fromNanos, long untilNanos) {

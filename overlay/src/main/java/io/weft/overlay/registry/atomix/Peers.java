@@ -117,10 +117,11 @@ final class Peers extends ServerOnlyProtocol {
         Frame.newBuilder()
             .setMembership(Frames.write(MembershipCall.Change.JOIN, request.member(), 0, 0)),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        calls.timeoutMillis(to) * 4,
+        calls.slowestTimeoutMillis() * 4,
         frame -> Frames.readMembership(JoinResponse.builder(), frame.getMembershipReply()));
   }
 
+  /** Who wants out asks again by a timer of its own, and hears no leader to learn from. */
   @Override
   public CompletableFuture<LeaveResponse> leave(MemberId to, LeaveRequest request) {
     return calls.call(
@@ -128,7 +129,7 @@ final class Peers extends ServerOnlyProtocol {
         Frame.newBuilder()
             .setMembership(Frames.write(MembershipCall.Change.LEAVE, request.member(), 0, 0)),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        calls.timeoutMillis(to) * 4,
+        calls.longestTimeoutMillis() * 2,
         frame -> Frames.readMembership(LeaveResponse.builder(), frame.getMembershipReply()));
   }
 
@@ -145,7 +146,7 @@ final class Peers extends ServerOnlyProtocol {
                     request.index(),
                     request.term())),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        calls.timeoutMillis(to) * 4,
+        calls.slowestTimeoutMillis() * 4,
         frame -> Frames.readMembership(ReconfigureResponse.builder(), frame.getMembershipReply()));
   }
 

@@ -28,6 +28,7 @@ final class Retreat {
   private final Peers peers;
   private final CompletableFuture<Forgotten> out = new CompletableFuture<>();
   private final long deadlineNanos;
+  private int attempts;
 
   /**
    * One that has not begun.
@@ -58,9 +59,10 @@ final class Retreat {
   }
 
   private void ask(int attempt) {
-    if (out.isDone()) {
+    if (out.isDone() || attempt < attempts) {
       return;
     }
+    attempts++;
     if (runtime.monotonicNanos() > deadlineNanos) {
       out.completeExceptionally(
           new NoQuorumException(
@@ -75,6 +77,9 @@ final class Retreat {
                 new DefaultRaftMember(
                     self, RaftMember.Type.ACTIVE, Instant.ofEpochMilli(runtime.wallMillis())))
             .build();
+    // The next is asked when this one is slow, and whose answer comes first counts.
+    Runnable next = () -> ask(attempt + 1);
+    var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), next);
     var _ =
         peers
             .leave(Members.id(others.get(attempt % others.size())), request)
@@ -83,9 +88,7 @@ final class Retreat {
                   if (error == null && response.status() == RaftResponse.Status.OK) {
                     out.complete(new Forgotten(response.index(), response.term()));
                   } else {
-                    var _ =
-                        runtime.schedule(
-                            Duration.ofMillis(config.heartbeatMillis()), () -> ask(attempt + 1));
+                    var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), next);
                   }
                 });
   }

@@ -2,14 +2,17 @@ package io.weft.overlay.registry.atomix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Found by the soak on a starved machine: all voters answered, late, and nobody was elected. */
 class SlowAnswersTest {
@@ -72,6 +75,23 @@ class SlowAnswersTest {
 
     assertThat(asker.committed).hasSizeGreaterThan(before);
     starved.close();
+  }
+
+  /** Found by the matrix on a starved machine: it gave up each question after two seconds. */
+  @ParameterizedTest
+  @ValueSource(ints = {1_200, 1_500})
+  void aVoterWithADamagedLogIsTakenOutAndInAgainBySlowVoters(int eachWayMillis) throws IOException {
+    cluster.grown(5).delay(eachWayMillis);
+    cluster.kill(3);
+    cluster.disk(3).flip("state", 1, 1);
+    cluster.world.run(90_000);
+    Node back = cluster.add(3);
+
+    var joined = back.engine.join(Stream.of(1, 2, 4, 5).map(Node::idOf).toList());
+    cluster.world.run(60_000);
+
+    assertThat(joined).isCompleted();
+    assertThat(cluster.leader().engine.status().voterIds()).hasSize(5);
   }
 
   /** Its followers have learnt from its heartbeats, and would wait for many seconds. */
