@@ -23,11 +23,11 @@ final class Patience {
   /** With slower answers no request is done within its 15 s. */
   private static final int MOST_TIMES = 16;
 
-  /** So many heartbeats in a row show that a stall is over. */
-  private static final int PROMPT_AFTER_A_STALL = 3;
+  /** Heartbeats that are prompt for so many of the least waits show that a stall is over. */
+  private static final int PROMPT_AFTER_A_STALL = 1;
 
-  /** And so many that nobody is slow any more: ten seconds, by default. */
-  private static final int PROMPT_AFTER_SLOWNESS = 40;
+  /** And for so many, that nobody is slow any more: ten seconds, by default. */
+  private static final int PROMPT_AFTER_SLOWNESS = 20;
 
   private final class Peer {
     /** By what has kept coming late. */
@@ -55,7 +55,7 @@ final class Patience {
   private @Nullable MemberId leader;
   private long ledNanos;
   private boolean ledLate;
-  private int promptInARow;
+  private long promptSinceNanos;
 
   /**
    * The least at first.
@@ -143,13 +143,15 @@ final class Patience {
       answered(by, dueNanos, nowNanos);
     }
     ledLate = late;
-    boolean prompt = millisBetween(ledNanos, nowNanos) < leastMillis;
+    if (!same || peers.isEmpty() || millisBetween(ledNanos, nowNanos) >= leastMillis) {
+      promptSinceNanos = nowNanos;
+    }
     leader = by;
     ledNanos = nowNanos;
-    promptInARow = prompt && !peers.isEmpty() ? promptInARow + 1 : 0;
-    if (promptInARow >= PROMPT_AFTER_SLOWNESS) {
+    long promptMillis = millisBetween(promptSinceNanos, nowNanos);
+    if (promptMillis >= PROMPT_AFTER_SLOWNESS * leastMillis) {
       peers.clear();
-    } else if (promptInARow >= PROMPT_AFTER_A_STALL) {
+    } else if (promptMillis >= PROMPT_AFTER_A_STALL * leastMillis) {
       peers.values().forEach(peer -> peer.lastMillis = leastMillis);
     }
     tell();

@@ -48,6 +48,11 @@ final class Receiver {
   private final BiConsumer<MemberId, Frame> send;
   private long refused;
 
+  /** When this voter first gave way, since it last heard a leader; no term when it has not. */
+  private long gaveWayInTerm = -1;
+
+  private long gaveWayNanos;
+
   Receiver(
       RaftContext raft,
       Configurations configurations,
@@ -144,6 +149,7 @@ final class Receiver {
         var request = WeftHooks.beyondCommitted(raft, Frames.read(frame.getAppend()));
         check(from, request.leader(), request.term());
         calls.leaderIsHeard(from);
+        gaveWayInTerm = -1;
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
         // 0: a voter that does not say it yet.
         if (leaderMillis > 0 && request.term() >= raft.getTerm()) {
@@ -211,10 +217,19 @@ final class Receiver {
 
   /**
    * Where answers take longer than followers' timers differ, all would stand at once and split the
-   * vote. Of those whose polls cross, the first by its id stands.
+   * vote. Of those whose polls cross, the first by its id stands; for a time, as it may be one that
+   * cannot win.
    */
   private void giveWayTo(MemberId poller) {
-    if (poller.id().compareTo(raft.getCluster().getMember().memberId().id()) < 0) {
+    if (poller.id().compareTo(raft.getCluster().getMember().memberId().id()) >= 0) {
+      return;
+    }
+    long nowNanos = runtime.monotonicNanos();
+    if (gaveWayInTerm != raft.getTerm()) {
+      gaveWayInTerm = raft.getTerm();
+      gaveWayNanos = nowNanos;
+    }
+    if ((nowNanos - gaveWayNanos) / 1_000_000 < 2 * calls.longestTimeoutMillis()) {
       calls.giveUpPolls();
     }
   }

@@ -61,6 +61,9 @@ final class Removals {
       long deadlineNanos,
       List<NodeId> others,
       int attempt) {
+    if (removed.isDone()) {
+      return; // by the late answer to an earlier try; who is out may be joining again by now
+    }
     if (stopped || runtime.monotonicNanos() > deadlineNanos) {
       removed.completeExceptionally(
           new NoQuorumException(

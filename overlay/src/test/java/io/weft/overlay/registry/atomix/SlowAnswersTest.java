@@ -94,6 +94,47 @@ class SlowAnswersTest {
     assertThat(cluster.leader().engine.status().voterIds()).hasSize(5);
   }
 
+  /** The first reaches only the second, whose polls alone can bring a majority, and slowly. */
+  @Test
+  void nobodyGivesWayForEverToOneThatCannotWin() {
+    cluster.grown(5).converge();
+    cluster.kill(1);
+    cluster.world.run(10_000);
+    cluster.restart(1);
+    cluster.converge();
+    assertThat(cluster.get(1).leads()).isFalse();
+    cluster.submit(cluster.leader(), "all logs are equal");
+    cluster.converge();
+    cluster.kill(cluster.numberOf(cluster.leader()));
+    List<Integer> left = List.copyOf(cluster.nodes.keySet());
+    cluster.cut(1, left.get(2));
+    cluster.cut(1, left.get(3));
+    cluster.cut(left.get(2), left.get(3));
+    cluster.spare(1);
+    cluster.delay(3_800);
+
+    assertThat(cluster.world.runUntil(cluster.get(left.get(1))::leads, 90_000)).isTrue();
+  }
+
+  @Test
+  void aRemovalThatWasAnsweredLateIsNotAskedForAgain() {
+    Node leader = cluster.grown(5).leader();
+    List<Node> others = cluster.nodes.values().stream().filter(node -> node != leader).toList();
+    int gone = cluster.numberOf(others.getFirst());
+    for (int eachWayMillis = 200; eachWayMillis <= 1_200; eachWayMillis += 100) {
+      cluster.delay(eachWayMillis);
+      cluster.world.run(20_000);
+    }
+    cluster.kill(gone);
+    cluster.await(others.getLast().engine.remove(Node.idOf(gone)));
+    cluster.world.run(5_000); // what was asked before has arrived
+    int before = cluster.wishesToLeave;
+
+    cluster.world.run(20_000);
+
+    assertThat(cluster.wishesToLeave).isPositive().isEqualTo(before);
+  }
+
   /** Its followers have learnt from its heartbeats, and would wait for many seconds. */
   @Test
   void aSlowLeaderWhoseLinksEndIsReplacedAtOnce() {

@@ -2,6 +2,9 @@ package io.weft.overlay.registry.atomix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.overlay.registry.atomix.proto.Frame;
+import io.weft.overlay.registry.atomix.proto.MembershipCall;
 import io.weft.raft.store.testing.MemoryDisk;
 import io.weft.security.identity.NodeId;
 import java.nio.charset.StandardCharsets;
@@ -21,11 +24,13 @@ final class VirtualCluster {
   private final TreeMap<Integer, MemoryDisk> disks = new TreeMap<>();
   private final Set<String> cuts = new HashSet<>();
   private final TreeMap<String, Integer> deliveriesLeftByPath = new TreeMap<>();
+  private final Set<Integer> quick = new HashSet<>();
   private int lossPercent;
   private long delayMillis;
   private int heldUpPercent;
   private long heldUpMillis;
   private final TreeMap<String, Long> heldUntilMillis = new TreeMap<>();
+  int wishesToLeave;
   private int deliveriesLeft = Integer.MAX_VALUE;
 
   VirtualCluster(long seed) {
@@ -64,13 +69,26 @@ final class VirtualCluster {
     return node;
   }
 
+  private static boolean wishesToLeave(byte[] message) {
+    try {
+      return Frame.parseFrom(message).getMembership().getChange() == MembershipCall.Change.LEAVE;
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private void carry(int from, NodeId to, byte[] message) {
+    wishesToLeave += wishesToLeave(message) ? 1 : 0;
     for (var entry : nodes.entrySet()) {
       if (entry.getValue().id.equals(to)) {
         int number = entry.getKey();
         Node target = entry.getValue();
         boolean lost = world.random().nextInt(100) < lossPercent;
-        long delay = delayMillis + 1 + world.random().nextInt(3) + heldUp(from + ">" + number);
+        long delay =
+            (quick.contains(from) || quick.contains(number) ? 0 : delayMillis)
+                + 1
+                + world.random().nextInt(3)
+                + heldUp(from + ">" + number);
         if (!lost && !cuts.contains(from + ">" + number)) {
           world.after(
               delay,
@@ -142,6 +160,17 @@ final class VirtualCluster {
   /** Each message takes so much longer. */
   void delay(long millis) {
     delayMillis = millis;
+  }
+
+  /** The delay is not for what this node sends and gets. */
+  void spare(int number) {
+    quick.add(number);
+  }
+
+  /** Cuts the link between these two, both ways. */
+  void cut(int one, int other) {
+    cuts.add(one + ">" + other);
+    cuts.add(other + ">" + one);
   }
 
   /** So many of a hundred messages take up to so much longer. */
