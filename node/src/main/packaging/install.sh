@@ -58,7 +58,7 @@ do_install() {
   make_directory "$prefix/lib/weft"
   touch "$marker" 2>/dev/null || not_there
   rm -rf "$prefix/lib/weft/lib.new" "$prefix/lib/weft/weft.jsa" "$prefix/lib/weft/unsigned"
-  mkdir "$prefix/lib/weft/lib.new" 2>/dev/null && cp "$dist"/lib/*.jar "$prefix/lib/weft/lib.new" || not_there
+  cp -R "$dist/lib" "$prefix/lib/weft/lib.new" 2>/dev/null || not_there
   rm -rf "$prefix/lib/weft/lib"
   mv "$prefix/lib/weft/lib.new" "$prefix/lib/weft/lib" || not_there
   put "$packaging/install.sh" "$prefix/lib/weft/install.sh" 644

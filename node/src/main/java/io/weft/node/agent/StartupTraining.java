@@ -4,7 +4,6 @@ import io.weft.node.api.Json;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.MembersView;
 import io.weft.node.cli.WeftMain;
-import io.weft.vxlan.detached.EncryptorTraining;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,7 +29,6 @@ public final class StartupTraining {
     MemberView member = new MemberView("", "", "", "alive", 1, 1, 1, 0.5, new TreeMap<>(), null);
     Json.answer(Json.bytes(new MembersView(List.of(member))), MembersView.class);
     AgentRehearsal.run();
-    EncryptorTraining.makeCache();
   }
 
   private static void quietly(String... args) throws IOException {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -64,13 +63,8 @@ final class PackedProgram {
         List.of("-XX:SharedArchiveFile=" + ARCHIVE), classPath, WeftMain.class.getName());
   }
 
-  /** Weft's own jars too: training writes beside them. */
   private static boolean isCopied(Path entry) {
-    return Files.isDirectory(entry) || isOurs(entry) || losesItsSignature(entry);
-  }
-
-  private static boolean isOurs(Path jar) {
-    return jar.getFileName().toString().startsWith("weft-");
+    return Files.isDirectory(entry) || losesItsSignature(entry);
   }
 
   private static boolean losesItsSignature(Path jar) {
@@ -99,8 +93,6 @@ final class PackedProgram {
       if (Files.isDirectory(entries.get(i))) {
         String[] line = {"-c0f", jars.get(i), "-C", entries.get(i).toString(), "."};
         assertThat(jar.run(System.out, System.err, line)).as("jar %s", List.of(line)).isZero();
-      } else if (isOurs(entries.get(i))) {
-        Files.copy(entries.get(i), Path.of(jars.get(i)), StandardCopyOption.REPLACE_EXISTING);
       } else if (losesItsSignature(entries.get(i))) {
         UnsignedJars.copy(entries.get(i), Path.of(jars.get(i)));
       }

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,33 +40,23 @@ final class QuickStartTest {
     lab.down();
   }
 
-  private ProcessHandle agent() throws IOException {
+  private void up() throws IOException {
     lab.up(
         new LabOptions(name, 1, "user", AcceptanceLab.MTU, false, false, null, Families.DUAL),
         (step, detail) -> {},
         false);
-    return ProcessHandle.of(Objects.requireNonNull(lab.status().hosts().getFirst().pid()))
-        .orElseThrow();
   }
 
   @Test
   void anAgentTakesBouncyCastleFromItsArchive() throws IOException {
     assumeFalse(
         System.getProperty("java.vendor").startsWith("Oracle"), "this JDK wants signatures");
-    var _ = agent();
+    up();
 
     assertThat(Files.readAllLines(loaded))
         .filteredOn(line -> line.startsWith("org.bouncycastle.jce.provider.BouncyCastleProvider "))
         .singleElement()
         .asString()
         .contains("source: shared objects file");
-  }
-
-  @Test
-  void anEncryptorHasItsCacheMapped() throws IOException {
-    long encryptor = agent().children().findFirst().orElseThrow().pid();
-
-    assertThat(Files.readString(Path.of("/proc/" + encryptor + "/maps")))
-        .containsPattern("/encryptor-.*\\.aot\n");
   }
 }

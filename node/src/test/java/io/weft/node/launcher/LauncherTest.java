@@ -108,14 +108,14 @@ final class LauncherTest {
 
   @Test
   void prepareSaysSoWhenNoArchiveComesOfItAndLeavesNoOldOne() throws Exception {
-    addJars("a.jar", "encryptor-old.aot");
+    addJars("a.jar");
     Files.createFile(home.resolve("weft.jsa"));
 
     Outcome outcome = weft(jdk, "prepare");
 
     assertThat(outcome.code()).isEqualTo(5);
     assertThat(outcome.lines()).singleElement().asString().contains("has made no archive");
-    assertThat(home.resolve("lib").toFile().list()).containsExactly("a.jar");
+    assertThat(home.resolve("weft.jsa")).doesNotExist();
   }
 
   @Test

@@ -70,7 +70,7 @@ public final class DetachedEncryptor implements Encryptor {
     EncryptorProcess atWork = all.getFirst();
     List<String> wanted = EncryptorProcess.commandFor(folder, settings);
     try {
-      if (!atWork.isAsBy(wanted)) {
+      if (!atWork.command().equals(wanted)) {
         if (!folder.isAnsweredAt()) {
           return Optional.empty();
         }

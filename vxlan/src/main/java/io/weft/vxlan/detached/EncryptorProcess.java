@@ -3,15 +3,17 @@ package io.weft.vxlan.detached;
 import io.weft.vxlan.user.EncryptorSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /**
  * An encryptor's process as /proc shows it. No file tells of it, so none can be stale.
@@ -21,8 +23,6 @@ import java.util.stream.Stream;
 public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   /** Its first argument, followed by the installation's place; install.sh knows it too. */
   private static final String MARK = "-Dweft.encryptor=";
-
-  private static final String CACHE = "-XX:AOTCache=";
 
   private static final long START_SECONDS = 120;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -57,15 +57,6 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         .toList();
   }
 
-  /** Whether that command would start the same; a cache only makes it start sooner. */
-  boolean isAsBy(List<String> other) {
-    return withoutCache(command).equals(withoutCache(other));
-  }
-
-  private static List<String> withoutCache(List<String> words) {
-    return words.stream().filter(word -> !word.startsWith(CACHE)).toList();
-  }
-
   /** Whether one of this build and with these settings can take over from it. */
   boolean handsOverTo(EncryptorSettings settings) {
     return command.contains(handover(settings));
@@ -92,18 +83,48 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   /** What starts an encryptor of this build. */
   static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
       throws IOException {
-    EncryptorCode code = EncryptorCode.here();
-    List<String> flags = new ArrayList<>();
-    flags.add(MARK + System.getProperty("weft.home", ""));
-    flags.add("-Dweft.build=" + code.build());
-    flags.add(handover(settings));
-    if (code.canStartFromCache()) {
-      flags.add(CACHE + code.cache());
+    Path code =
+        Path.of(
+            URI.create(
+                EncryptorMain.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toString()));
+    CRC32 build = new CRC32();
+    if (Files.isRegularFile(code)) {
+      build.update(Files.readAllBytes(code));
     }
-    return Stream.concat(
-            code.java(flags, EncryptorMain.class).stream(),
-            EncryptorMain.arguments(folder, settings).stream())
-        .toList();
+    Stream<String> java =
+        Stream.of(
+            System.getProperty("java.home") + "/bin/java",
+            MARK + System.getProperty("weft.home", ""),
+            "-Dweft.build=%08x/%s".formatted(build.getValue(), Runtime.version()),
+            handover(settings),
+            "--enable-native-access=ALL-UNNAMED",
+            "-XX:+UseSerialGC",
+            "-XX:-UsePerfData",
+            "-Xms12m",
+            "-Xmn4m",
+            "-Xmx512m",
+            "-cp",
+            classPath(code),
+            EncryptorMain.class.getName());
+    return Stream.concat(java, EncryptorMain.arguments(folder, settings).stream()).toList();
+  }
+
+  /**
+   * It needs no library; but classes in folders may stand in for ours, as they do in this process.
+   */
+  private static String classPath(Path code) {
+    Stream<Path> folders =
+        Stream.of(System.getProperty("java.class.path").split(":", -1))
+            .filter(entry -> !entry.isEmpty())
+            .map(Path::of)
+            .filter(Files::isDirectory);
+    return Stream.concat(folders, Stream.of(code))
+        .map(entry -> entry.toAbsolutePath().toString())
+        .collect(Collectors.joining(":"));
   }
 
   /** Starts one in the calling thread's network namespace, and waits until it listens. */
