@@ -33,6 +33,9 @@ final class Proposer {
   /** More commands than may wait for a session or a commit. */
   static final int MAX_WAITING = 4096;
 
+  /** More barriers than wait at once where each host repeats its wish to be taken out. */
+  private static final int MAX_BARRIERS = 256;
+
   /**
    * Commands that come while others are being committed wait for that, at most so long, and go
    * together: a message and a sync cost far more than a command in them.
@@ -53,6 +56,7 @@ final class Proposer {
   private long completed;
   private boolean opening;
   private int inFlight;
+  private int barriers;
   private RaftRuntime.Cancellable telling = () -> {};
   private RaftRuntime.@Nullable Cancellable gathering;
 
@@ -86,6 +90,37 @@ final class Proposer {
       open();
     }
     return proposal.answer();
+  }
+
+  /**
+   * Has an entry committed that asks for nothing, as a read does (decision 0034). It keeps no
+   * session alive: every version reads that, and no state machine sees it.
+   *
+   * @return whether it was; then no later leader had committed anything when this was called
+   */
+  CompletableFuture<Boolean> barrier() {
+    var handler = server.onKeepAlive;
+    if (raft.getRole() != RaftServer.Role.LEADER || handler == null || barriers >= MAX_BARRIERS) {
+      return CompletableFuture.completedFuture(false);
+    }
+    barriers++;
+    long term = raft.getTerm();
+    return handler
+        .apply(
+            KeepAliveRequest.builder()
+                .withSessionIds(new long[0])
+                .withCommandSequences(new long[0])
+                .withEventIndexes(new long[0])
+                .build())
+        .handle(
+            (response, error) -> {
+              barriers--;
+              runtime.check(error);
+              // In a later term it may be another leader's entry that was committed in its place.
+              return error == null
+                  && response.status() == RaftResponse.Status.OK
+                  && raft.getTerm() == term;
+            });
   }
 
   /** Gives up what waits, for example because leadership is lost. */

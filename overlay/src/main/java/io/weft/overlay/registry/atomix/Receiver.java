@@ -2,15 +2,12 @@ package io.weft.overlay.registry.atomix;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.atomix.cluster.MemberId;
-import io.atomix.protocols.raft.RaftError;
-import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.RaftMember;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.protocol.ConfigurationResponse;
 import io.atomix.protocols.raft.protocol.JoinRequest;
 import io.atomix.protocols.raft.protocol.LeaveRequest;
-import io.atomix.protocols.raft.protocol.LeaveResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.protocols.raft.protocol.ReconfigureRequest;
 import io.atomix.protocols.raft.roles.WeftHooks;
@@ -44,6 +41,7 @@ final class Receiver {
   private final ServerOnlyProtocol server;
   private final Calls calls;
   private final Proposer proposer;
+  private final Departures departures;
   private final GuardedRuntime runtime;
   private final BiConsumer<MemberId, Frame> send;
   private long refused;
@@ -59,6 +57,7 @@ final class Receiver {
       ServerOnlyProtocol server,
       Calls calls,
       Proposer proposer,
+      Departures departures,
       GuardedRuntime runtime,
       BiConsumer<MemberId, Frame> send) {
     this.raft = raft;
@@ -66,6 +65,7 @@ final class Receiver {
     this.server = server;
     this.calls = calls;
     this.proposer = proposer;
+    this.departures = departures;
     this.runtime = runtime;
     this.send = send;
   }
@@ -269,7 +269,7 @@ final class Receiver {
           answer(
               from,
               frame,
-              this::leave,
+              departures::leave,
               LeaveRequest.builder().withMember(member).build(),
               Receiver::membershipReply);
       case RECONFIGURE ->
@@ -299,35 +299,6 @@ final class Receiver {
     return ours != null && ours.index() == call.getIndex()
         ? ours.term()
         : Bounds.term(call.getTerm());
-  }
-
-  /**
-   * Takes a member out. Atomix fails to build its own answer when the member is out already, which
-   * is what a repeated wish meets; that case is answered here.
-   */
-  CompletableFuture<LeaveResponse> leave(LeaveRequest request) {
-    Configuration configuration = raft.getCluster().getConfiguration();
-    boolean leads = raft.getRole() == RaftServer.Role.LEADER;
-    if (leads
-        && configuration.members().stream()
-            .noneMatch(m -> Frames.sameMember(m.memberId(), request.member().memberId()))) {
-      boolean committed = raft.getCommitIndex() >= configuration.index();
-      LeaveResponse.Builder answer = LeaveResponse.builder();
-      return CompletableFuture.completedFuture(
-          committed
-              ? answer
-                  .withStatus(RaftResponse.Status.OK)
-                  .withIndex(configuration.index())
-                  .withTerm(configuration.term())
-                  .withTime(configuration.time())
-                  .withMembers(configuration.members())
-                  .build()
-              : answer
-                  .withStatus(RaftResponse.Status.ERROR)
-                  .withError(RaftError.Type.PROTOCOL_ERROR)
-                  .build());
-    }
-    return raft.getRaftRole().onLeave(request);
   }
 
   private static void membershipReply(Frame.Builder out, ConfigurationResponse response) {

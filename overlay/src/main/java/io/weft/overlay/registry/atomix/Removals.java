@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class Removals {
   private final EngineConfig config;
   private final GuardedRuntime runtime;
-  private final Receiver receiver;
+  private final Departures departures;
   private final Peers peers;
   private final Supplier<List<NodeId>> unreachable;
   private boolean stopped;
@@ -26,19 +26,19 @@ final class Removals {
   /**
    * None yet.
    *
-   * @param receiver passes a wish to the leader that this voter knows
+   * @param departures passes a wish to the leader that this voter knows
    * @param peers asks another voter
    * @param unreachable the voters to name when there is no majority
    */
   Removals(
       EngineConfig config,
       GuardedRuntime runtime,
-      Receiver receiver,
+      Departures departures,
       Peers peers,
       Supplier<List<NodeId>> unreachable) {
     this.config = config;
     this.runtime = runtime;
-    this.receiver = receiver;
+    this.departures = departures;
     this.peers = peers;
     this.unreachable = unreachable;
   }
@@ -90,7 +90,7 @@ final class Removals {
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), again);
     CompletableFuture<LeaveResponse> asked =
         others.isEmpty() || attempt % 2 == 0
-            ? receiver.leave(request)
+            ? departures.leave(request)
             : peers.leave(Members.id(others.get(attempt / 2 % others.size())), request);
     var _ =
         asked.whenComplete(

@@ -91,8 +91,10 @@ final class Voter {
     submissions =
         new Submissions(
             runtime, config.submitTimeoutMillis(), report::leader, report::unreachable, this::ask);
-    receiver = new Receiver(raft, configurations, peers, calls, proposer, runtime, this::send);
-    removals = new Removals(config, runtime, receiver, peers, report::unreachable);
+    Departures departures = new Departures(raft, proposer);
+    receiver =
+        new Receiver(raft, configurations, peers, calls, proposer, departures, runtime, this::send);
+    removals = new Removals(config, runtime, departures, peers, report::unreachable);
     raft.addRoleChangeListener(role -> changed());
     raft.addLeaderElectionListener(member -> changed());
     tick();
