@@ -10,8 +10,6 @@ import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.atomix.protocols.raft.protocol.JoinRequest;
 import io.atomix.protocols.raft.protocol.JoinResponse;
-import io.atomix.protocols.raft.protocol.LeaveRequest;
-import io.atomix.protocols.raft.protocol.LeaveResponse;
 import io.atomix.protocols.raft.protocol.PollRequest;
 import io.atomix.protocols.raft.protocol.PollResponse;
 import io.atomix.protocols.raft.protocol.ReconfigureRequest;
@@ -21,6 +19,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.weft.overlay.registry.atomix.proto.BallotReply;
 import io.weft.overlay.registry.atomix.proto.Frame;
 import io.weft.overlay.registry.atomix.proto.MembershipCall;
+import io.weft.overlay.registry.atomix.proto.MembershipReply;
 import io.weft.overlay.registry.atomix.proto.SubmitCall;
 import io.weft.overlay.registry.atomix.proto.SubmitReply;
 import io.weft.raft.RaftRuntime;
@@ -122,15 +121,18 @@ final class Peers extends ServerOnlyProtocol {
   }
 
   /** Who wants out asks again by a timer of its own, and hears no leader to learn from. */
-  @Override
-  public CompletableFuture<LeaveResponse> leave(MemberId to, LeaveRequest request) {
+  CompletableFuture<MembershipReply> leave(MemberId to, MembershipCall wish) {
     return calls.call(
         to,
-        Frame.newBuilder()
-            .setMembership(Frames.write(MembershipCall.Change.LEAVE, request.member(), 0, 0)),
+        Frame.newBuilder().setMembership(wish),
         Frame.BodyCase.MEMBERSHIP_REPLY,
         calls.longestTimeoutMillis() * 2,
-        frame -> Frames.readMembership(LeaveResponse.builder(), frame.getMembershipReply()));
+        frame -> checked(frame.getMembershipReply()));
+  }
+
+  private static MembershipReply checked(MembershipReply reply) {
+    var _ = Members.read(reply.getConfiguration()); // throws for what no honest voter sends
+    return reply;
   }
 
   @Override

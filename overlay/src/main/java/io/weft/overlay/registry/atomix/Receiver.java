@@ -7,7 +7,6 @@ import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.protocol.ConfigurationResponse;
 import io.atomix.protocols.raft.protocol.JoinRequest;
-import io.atomix.protocols.raft.protocol.LeaveRequest;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.protocols.raft.protocol.ReconfigureRequest;
 import io.atomix.protocols.raft.roles.WeftHooks;
@@ -265,13 +264,7 @@ final class Receiver {
             JoinRequest.builder().withMember(member).build(),
             Receiver::membershipReply);
       }
-      case LEAVE ->
-          answer(
-              from,
-              frame,
-              departures::leave,
-              LeaveRequest.builder().withMember(member).build(),
-              Receiver::membershipReply);
+      case LEAVE -> answer(from, frame, departures::leave, call, Frame.Builder::setMembershipReply);
       case RECONFIGURE ->
           answer(
               from,

@@ -1,15 +1,9 @@
 package io.weft.overlay.registry.atomix;
 
-import io.atomix.protocols.raft.cluster.RaftMember;
-import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
-import io.atomix.protocols.raft.protocol.LeaveRequest;
-import io.atomix.protocols.raft.protocol.LeaveResponse;
-import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.weft.overlay.consensus.NoQuorumException;
 import io.weft.raft.store.Forgotten;
 import io.weft.security.identity.NodeId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -51,12 +45,15 @@ final class Removals {
    */
   CompletableFuture<Forgotten> remove(NodeId member, long timeoutMillis, List<NodeId> others) {
     CompletableFuture<Forgotten> removed = new CompletableFuture<>();
-    remove(member, removed, runtime.monotonicNanos() + timeoutMillis * 1_000_000, others, 0);
+    WishToLeave wish =
+        new WishToLeave(member, runtime.wallMillis(), departures.committedIndex(), removed);
+    remove(member, wish, removed, runtime.monotonicNanos() + timeoutMillis * 1_000_000, others, 0);
     return removed;
   }
 
   private void remove(
       NodeId member,
+      WishToLeave wish,
       CompletableFuture<Forgotten> removed,
       long deadlineNanos,
       List<NodeId> others,
@@ -70,38 +67,23 @@ final class Removals {
               "no majority of the voters took " + member.shortForm() + " out", unreachable.get()));
       return;
     }
-    LeaveRequest request =
-        LeaveRequest.builder()
-            .withMember(
-                new DefaultRaftMember(
-                    Members.id(member),
-                    RaftMember.Type.ACTIVE,
-                    Instant.ofEpochMilli(runtime.wallMillis())))
-            .build();
     // An answer that never comes must not hold up the next try.
     boolean[] ended = {false};
     Runnable again =
         () -> {
           if (!ended[0]) {
             ended[0] = true;
-            remove(member, removed, deadlineNanos, others, attempt + 1);
+            remove(member, wish, removed, deadlineNanos, others, attempt + 1);
           }
         };
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), again);
-    CompletableFuture<LeaveResponse> asked =
+    wish.ask(
         others.isEmpty() || attempt % 2 == 0
-            ? departures.leave(request)
-            : peers.leave(Members.id(others.get(attempt / 2 % others.size())), request);
-    var _ =
-        asked.whenComplete(
-            (response, error) -> {
-              if (error == null && response.status() == RaftResponse.Status.OK) {
-                ended[0] = true;
-                removed.complete(new Forgotten(response.index(), response.term()));
-              } else {
-                var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), again);
-              }
-            });
+            ? departures::leave
+            : call -> peers.leave(Members.id(others.get(attempt / 2 % others.size())), call),
+        () -> {
+          var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), again);
+        });
   }
 
   /** The next try of each fails. */

@@ -2,17 +2,12 @@ package io.weft.overlay.registry.atomix;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.atomix.cluster.MemberId;
-import io.atomix.protocols.raft.cluster.RaftMember;
-import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
-import io.atomix.protocols.raft.protocol.LeaveRequest;
-import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.NoQuorumException;
 import io.weft.overlay.registry.atomix.proto.Frame;
 import io.weft.raft.store.Forgotten;
 import io.weft.security.identity.NodeId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,6 +22,7 @@ final class Retreat {
   private final Calls calls;
   private final Peers peers;
   private final CompletableFuture<Forgotten> out = new CompletableFuture<>();
+  private final WishToLeave wish;
   private final long deadlineNanos;
   private int attempts;
 
@@ -49,6 +45,7 @@ final class Retreat {
             new Patience(config.requestTimeoutMillis(), _ -> {}),
             (to, frame) -> listener.send(Members.node(to), frame.toByteArray()));
     peers = new Peers(calls, runtime, term -> {});
+    wish = new WishToLeave(config.self(), runtime.wallMillis(), 0, out);
     deadlineNanos = runtime.monotonicNanos() + config.membershipTimeoutMillis() * 1_000_000;
   }
 
@@ -70,27 +67,15 @@ final class Retreat {
               others));
       return;
     }
-    MemberId self = Members.id(config.self());
-    LeaveRequest request =
-        LeaveRequest.builder()
-            .withMember(
-                new DefaultRaftMember(
-                    self, RaftMember.Type.ACTIVE, Instant.ofEpochMilli(runtime.wallMillis())))
-            .build();
     // The next is asked when this one is slow, and whose answer comes first counts.
     Runnable next = () -> ask(attempt + 1);
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), next);
-    var _ =
-        peers
-            .leave(Members.id(others.get(attempt % others.size())), request)
-            .whenComplete(
-                (response, error) -> {
-                  if (error == null && response.status() == RaftResponse.Status.OK) {
-                    out.complete(new Forgotten(response.index(), response.term()));
-                  } else {
-                    var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), next);
-                  }
-                });
+    MemberId voter = Members.id(others.get(attempt % others.size()));
+    wish.ask(
+        call -> peers.leave(voter, call),
+        () -> {
+          var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), next);
+        });
   }
 
   /** Whether it was an answer that is waited for. */

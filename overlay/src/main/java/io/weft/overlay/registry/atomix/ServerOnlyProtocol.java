@@ -72,6 +72,12 @@ abstract class ServerOnlyProtocol implements RaftServerProtocol {
     return refused();
   }
 
+  /** {@link Departures} passes these on, with more than Atomix's request holds. */
+  @Override
+  public CompletableFuture<LeaveResponse> leave(MemberId to, LeaveRequest request) {
+    return refused();
+  }
+
   @Override
   public CompletableFuture<KeepAliveResponse> keepAlive(MemberId to, KeepAliveRequest request) {
     return refused();

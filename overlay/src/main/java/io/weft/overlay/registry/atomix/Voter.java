@@ -91,7 +91,7 @@ final class Voter {
     submissions =
         new Submissions(
             runtime, config.submitTimeoutMillis(), report::leader, report::unreachable, this::ask);
-    Departures departures = new Departures(raft, proposer);
+    Departures departures = new Departures(raft, proposer, peers);
     receiver =
         new Receiver(raft, configurations, peers, calls, proposer, departures, runtime, this::send);
     removals = new Removals(config, runtime, departures, peers, report::unreachable);

@@ -128,11 +128,11 @@ class SlowAnswersTest {
     cluster.kill(gone);
     cluster.await(others.getLast().engine.remove(Node.idOf(gone)));
     cluster.world.run(5_000); // what was asked before has arrived
-    int before = cluster.wishesToLeave;
+    int before = cluster.wishesToLeave.size();
 
     cluster.world.run(20_000);
 
-    assertThat(cluster.wishesToLeave).isPositive().isEqualTo(before);
+    assertThat(cluster.wishesToLeave).isNotEmpty().hasSize(before);
   }
 
   /** Its followers have learnt from its heartbeats, and would wait for many seconds. */

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.atomix.proto.MembershipCall;
 import io.weft.raft.store.testing.MemoryDisk;
 import io.weft.security.identity.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Engines wired by a bus in virtual time, with links that can be cut one way. */
 final class VirtualCluster {
+  /** A wish that a member be taken out, as it was sent. */
+  record Wish(int from, NodeId to, Frame frame) {}
+
   final VirtualWorld world;
   final TreeMap<Integer, Node> nodes = new TreeMap<>();
   private final TreeMap<Integer, MemoryDisk> disks = new TreeMap<>();
@@ -30,7 +34,7 @@ final class VirtualCluster {
   private int heldUpPercent;
   private long heldUpMillis;
   private final TreeMap<String, Long> heldUntilMillis = new TreeMap<>();
-  int wishesToLeave;
+  final List<Wish> wishesToLeave = new ArrayList<>();
   private int deliveriesLeft = Integer.MAX_VALUE;
 
   VirtualCluster(long seed) {
@@ -69,16 +73,19 @@ final class VirtualCluster {
     return node;
   }
 
-  private static boolean wishesToLeave(byte[] message) {
+  private static Frame parse(byte[] message) {
     try {
-      return Frame.parseFrom(message).getMembership().getChange() == MembershipCall.Change.LEAVE;
+      return Frame.parseFrom(message);
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }
   }
 
   private void carry(int from, NodeId to, byte[] message) {
-    wishesToLeave += wishesToLeave(message) ? 1 : 0;
+    Frame frame = parse(message);
+    if (frame.getMembership().getChange() == MembershipCall.Change.LEAVE) {
+      wishesToLeave.add(new Wish(from, to, frame));
+    }
     for (var entry : nodes.entrySet()) {
       if (entry.getValue().id.equals(to)) {
         int number = entry.getKey();
@@ -122,6 +129,16 @@ final class VirtualCluster {
       heldUntilMillis.put(number + ">" + other, world.nowMillis() + millis);
       heldUntilMillis.put(other + ">" + number, world.nowMillis() + millis);
     }
+  }
+
+  /** The same for one way between two. */
+  void stall(int from, int to, long millis) {
+    heldUntilMillis.put(from + ">" + to, world.nowMillis() + millis);
+  }
+
+  /** Sends it once more, as if it had been under way until now. */
+  void send(Wish wish) {
+    carry(wish.from(), wish.to(), wish.frame().toByteArray());
   }
 
   /** Cuts all links between these and the rest, both ways. */
