@@ -8,6 +8,8 @@ import io.atomix.protocols.raft.protocol.LeaveRequest;
 import io.atomix.protocols.raft.storage.system.Configuration;
 import io.weft.overlay.registry.atomix.proto.MembershipCall;
 import io.weft.overlay.registry.atomix.proto.MembershipReply;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers wishes that a member be taken out: the leader decides, the others pass them on. */
@@ -15,6 +17,9 @@ final class Departures {
   private final RaftContext raft;
   private final Proposer proposer;
   private final Peers peers;
+
+  /** For whom a proof is under way, and in which term: one of an earlier term may never end. */
+  private final Map<String, Long> provingTerms = new HashMap<>();
 
   Departures(RaftContext raft, Proposer proposer, Peers peers) {
     this.raft = raft;
@@ -59,11 +64,18 @@ final class Departures {
   /**
    * A repeated wish finds the member out already, and Atomix fails to build its answer to that. The
    * asker forgets its log on this word, and a later leader may have taken it in and count on that
-   * log: so this one first proves that there is none (INV-RAFT-1).
+   * log: so this one first proves that there is none (INV-RAFT-1). Any host may wish itself out, as
+   * often as it likes: each gets one proof at a time.
    */
   private CompletableFuture<MembershipReply> confirmOut(RaftMember member) {
+    String asker = member.memberId().id();
+    Long term = raft.getTerm();
+    if (term.equals(provingTerms.put(asker, term))) {
+      return CompletableFuture.completedFuture(refusal(RaftError.Type.PROTOCOL_ERROR));
+    }
     return proposer
         .barrier()
+        .whenComplete((_, _) -> provingTerms.remove(asker, term))
         .thenApply(
             passed ->
                 passed && !isIn(member) && isCommitted()

@@ -33,9 +33,6 @@ final class Proposer {
   /** More commands than may wait for a session or a commit. */
   static final int MAX_WAITING = 4096;
 
-  /** More barriers than wait at once where each host repeats its wish to be taken out. */
-  private static final int MAX_BARRIERS = 256;
-
   /**
    * Commands that come while others are being committed wait for that, at most so long, and go
    * together: a message and a sync cost far more than a command in them.
@@ -56,7 +53,6 @@ final class Proposer {
   private long completed;
   private boolean opening;
   private int inFlight;
-  private int barriers;
   private RaftRuntime.Cancellable telling = () -> {};
   private RaftRuntime.@Nullable Cancellable gathering;
 
@@ -96,14 +92,14 @@ final class Proposer {
    * Has an entry committed that asks for nothing, as a read does (decision 0034). It keeps no
    * session alive: every version reads that, and no state machine sees it.
    *
-   * @return whether it was; then no later leader had committed anything when this was called
+   * @return whether it was; then no later leader had committed anything when this was called. A
+   *     leader that steps down just then may never say
    */
   CompletableFuture<Boolean> barrier() {
     var handler = server.onKeepAlive;
-    if (raft.getRole() != RaftServer.Role.LEADER || handler == null || barriers >= MAX_BARRIERS) {
+    if (raft.getRole() != RaftServer.Role.LEADER || handler == null) {
       return CompletableFuture.completedFuture(false);
     }
-    barriers++;
     long term = raft.getTerm();
     return handler
         .apply(
@@ -114,7 +110,6 @@ final class Proposer {
                 .build())
         .handle(
             (response, error) -> {
-              barriers--;
               runtime.check(error);
               // In a later term it may be another leader's entry that was committed in its place.
               return error == null

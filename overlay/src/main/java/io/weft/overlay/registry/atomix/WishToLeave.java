@@ -38,11 +38,18 @@ final class WishToLeave {
   }
 
   /**
-   * One try; it goes on at once where a refusal says which configuration to name.
+   * One try; it goes on at once, one time, where a refusal says which configuration to name.
    *
    * @param failed is run when the try has ended without success
    */
   void ask(Function<MembershipCall, CompletableFuture<MembershipReply>> voter, Runnable failed) {
+    ask(voter, () -> ask(voter, failed, failed), failed);
+  }
+
+  private void ask(
+      Function<MembershipCall, CompletableFuture<MembershipReply>> voter,
+      Runnable outdated,
+      Runnable failed) {
     long namedIndex = knownIndex;
     var _ =
         voter
@@ -61,7 +68,7 @@ final class WishToLeave {
                     out.complete(new Forgotten(told.getIndex(), told.getTerm()));
                   } else if (told.getIndex() > namedIndex) {
                     knownIndex = Math.max(knownIndex, told.getIndex());
-                    ask(voter, failed);
+                    outdated.run();
                   } else {
                     failed.run();
                   }

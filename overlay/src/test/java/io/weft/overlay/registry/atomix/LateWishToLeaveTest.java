@@ -122,6 +122,29 @@ class LateWishToLeaveTest {
   }
 
   @Test
+  void aVoterThatNamesEverLaterEntriesIsAskedTwiceInATry() {
+    List<Long> named = new ArrayList<>();
+    List<String> ends = new ArrayList<>();
+
+    new WishToLeave(THIRD, 1, 5, new CompletableFuture<>())
+        .ask(
+            call -> {
+              named.add(call.getIndex());
+              return CompletableFuture.completedFuture(
+                  MembershipReply.newBuilder()
+                      .setRefusal(Refusal.getDefaultInstance())
+                      .setConfiguration(
+                          StoredConfiguration.newBuilder()
+                              .setIndex(Math.min(call.getIndex() + 1, 99)))
+                      .build());
+            },
+            () -> ends.add("failed"));
+
+    assertThat(named).containsExactly(5L, 6L);
+    assertThat(ends).hasSize(1);
+  }
+
+  @Test
   void theWishOfAnOlderVersionNamesNoEntryAndIsGranted() {
     cluster.kill(3);
     MembershipCall.Builder wish =

@@ -83,6 +83,26 @@ class StaleLeaderTest {
   }
 
   @Test
+  void aFloodOfWishesNeitherFillsTheLogNorKeepsAnotherFromHearingThatItIsOut() {
+    Node leader = cluster.grown(4).leader();
+    cluster.await(cluster.add(5).engine.leave(List.of(leader.id)));
+    var wish = cluster.wishesToLeave.getLast();
+    cluster.world.run(500);
+    long before = leader.engine.status().commitIndex();
+    cluster.delay(100);
+
+    for (int i = 0; i < 1_000; i++) {
+      cluster.send(wish);
+    }
+    cluster.world.run(10);
+    var left = cluster.add(6).engine.leave(List.of(leader.id));
+    cluster.world.run(600);
+
+    assertThat(left).isCompleted();
+    assertThat(leader.engine.status().commitIndex() - before).isEqualTo(2);
+  }
+
+  @Test
   void aTrueLeaderSaysSoAndItsStateMachineSeesNothingOfTheProof() {
     Node leader = cluster.grown(4).leader();
     cluster.submit(leader, "before");
