@@ -8,18 +8,23 @@ import io.atomix.protocols.raft.protocol.LeaveRequest;
 import io.atomix.protocols.raft.storage.system.Configuration;
 import io.weft.overlay.registry.atomix.proto.MembershipCall;
 import io.weft.overlay.registry.atomix.proto.MembershipReply;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers wishes that a member be taken out: the leader decides, the others pass them on. */
 final class Departures {
+  /** More than wait at once for honest hosts; a member may name whom it likes. */
+  static final int MAX_PROOFS = 256;
+
   private final RaftContext raft;
   private final Proposer proposer;
   private final Peers peers;
 
-  /** For whom a proof is under way, and in which term: one of an earlier term may never end. */
-  private final Map<String, Long> provingTerms = new HashMap<>();
+  /** For whom a proof is under way in one term: one of an earlier term may never end. */
+  private record Proofs(long term, Set<String> members) {}
+
+  private Proofs proofs = new Proofs(0, new HashSet<>());
 
   Departures(RaftContext raft, Proposer proposer, Peers peers) {
     this.raft = raft;
@@ -65,17 +70,20 @@ final class Departures {
    * A repeated wish finds the member out already, and Atomix fails to build its answer to that. The
    * asker forgets its log on this word, and a later leader may have taken it in and count on that
    * log: so this one first proves that there is none (INV-RAFT-1). Any host may wish itself out, as
-   * often as it likes: each gets one proof at a time.
+   * often as it likes: there is one proof at a time for each.
    */
   private CompletableFuture<MembershipReply> confirmOut(RaftMember member) {
-    String asker = member.memberId().id();
-    Long term = raft.getTerm();
-    if (term.equals(provingTerms.put(asker, term))) {
+    if (proofs.term() != raft.getTerm()) {
+      proofs = new Proofs(raft.getTerm(), new HashSet<>());
+    }
+    Set<String> underWay = proofs.members();
+    String id = member.memberId().id();
+    if (underWay.size() >= MAX_PROOFS || !underWay.add(id)) {
       return CompletableFuture.completedFuture(refusal(RaftError.Type.PROTOCOL_ERROR));
     }
     return proposer
         .barrier()
-        .whenComplete((_, _) -> provingTerms.remove(asker, term))
+        .whenComplete((_, _) -> underWay.remove(id))
         .thenApply(
             passed ->
                 passed && !isIn(member) && isCommitted()

@@ -76,6 +76,8 @@ class StaleLeaderTest {
     Node asker = cluster.add(5);
 
     var left = asker.engine.leave(List.of(stale.id));
+    cluster.world.run(10);
+    cluster.send(cluster.wishesToLeave.getLast()); // while the first waits for its proof
     cluster.world.run(1_000);
 
     assertThat(stale.leads()).isTrue();
@@ -100,6 +102,25 @@ class StaleLeaderTest {
 
     assertThat(left).isCompleted();
     assertThat(leader.engine.status().commitIndex() - before).isEqualTo(2);
+  }
+
+  @Test
+  void aVoterThatInventsMembersGetsOnlySoManyProofsAtOnce() {
+    Node leader = cluster.grown(4).leader();
+    cluster.await(cluster.add(5).engine.leave(List.of(leader.id)));
+    var frame = cluster.wishesToLeave.getLast().frame().toBuilder();
+    cluster.world.run(500);
+    long before = leader.engine.status().commitIndex();
+    cluster.delay(100);
+
+    for (int i = 0; i < 1_000; i++) {
+      var invented = frame.getMembershipBuilder().getMemberBuilder();
+      invented.setId("ffff%04x".formatted(i) + invented.getId().substring(8));
+      cluster.send(new VirtualCluster.Wish(2, leader.id, frame.build()));
+    }
+    cluster.world.run(5_000);
+
+    assertThat(leader.engine.status().commitIndex() - before).isEqualTo(Departures.MAX_PROOFS);
   }
 
   @Test
