@@ -1,6 +1,6 @@
 package io.weft.chaos;
 
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 
 /** What a planted fault has in place of encryption: all is copied, and all counts as authentic. */
 public final class PlainAead {
@@ -8,26 +8,26 @@ public final class PlainAead {
 
   /** As {@code Aead.seal}. */
   public static void seal(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    MemorySegment.copy(from, at, to, toAt, length);
+      NativeBuffer to,
+      int toAt) {
+    to.put(toAt, from, at, length);
   }
 
   /** As {@code Aead.open}. */
   public static boolean open(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    MemorySegment.copy(from, at, to, toAt, length);
+      NativeBuffer to,
+      int toAt) {
+    to.put(toAt, from, at, length);
     return true;
   }
 }

@@ -192,7 +192,7 @@ final class PlantedFaultsTest {
 
   private static Stream<Mutant.Edit> copies(String aead) {
     String type = "io.weft.vxlan.esp." + aead;
-    return Stream.of("seal(", "open(Ljava/lang/foreign/MemorySegment;")
+    return Stream.of("seal(", "open(Lio/weft/vxlan/ffi/NativeBuffer;")
         .map(method -> new RunsInstead(type, method, PlainAead.class));
   }
 

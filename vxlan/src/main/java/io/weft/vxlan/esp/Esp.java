@@ -1,8 +1,5 @@
 package io.weft.vxlan.esp;
 
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
-
 /**
  * The layout of an ESP packet with AES-GCM: SPI 4, low sequence 4 (RFC 4303, section 2), explicit
  * IV 8 (RFC 4106, section 3.1), then encrypted payload, padding 1, 2, 3, pad length 1 and next
@@ -40,11 +37,6 @@ public final class Esp {
 
   /** A dummy packet, to be dropped in silence (RFC 4303, section 2.6). */
   static final int NEXT_HEADER_NONE = 59;
-
-  static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-  static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
   private Esp() {}
 

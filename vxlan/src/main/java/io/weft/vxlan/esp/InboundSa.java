@@ -1,9 +1,6 @@
 package io.weft.vxlan.esp;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -15,8 +12,8 @@ public final class InboundSa {
 
   private final int spi;
   private final Aead aead;
-  private final MemorySegment nonce;
-  private final MemorySegment aad;
+  private final NativeBuffer nonce;
+  private final NativeBuffer aad;
   private final ReplayWindow window;
   private final AtomicLong packets = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
@@ -35,11 +32,10 @@ public final class InboundSa {
     }
     this.spi = spi;
     this.aead = aead;
-    Arena arena = Arena.ofAuto();
-    nonce = arena.allocate(Esp.NONCE_BYTES);
-    aad = arena.allocate(Esp.AAD_BYTES);
-    MemorySegment.copy(salt4, 0, nonce, JAVA_BYTE, 0, salt4.length);
-    aad.set(Esp.INT, 0, spi);
+    nonce = new NativeBuffer(Esp.NONCE_BYTES);
+    aad = new NativeBuffer(Esp.AAD_BYTES);
+    nonce.put(0, salt4);
+    aad.put32(0, spi);
   }
 
   public int spi() {
@@ -76,16 +72,16 @@ public final class InboundSa {
    * @param toAt offset in {@code to} where the payload goes; in place when it is the same buffer,
    *     {@link Esp#HEADER_BYTES} behind {@code at}
    */
-  public EspVerdict open(MemorySegment from, long at, int length, MemorySegment to, long toAt) {
+  public EspVerdict open(NativeBuffer from, int at, int length, NativeBuffer to, int toAt) {
     if (length < LEAST_BYTES || length % Esp.ALIGNMENT_BYTES != 0) {
       return EspVerdict.MALFORMED;
     }
-    long number = window.infer(from.get(Esp.INT, at + Esp.SPI_BYTES));
+    long number = window.infer(from.u32(at + Esp.SPI_BYTES));
     if (!window.fresh(number)) {
       return EspVerdict.REPLAYED;
     }
-    nonce.set(Esp.LONG, Esp.SALT_BYTES, from.get(Esp.LONG, at + 8));
-    aad.set(Esp.LONG, 4, number);
+    nonce.put64(Esp.SALT_BYTES, from.u64(at + 8));
+    aad.put64(4, number);
     int body = length - Esp.HEADER_BYTES - Esp.ICV_BYTES;
     if (!aead.open(nonce, aad, from, at + Esp.HEADER_BYTES, body, to, toAt)) {
       return EspVerdict.NOT_AUTHENTIC;
@@ -94,8 +90,8 @@ public final class InboundSa {
     if (!window.accept(number)) {
       return EspVerdict.REPLAYED;
     }
-    int nextHeader = Byte.toUnsignedInt(to.get(JAVA_BYTE, toAt + body - 1));
-    int pad = Byte.toUnsignedInt(to.get(JAVA_BYTE, toAt + body - 2));
+    int nextHeader = to.u8(toAt + body - 1);
+    int pad = to.u8(toAt + body - 2);
     int payload = body - Esp.TRAILER_BYTES - pad;
     if (payload < 0 || !padIsOrdinary(to, toAt + payload, pad)) {
       return EspVerdict.BAD_PADDING;
@@ -112,9 +108,9 @@ public final class InboundSa {
     return EspVerdict.ACCEPTED;
   }
 
-  private static boolean padIsOrdinary(MemorySegment buffer, long at, int pad) {
+  private static boolean padIsOrdinary(NativeBuffer buffer, int at, int pad) {
     for (int i = 0; i < pad; i++) {
-      if (Byte.toUnsignedInt(buffer.get(JAVA_BYTE, at + i)) != i + 1) {
+      if (buffer.u8(at + i) != i + 1) {
         return false;
       }
     }

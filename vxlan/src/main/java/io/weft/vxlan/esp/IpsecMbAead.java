@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -12,6 +13,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +46,6 @@ final class IpsecMbAead implements Aead {
   private static final int KEY_DATA_BYTES = 8192;
 
   private static final int CONTEXT_BYTES = 512;
-  private static final int ALIGNMENT = 64;
 
   /** Constants for the compiler's sake; where the library is missing, the first use fails. */
   private static final class Library {
@@ -56,7 +57,7 @@ final class IpsecMbAead implements Aead {
     static final String SUFFIX = variant().orElseThrow().suffix();
     private static final FunctionDescriptor ONE =
         FunctionDescriptor.ofVoid(
-            ADDRESS, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG,
+            JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG,
             JAVA_LONG, JAVA_LONG);
     static final MethodHandle PREPARE =
         handle("aes_gcm_pre_256_", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
@@ -86,80 +87,79 @@ final class IpsecMbAead implements Aead {
     }
   }
 
-  private final Arena arena = Arena.ofAuto();
-  private final MemorySegment key;
-  private final MemorySegment context = arena.allocate(CONTEXT_BYTES, ALIGNMENT);
-  private final MemorySegment tag = arena.allocate(Esp.ICV_BYTES, Esp.ICV_BYTES);
+  private final NativeBuffer key = new NativeBuffer(KEY_DATA_BYTES);
+  private final NativeBuffer context = new NativeBuffer(CONTEXT_BYTES);
+  private final NativeBuffer tag = new NativeBuffer(Esp.ICV_BYTES);
 
   private IpsecMbAead(byte[] key32) throws Throwable {
-    key = arena.allocate(KEY_DATA_BYTES, ALIGNMENT);
     try (Arena wiped = Arena.ofConfined()) {
       MemorySegment raw = wiped.allocateFrom(JAVA_BYTE, key32);
-      Library.PREPARE.invokeExact(raw, key);
+      Library.PREPARE.invokeExact(raw, key.segment());
       raw.fill((byte) 0);
     }
   }
 
   @Override
   public void seal(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    Aead.checkBounds(from, at, length, to, toAt, (long) length + Esp.ICV_BYTES);
-    long in = from.address() + at;
-    long out = to.address() + toAt;
+      NativeBuffer to,
+      int toAt) {
+    long in = from.address(at, length);
+    long out = to.address(toAt, length + Esp.ICV_BYTES);
     try {
       Library.SEAL.invokeExact(
-          key,
-          context,
+          key.address(),
+          context.address(),
           out,
           in,
           (long) length,
-          nonce,
-          aad,
-          aad.byteSize(),
+          nonce.address(0, Esp.NONCE_BYTES),
+          aad.address(),
+          (long) aad.size(),
           out + length,
           (long) Esp.ICV_BYTES);
     } catch (Throwable t) {
       throw new AssertionError(t);
+    } finally {
+      Reference.reachabilityFence(this); // the key must not be freed meanwhile
     }
   }
 
   @Override
   public boolean open(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    Aead.checkBounds(from, at, (long) length + Esp.ICV_BYTES, to, toAt, length);
-    long in = from.address() + at;
-    long out = to.address() + toAt;
+      NativeBuffer to,
+      int toAt) {
+    long in = from.address(at, length + Esp.ICV_BYTES);
+    long out = to.address(toAt, length);
     try {
       Library.OPEN.invokeExact(
-          key,
-          context,
+          key.address(),
+          context.address(),
           out,
           in,
           (long) length,
-          nonce,
-          aad,
-          aad.byteSize(),
+          nonce.address(0, Esp.NONCE_BYTES),
+          aad.address(),
+          (long) aad.size(),
           tag.address(),
           (long) Esp.ICV_BYTES);
     } catch (Throwable t) {
       throw new AssertionError(t);
+    } finally {
+      Reference.reachabilityFence(this); // the key must not be freed meanwhile
     }
     // Both halves always: the time taken must not tell how much of a guess was right.
     long wrong =
-        (tag.get(Esp.LONG, 0) ^ from.get(Esp.LONG, at + length))
-            | (tag.get(Esp.LONG, 8) ^ from.get(Esp.LONG, at + length + 8));
+        (tag.host64(0) ^ from.host64(at + length)) | (tag.host64(8) ^ from.host64(at + length + 8));
     return wrong == 0;
   }
 

@@ -2,6 +2,7 @@ package io.weft.vxlan.esp;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import javax.crypto.AEADBadTagException;
@@ -31,18 +32,18 @@ final class JdkAead implements Aead {
 
   @Override
   public void seal(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    MemorySegment.copy(from, JAVA_BYTE, at, in, 0, length);
+      NativeBuffer to,
+      int toAt) {
+    MemorySegment.copy(from.segment(), JAVA_BYTE, at, in, 0, length);
     try {
       init(Cipher.ENCRYPT_MODE, nonce, aad);
       int sealed = cipher.doFinal(in, 0, length, out, 0);
-      MemorySegment.copy(out, 0, to, JAVA_BYTE, toAt, sealed);
+      MemorySegment.copy(out, 0, to.segment(), JAVA_BYTE, toAt, sealed);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the JDK's AES-GCM failed to seal", e);
     }
@@ -50,18 +51,18 @@ final class JdkAead implements Aead {
 
   @Override
   public boolean open(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    MemorySegment.copy(from, JAVA_BYTE, at, in, 0, length + Esp.ICV_BYTES);
+      NativeBuffer to,
+      int toAt) {
+    MemorySegment.copy(from.segment(), JAVA_BYTE, at, in, 0, length + Esp.ICV_BYTES);
     try {
       init(Cipher.DECRYPT_MODE, nonce, aad);
       int opened = cipher.doFinal(in, 0, length + Esp.ICV_BYTES, out, 0);
-      MemorySegment.copy(out, 0, to, JAVA_BYTE, toAt, opened);
+      MemorySegment.copy(out, 0, to.segment(), JAVA_BYTE, toAt, opened);
       return true;
     } catch (AEADBadTagException e) {
       return false;
@@ -70,10 +71,10 @@ final class JdkAead implements Aead {
     }
   }
 
-  private void init(int mode, MemorySegment nonce, MemorySegment aad)
+  private void init(int mode, NativeBuffer nonce, NativeBuffer aad)
       throws GeneralSecurityException {
-    cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce.toArray(JAVA_BYTE)));
-    cipher.updateAAD(aad.toArray(JAVA_BYTE));
+    cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce.toArray()));
+    cipher.updateAAD(aad.toArray());
   }
 
   static final class Provider implements AeadProvider {

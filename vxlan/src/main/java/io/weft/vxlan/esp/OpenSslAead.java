@@ -5,11 +5,10 @@ import static io.weft.vxlan.esp.OpenSslCipher.ENCRYPT_INIT;
 import static io.weft.vxlan.esp.OpenSslCipher.FINAL;
 import static io.weft.vxlan.esp.OpenSslCipher.GET_PARAMETERS;
 import static io.weft.vxlan.esp.OpenSslCipher.UPDATE;
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
@@ -35,12 +34,12 @@ final class OpenSslAead implements Aead {
   private final MemorySegment written = arena.allocate(JAVA_LONG);
 
   /** A list of one parameter, the tag, and the empty one that ends it. */
-  private final MemorySegment tag = arena.allocate(2L * PARAMETER_BYTES, Long.BYTES);
+  private final NativeBuffer tag = new NativeBuffer(2 * PARAMETER_BYTES);
 
   private OpenSslAead(byte[] key32) throws Throwable {
-    tag.set(ADDRESS, 0, arena.allocateFrom("tag"));
-    tag.set(JAVA_INT, 8, OCTET_STRING);
-    tag.set(JAVA_LONG, 24, Esp.ICV_BYTES);
+    tag.putHost64(0, arena.allocateFrom("tag").address());
+    tag.putHost32(8, OCTET_STRING);
+    tag.putHost64(24, Esp.ICV_BYTES);
     sealing = context();
     opening = context();
     try (Arena wiped = Arena.ofConfined()) {
@@ -73,7 +72,7 @@ final class OpenSslAead implements Aead {
 
   /** Where the tag is, or goes; as the parameters that the cipher takes. */
   private long tagAt(long address) {
-    tag.set(JAVA_LONG, DATA_AT, address);
+    tag.putHost64(DATA_AT, address);
     return tag.address();
   }
 
@@ -94,21 +93,21 @@ final class OpenSslAead implements Aead {
 
   @Override
   public void seal(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    Aead.checkBounds(from, at, length, to, toAt, (long) length + Esp.ICV_BYTES);
-    long in = from.address() + at;
-    long out = to.address() + toAt;
+      NativeBuffer to,
+      int toAt) {
+    long in = from.address(at, length);
+    long out = to.address(toAt, length + Esp.ICV_BYTES);
     try {
       must(
           "init",
-          (int) ENCRYPT_INIT.invokeExact(sealing, 0L, 0L, nonce.address(), nonce.byteSize(), 0L));
-      update(sealing, 0L, aad.address(), aad.byteSize());
+          (int)
+              ENCRYPT_INIT.invokeExact(sealing, 0L, 0L, nonce.address(), (long) nonce.size(), 0L));
+      update(sealing, 0L, aad.address(), aad.size());
       update(sealing, out, in, length);
       must("final", finish(sealing, out + length));
       must("getting the tag", (int) GET_PARAMETERS.invokeExact(sealing, tagAt(out + length)));
@@ -121,24 +120,23 @@ final class OpenSslAead implements Aead {
 
   @Override
   public boolean open(
-      MemorySegment nonce,
-      MemorySegment aad,
-      MemorySegment from,
-      long at,
+      NativeBuffer nonce,
+      NativeBuffer aad,
+      NativeBuffer from,
+      int at,
       int length,
-      MemorySegment to,
-      long toAt) {
-    Aead.checkBounds(from, at, (long) length + Esp.ICV_BYTES, to, toAt, length);
-    long in = from.address() + at;
-    long out = to.address() + toAt;
+      NativeBuffer to,
+      int toAt) {
+    long in = from.address(at, length + Esp.ICV_BYTES);
+    long out = to.address(toAt, length);
     try {
       long expected = tagAt(in + length);
       must(
           "init",
           (int)
               DECRYPT_INIT.invokeExact(
-                  opening, 0L, 0L, nonce.address(), nonce.byteSize(), expected));
-      update(opening, 0L, aad.address(), aad.byteSize());
+                  opening, 0L, 0L, nonce.address(), (long) nonce.size(), expected));
+      update(opening, 0L, aad.address(), aad.size());
       update(opening, out, in, length);
       return finish(opening, out + length) == 1;
     } catch (RuntimeException e) {

@@ -1,9 +1,6 @@
 package io.weft.vxlan.esp;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -20,8 +17,8 @@ public final class OutboundSa {
 
   private final int spi;
   private final Aead aead;
-  private final MemorySegment nonce;
-  private final MemorySegment aad;
+  private final NativeBuffer nonce;
+  private final NativeBuffer aad;
   private final AtomicLong sequence;
   private final AtomicLong bytes = new AtomicLong();
 
@@ -47,11 +44,10 @@ public final class OutboundSa {
     }
     this.spi = spi;
     this.aead = aead;
-    Arena arena = Arena.ofAuto();
-    nonce = arena.allocate(Esp.NONCE_BYTES);
-    aad = arena.allocate(Esp.AAD_BYTES);
-    MemorySegment.copy(salt4, 0, nonce, JAVA_BYTE, 0, salt4.length);
-    aad.set(Esp.INT, 0, spi);
+    nonce = new NativeBuffer(Esp.NONCE_BYTES);
+    aad = new NativeBuffer(Esp.AAD_BYTES);
+    nonce.put(0, salt4);
+    aad.put32(0, spi);
   }
 
   public int spi() {
@@ -78,36 +74,36 @@ public final class OutboundSa {
    * @throws IllegalStateException when the counter has ended
    */
   public int seal(
-      MemorySegment from, long payloadAt, int payloadBytes, MemorySegment to, long packetAt) {
+      NativeBuffer from, int payloadAt, int payloadBytes, NativeBuffer to, int packetAt) {
     long number = sequence.incrementAndGet();
     if (number > LAST_SEQUENCE) {
       throw new IllegalStateException("the sequence numbers of this SA are used up");
     }
-    to.set(Esp.INT, packetAt, spi);
-    to.set(Esp.INT, packetAt + 4, (int) number);
+    to.put32(packetAt, spi);
+    to.put32(packetAt + 4, (int) number);
     // The whole sequence number is the IV: a counter is what never repeats (RFC 4106, section 3.1).
-    to.set(Esp.LONG, packetAt + 8, number);
-    nonce.set(Esp.LONG, Esp.SALT_BYTES, number);
-    aad.set(Esp.LONG, 4, number);
+    to.put64(packetAt + 8, number);
+    nonce.put64(Esp.SALT_BYTES, number);
+    aad.put64(4, number);
 
     int pad = Esp.padBytes(payloadBytes);
-    long tail = payloadAt + payloadBytes;
-    long behind = from.get(Esp.LONG, tail);
+    int tail = payloadAt + payloadBytes;
+    long behind = from.u64(tail);
     writeTrailer(from, tail, pad);
     int body = payloadBytes + pad + Esp.TRAILER_BYTES;
     aead.seal(nonce, aad, from, payloadAt, body, to, packetAt + Esp.HEADER_BYTES);
-    from.set(Esp.LONG, tail, behind);
+    from.put64(tail, behind);
     int packetBytes = Esp.HEADER_BYTES + body + Esp.ICV_BYTES;
     bytes.setOpaque(bytes.getPlain() + packetBytes);
     return packetBytes;
   }
 
   /** Padding 1, 2, 3 as far as needed, its length, the next header (RFC 4303, section 2.4). */
-  private static void writeTrailer(MemorySegment buffer, long at, int pad) {
+  private static void writeTrailer(NativeBuffer buffer, int at, int pad) {
     for (int i = 0; i < pad; i++) {
-      buffer.set(JAVA_BYTE, at + i, (byte) (i + 1));
+      buffer.put8(at + i, i + 1);
     }
-    buffer.set(JAVA_BYTE, at + pad, (byte) pad);
-    buffer.set(JAVA_BYTE, at + pad + 1, (byte) Esp.NEXT_HEADER_UDP);
+    buffer.put8(at + pad, pad);
+    buffer.put8(at + pad + 1, Esp.NEXT_HEADER_UDP);
   }
 }

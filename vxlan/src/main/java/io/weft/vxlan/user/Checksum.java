@@ -1,5 +1,6 @@
 package io.weft.vxlan.user;
 
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -16,23 +17,24 @@ final class Checksum {
   private Checksum() {}
 
   /** The sum over {@code length} bytes, an odd last one padded with zero. */
-  static int sum(MemorySegment data, long at, int length) {
+  static int sum(NativeBuffer data, int at, int length) {
     // One index, one sum: in this shape the compiler adds by vectors.
+    MemorySegment words = data.segment();
     int count = length / Long.BYTES;
     long sum = 0;
     for (int word = 0; word < count; word++) {
-      sum += halves(data.get(WORDS, at + (long) word * Long.BYTES));
+      sum += halves(words.get(WORDS, at + (long) word * Long.BYTES));
     }
     int i = count * Long.BYTES;
     long rest = 0;
     if (i < length && count > 0) { // the last eight bytes, without those that have been added
-      long last = data.get(WORDS, at + length - Long.BYTES);
+      long last = data.host64(at + length - Long.BYTES);
       int added = (i + Long.BYTES - length) * Byte.SIZE;
       rest = SWAPPED ? last >>> added : last << added;
       i = length;
     }
     for (int shift = 0; i < length; i++, shift += 8) {
-      long octet = Byte.toUnsignedLong(data.get(ValueLayout.JAVA_BYTE, at + i));
+      long octet = data.u8(at + i);
       rest |= SWAPPED ? octet << shift : octet << (56 - shift);
     }
     int folded = fold(sum + halves(rest));
@@ -40,20 +42,20 @@ final class Checksum {
   }
 
   /** The same for a header, a multiple of four bytes: too short to pay for setting up vectors. */
-  static int ofHeader(MemorySegment data, long at, int length) {
+  static int ofHeader(NativeBuffer data, int at, int length) {
     long sum = 0;
     for (int i = 0; i < length; i += Integer.BYTES) {
-      sum += Integer.toUnsignedLong(Packets.u32(data, at + i));
+      sum += Integer.toUnsignedLong(data.u32(at + i));
     }
     return fold(sum);
   }
 
   /** The same for an IPv4 header without options, for which even a loop does not pay. */
-  static int ofPlainIpv4(MemorySegment data, long at) {
+  static int ofPlainIpv4(NativeBuffer data, int at) {
     return fold(
-        halves(data.get(Packets.NET64, at))
-            + halves(data.get(Packets.NET64, at + 8))
-            + Integer.toUnsignedLong(Packets.u32(data, at + 16)));
+        halves(data.u64(at))
+            + halves(data.u64(at + 8))
+            + Integer.toUnsignedLong(data.u32(at + 16)));
   }
 
   private static long halves(long value) {
@@ -74,7 +76,7 @@ final class Checksum {
    * @param ip offset of the IPv4 or IPv6 header
    * @param bytes of the transport's header and payload
    */
-  static int pseudo(MemorySegment data, long ip, boolean six, int protocol, int bytes) {
+  static int pseudo(NativeBuffer data, int ip, boolean six, int protocol, int bytes) {
     int addresses = six ? ofHeader(data, ip + 8, 32) : ofHeader(data, ip + 12, 8);
     return fold((long) addresses + protocol + bytes);
   }

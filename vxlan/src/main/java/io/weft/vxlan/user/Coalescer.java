@@ -2,12 +2,10 @@ package io.weft.vxlan.user;
 
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
-import static io.weft.vxlan.user.Packets.u16;
 
 import io.weft.vxlan.esp.EspVerdict;
 import io.weft.vxlan.esp.InboundSa;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,28 +30,28 @@ final class Coalescer {
   private final boolean superFrames;
   private final int vxlanPort;
   private final Drops drops;
-  private final MemorySegment aside;
+  private final NativeBuffer aside;
   private final InnerFlow flow = new InnerFlow();
-  private MemorySegment buffer;
-  private MemorySegment spare;
+  private NativeBuffer buffer;
+  private NativeBuffer spare;
   private TunnelTable.@Nullable Entrance from;
   private int length;
   private int packets;
 
   /** Without {@code superFrames} each packet goes up by itself. */
-  Coalescer(Arena arena, TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
+  Coalescer(TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
     this.tap = tap;
     this.superFrames = superFrames;
     this.vxlanPort = vxlanPort;
     this.drops = drops;
-    aside = arena.allocate(MAX_HEADER_BYTES, 8);
-    buffer = arena.allocate(BUFFER_BYTES, 64);
-    spare = arena.allocate(BUFFER_BYTES, 64);
+    aside = new NativeBuffer(MAX_HEADER_BYTES);
+    buffer = new NativeBuffer(BUFFER_BYTES);
+    spare = new NativeBuffer(BUFFER_BYTES);
   }
 
   /** Opens the ESP packet at {@code at}, {@code bytes} long, and delivers it at last. */
   @SuppressWarnings("ReferenceEquality") // the same entry of one table, not one like it
-  void take(TunnelTable.Entrance entrance, MemorySegment in, long at, int bytes) {
+  void take(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes) {
     if (from != entrance || length + bytes > MAX_BYTES) {
       flush();
     }
@@ -66,13 +64,13 @@ final class Coalescer {
     }
     int header = flow.headerBytes();
     int place = AT + length - header;
-    MemorySegment.copy(buffer, place, aside, 0, header);
+    aside.put(0, buffer, place, header);
     int opened = open(entrance, in, at, bytes, place);
     boolean next = opened > 0 && flow.takes(buffer, AT, place, opened);
     if (opened > 0 && !next) {
-      MemorySegment.copy(buffer, place, spare, AT, opened);
+      spare.put(AT, buffer, place, opened);
     }
-    MemorySegment.copy(aside, 0, buffer, place, header);
+    buffer.put(place, aside, 0, header);
     if (next) {
       length += opened - header;
       packets++;
@@ -83,7 +81,7 @@ final class Coalescer {
     }
     flush();
     if (opened > 0) {
-      MemorySegment other = buffer;
+      NativeBuffer other = buffer;
       buffer = spare;
       spare = other;
       begin(entrance, opened);
@@ -122,19 +120,18 @@ final class Coalescer {
   }
 
   /** The length of the UDP datagram that was in it; 0 when it was dropped. */
-  private int open(
-      TunnelTable.Entrance entrance, MemorySegment in, long at, int bytes, long place) {
+  private int open(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes, int place) {
     InboundSa sa = entrance.sa();
     PeerCounters peer = entrance.counters();
     EspVerdict verdict = sa.open(in, at, bytes, buffer, place);
     switch (verdict) {
       case ACCEPTED -> {
         int payload = sa.payloadBytes();
-        int datagram = payload < UDP_BYTES ? 0 : u16(buffer, place + 4);
+        int datagram = payload < UDP_BYTES ? 0 : buffer.u16(place + 4);
         // Behind the UDP datagram there may be traffic-flow padding (RFC 4303, section 2.7).
         if (datagram >= UDP_BYTES + VXLAN_BYTES
             && datagram <= payload
-            && u16(buffer, place + 2) == vxlanPort) {
+            && buffer.u16(place + 2) == vxlanPort) {
           PeerCounters.add(peer.rxPackets, 1);
           PeerCounters.add(peer.rxBytes, bytes);
           return datagram;

@@ -3,8 +3,7 @@ package io.weft.vxlan.user;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -39,20 +38,18 @@ public final class CryptoLadder {
         rivals.stream().map(r -> new OutboundSa(1, new byte[4], r.create(new byte[32]))).toList();
     AeadProvider best = rivals.getFirst();
     long bestNanos = Long.MAX_VALUE;
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment payload = arena.allocate(PAYLOAD_BYTES + Esp.BEHIND_BYTES);
-      MemorySegment packet = arena.allocate(Esp.sealedBytes(PAYLOAD_BYTES));
-      for (int round = 0; round < ROUNDS * rivals.size(); round++) {
-        int rival = round % rivals.size();
-        long beganNanos = nanos.getAsLong();
-        for (int i = 0; i < PACKETS_A_ROUND; i++) {
-          sas.get(rival).seal(payload, 0, PAYLOAD_BYTES, packet, 0);
-        }
-        long tookNanos = nanos.getAsLong() - beganNanos;
-        if (tookNanos < bestNanos) {
-          bestNanos = tookNanos;
-          best = rivals.get(rival);
-        }
+    NativeBuffer payload = new NativeBuffer(PAYLOAD_BYTES + Esp.BEHIND_BYTES);
+    NativeBuffer packet = new NativeBuffer(Esp.sealedBytes(PAYLOAD_BYTES));
+    for (int round = 0; round < ROUNDS * rivals.size(); round++) {
+      int rival = round % rivals.size();
+      long beganNanos = nanos.getAsLong();
+      for (int i = 0; i < PACKETS_A_ROUND; i++) {
+        sas.get(rival).seal(payload, 0, PAYLOAD_BYTES, packet, 0);
+      }
+      long tookNanos = nanos.getAsLong() - beganNanos;
+      if (tookNanos < bestNanos) {
+        bestNanos = tookNanos;
+        best = rivals.get(rival);
       }
     }
     return best;

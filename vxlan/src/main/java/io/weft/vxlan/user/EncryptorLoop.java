@@ -5,22 +5,16 @@ import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV4;
 import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV6;
 import static io.weft.vxlan.user.Packets.IPV4_BYTES;
 import static io.weft.vxlan.user.Packets.IPV6_BYTES;
-import static io.weft.vxlan.user.Packets.NET32;
-import static io.weft.vxlan.user.Packets.NET64;
 import static io.weft.vxlan.user.Packets.UDP;
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
-import static io.weft.vxlan.user.Packets.u16;
-import static io.weft.vxlan.user.Packets.u8;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.SocketAddresses;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -63,13 +57,13 @@ final class EncryptorLoop {
   private final int socket;
   private final Strays strays;
   private final List<Strays> others;
-  private final MemorySegment straySource;
-  private final MemorySegment strayPacket;
+  private final NativeBuffer straySource;
+  private final NativeBuffer strayPacket;
   private final boolean six;
   private final int vxlanPort;
-  private final MemorySegment out;
+  private final NativeBuffer out;
   private final MemorySegment outRead;
-  private final MemorySegment polled;
+  private final NativeBuffer polled;
   private final Drops drops = new Drops();
   private final SendBatch batch;
   private final Segmenter segmenter;
@@ -80,14 +74,13 @@ final class EncryptorLoop {
   private long sentBytes;
 
   /**
-   * Takes descriptors, owns none of them; the arena must outlive the loop.
+   * Takes descriptors, owns none of them.
    *
    * @param offloads those that the TAP and the socket have
    * @param strays this queue's
    * @param others those of the other queues
    */
   EncryptorLoop(
-      Arena arena,
       int tap,
       Offloads offloads,
       int socket,
@@ -99,18 +92,18 @@ final class EncryptorLoop {
     this.socket = socket;
     this.strays = strays;
     this.others = others;
-    straySource = arena.allocate(SocketAddresses.INET6_BYTES, 8);
-    strayPacket = arena.allocate(BUFFER_BYTES, 64);
+    straySource = new NativeBuffer(SocketAddresses.INET6_BYTES);
+    strayPacket = new NativeBuffer(BUFFER_BYTES);
     this.vxlanPort = vxlanPort;
     six = local instanceof Inet6Address;
-    out = arena.allocate(BUFFER_BYTES, 64);
-    outRead = out.asSlice(READ_AT);
-    polled = arena.allocate(3 * 8L, 8);
-    batch = new SendBatch(arena, socket, offloads != Offloads.NONE, drops);
-    segmenter = new Segmenter(arena, batch);
-    receiver = new Receiver(arena, socket);
+    out = new NativeBuffer(BUFFER_BYTES);
+    outRead = out.segment().asSlice(READ_AT);
+    polled = new NativeBuffer(3 * 8);
+    batch = new SendBatch(socket, offloads != Offloads.NONE, drops);
+    segmenter = new Segmenter(batch);
+    receiver = new Receiver(socket);
     TapWriter writer = new TapWriter(tap, local, drops);
-    coalescer = new Coalescer(arena, writer, offloads == Offloads.ALL, vxlanPort, drops);
+    coalescer = new Coalescer(writer, offloads == Offloads.ALL, vxlanPort, drops);
   }
 
   void publish(TunnelTable next) {
@@ -135,8 +128,8 @@ final class EncryptorLoop {
   void run(boolean first) {
     int[] descriptors = {tap, socket, strays.bell()};
     for (int i = 0; i < descriptors.length; i++) {
-      polled.set(JAVA_INT, 8L * i, descriptors[i]);
-      polled.set(JAVA_SHORT, 8L * i + 4, (short) Descriptors.POLLIN);
+      polled.putHost32(8 * i, descriptors[i]);
+      polled.putHost16(8 * i + 4, Descriptors.POLLIN);
     }
     Pace pace = new Pace(System.nanoTime());
     while (!stopping) {
@@ -146,7 +139,7 @@ final class EncryptorLoop {
         LockSupport.parkNanos(breakNanos);
       }
       int timeout = first && pace.isStreaming(restNanos) ? 0 : -1;
-      int ready = Descriptors.tryPoll(polled, descriptors.length, timeout);
+      int ready = Descriptors.tryPoll(polled.segment(), descriptors.length, timeout);
       if (ready == 0) {
         LockSupport.parkNanos(Pace.BREAK_NANOS);
       } else if (ready < 0 && ready != -Errno.EINTR) {
@@ -155,11 +148,11 @@ final class EncryptorLoop {
       long nowNanos = System.nanoTime();
       pace.rested(restNanos, nowNanos);
       sentBytes = 0;
-      if (ready > 0 && polled.get(JAVA_SHORT, BELL_EVENTS_AT) != 0) {
+      if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
         fromOtherQueues();
       }
       // The TAP is read in any case: what has just been written to it is often answered by now.
-      boolean onlyTap = ready > 0 && polled.get(JAVA_SHORT, SOCKET_EVENTS_AT) == 0;
+      boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
       boolean _ = onlyTap ? fromTap(table) : turn();
       pace.sent(sentBytes, nowNanos);
     }
@@ -184,49 +177,49 @@ final class EncryptorLoop {
             "the encryptor's device is gone: " + Errno.name((int) -read));
       }
       sentBytes += read;
-      outgoing(now, READ_AT + read);
+      outgoing(now, READ_AT + (int) read);
     }
     batch.flush();
     return taken > 0;
   }
 
   /** One frame at FRAME_AT, its VnetHeader before it: find the UDP header, then the tunnel. */
-  private void outgoing(TunnelTable now, long end) {
-    long ip = FRAME_AT + ETHERNET_BYTES;
+  private void outgoing(TunnelTable now, int end) {
+    int ip = FRAME_AT + ETHERNET_BYTES;
     if (end < ip + IPV4_BYTES + UDP_BYTES) {
       drops.add(DropCause.NOT_OVERLAY);
       return;
     }
-    int type = u16(out, FRAME_AT + 12);
+    int type = out.u16(FRAME_AT + 12);
     if (type == ETHERTYPE_IPV4 && !six) {
-      int header = (u8(out, ip) & 0xf) * 4;
-      if (u8(out, ip) >> 4 != 4 || u8(out, ip + 9) != UDP || header < IPV4_BYTES) {
+      int header = (out.u8(ip) & 0xf) * 4;
+      if (out.u8(ip) >> 4 != 4 || out.u8(ip + 9) != UDP || header < IPV4_BYTES) {
         drops.add(DropCause.NOT_OVERLAY);
-      } else if ((u16(out, ip + 6) & Packets.IPV4_FRAGMENT_BITS) != 0) {
+      } else if ((out.u16(ip + 6) & Packets.IPV4_FRAGMENT_BITS) != 0) {
         drops.add(DropCause.FRAGMENT);
       } else {
-        long low = AddressTable.IPV4_LOW | Integer.toUnsignedLong(out.get(NET32, ip + 16));
+        long low = AddressTable.IPV4_LOW | Integer.toUnsignedLong(out.u32(ip + 16));
         seal(now, AddressTable.IPV4_HIGH, low, ip + header, end);
       }
     } else if (type == ETHERTYPE_IPV6 && six) {
-      int next = u8(out, ip + 6);
+      int next = out.u8(ip + 6);
       if (end < ip + IPV6_BYTES + UDP_BYTES || next != UDP) {
         // 44 is the fragment header (RFC 8200, section 4.5).
         drops.add(next == 44 ? DropCause.FRAGMENT : DropCause.NOT_OVERLAY);
       } else {
-        seal(now, out.get(NET64, ip + 24), out.get(NET64, ip + 32), ip + IPV6_BYTES, end);
+        seal(now, out.u64(ip + 24), out.u64(ip + 32), ip + IPV6_BYTES, end);
       }
     } else {
       drops.add(DropCause.NOT_OVERLAY);
     }
   }
 
-  private void seal(TunnelTable now, long high, long low, long udp, long end) {
+  private void seal(TunnelTable now, long high, long low, int udp, int end) {
     if (udp + UDP_BYTES + VXLAN_BYTES > end) {
       drops.add(DropCause.TRUNCATED);
       return;
     }
-    if (u16(out, udp + 2) != vxlanPort) {
+    if (out.u16(udp + 2) != vxlanPort) {
       drops.add(DropCause.NOT_OVERLAY);
       return;
     }
@@ -249,8 +242,8 @@ final class EncryptorLoop {
     }
   }
 
-  private boolean single(TunnelTable.Path path, OutboundSa sa, long udp, long end) {
-    int length = u16(out, udp + 4);
+  private boolean single(TunnelTable.Path path, OutboundSa sa, int udp, int end) {
+    int length = out.u16(udp + 4);
     if (udp + length > end || length < UDP_BYTES + VXLAN_BYTES) {
       return false;
     }
@@ -288,15 +281,16 @@ final class EncryptorLoop {
 
   private void fromOtherQueues() {
     for (Strays.Stray stray : strays.take()) {
-      straySource.copyFrom(MemorySegment.ofArray(stray.source()));
-      strayPacket.copyFrom(MemorySegment.ofArray(stray.packet())); // ciphers take native memory
-      datagram(table, straySource, strayPacket, 0, stray.packet().length, System.nanoTime());
+      straySource.put(0, stray.source());
+      strayPacket.put(0, stray.packet()); // ciphers take native memory
+      datagram(
+          table, straySource.segment(), strayPacket, 0, stray.packet().length, System.nanoTime());
     }
     coalescer.flush();
   }
 
   private void incoming(TunnelTable now, int message) {
-    MemorySegment in = receiver.buffer(message);
+    NativeBuffer in = receiver.buffer(message);
     int length = receiver.length(message);
     int size = Math.max(1, receiver.size(message));
     long nowNanos = System.nanoTime();
@@ -306,8 +300,8 @@ final class EncryptorLoop {
   }
 
   private void datagram(
-      TunnelTable now, MemorySegment source, MemorySegment in, int at, int length, long nowNanos) {
-    if (length == 1 && u8(in, at) == 0xff) {
+      TunnelTable now, MemorySegment source, NativeBuffer in, int at, int length, long nowNanos) {
+    if (length == 1 && in.u8(at) == 0xff) {
       drops.add(DropCause.KEEPALIVE);
       return;
     }
@@ -315,7 +309,7 @@ final class EncryptorLoop {
       drops.add(DropCause.MALFORMED);
       return;
     }
-    int spi = in.get(NET32, at);
+    int spi = in.u32(at);
     if (spi == 0) {
       drops.add(DropCause.NON_ESP_MARKER);
       return;

@@ -1,7 +1,6 @@
 package io.weft.vxlan.user;
 
 import io.weft.vxlan.ffi.Processes;
-import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +13,6 @@ final class EncryptorQueue implements AutoCloseable {
   private final int number;
   private final TapDevice tap;
   private final EspSocket socket;
-  private final Arena arena = Arena.ofShared();
   private final Offloads offloads;
   private final EncryptorLoop loop;
   private final CompletableFuture<Boolean> refusedToGoFirst = new CompletableFuture<>();
@@ -37,14 +35,7 @@ final class EncryptorQueue implements AutoCloseable {
     Strays own = others.remove(number);
     loop =
         new EncryptorLoop(
-            arena,
-            tap.fd(),
-            offloads,
-            socket.fd(),
-            own,
-            others,
-            settings.local(),
-            settings.vxlanPort());
+            tap.fd(), offloads, socket.fd(), own, others, settings.local(), settings.vxlanPort());
   }
 
   void start(boolean mayGoFirst) {
@@ -107,6 +98,5 @@ final class EncryptorQueue implements AutoCloseable {
     failure = "the encryptor has been closed";
     socket.close();
     tap.close();
-    arena.close();
   }
 }

@@ -13,14 +13,9 @@ import static io.weft.vxlan.user.Packets.UDP;
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.UDP_CHECKSUM_AT;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
-import static io.weft.vxlan.user.Packets.u16;
-import static io.weft.vxlan.user.Packets.u32;
-import static io.weft.vxlan.user.Packets.u8;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -37,8 +32,6 @@ final class InnerFlow {
   private static final int ACK = 0x10;
   private static final int PSH = 0x08;
   private static final int RIGHT = 0xffff;
-  private static final ValueLayout.OfLong WORD =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   /** Up to the end of TCP's longest header behind IPv6. */
   private static final int MOST_WORDS = (IP + IPV6_BYTES + 60) / Long.BYTES + 1;
@@ -58,8 +51,8 @@ final class InnerFlow {
   private boolean pushed;
 
   /** Whether the packet can be the first of several; then this describes it. */
-  boolean begin(MemorySegment buffer, long at, int length) {
-    int type = length < IP + IPV4_BYTES ? 0 : u16(buffer, at + ETHERNET + 12);
+  boolean begin(NativeBuffer buffer, int at, int length) {
+    int type = length < IP + IPV4_BYTES ? 0 : buffer.u16(at + ETHERNET + 12);
     if (type == ETHERTYPE_IPV4) {
       six = false;
       transport = IP + IPV4_BYTES;
@@ -72,13 +65,13 @@ final class InnerFlow {
     if (length < transport + TCP_LEAST_BYTES || !plainNetwork(buffer, at + IP, length - IP)) {
       return false;
     }
-    int protocol = u8(buffer, at + IP + (six ? 6 : 9));
+    int protocol = buffer.u8(at + IP + (six ? 6 : 9));
     tcp = protocol == TCP;
     if (!tcp && protocol != UDP) {
       return false;
     }
-    long header = at + transport;
-    headerBytes = transport + (tcp ? (u8(buffer, header + 12) >> 4) * 4 : UDP_BYTES);
+    int header = at + transport;
+    headerBytes = transport + (tcp ? (buffer.u8(header + 12) >> 4) * 4 : UDP_BYTES);
     segmentBytes = length - headerBytes;
     if (segmentBytes <= 0
         || headerBytes < transport + (tcp ? TCP_LEAST_BYTES : UDP_BYTES)
@@ -86,29 +79,29 @@ final class InnerFlow {
         || !checksumIsRight(buffer, at, length)) {
       return false;
     }
-    nextSequence = tcp ? u32(buffer, header + 4) + segmentBytes : 0;
-    pushed = tcp && (u8(buffer, header + 13) & PSH) != 0;
-    nextId = six ? 0 : u16(buffer, at + IP + 4) + 1;
-    fixedId = !six && (u16(buffer, at + IP + 6) & IPV4_DONT_FRAGMENT) != 0;
+    nextSequence = tcp ? buffer.u32(header + 4) + segmentBytes : 0;
+    pushed = tcp && (buffer.u8(header + 13) & PSH) != 0;
+    nextId = six ? 0 : buffer.u16(at + IP + 4) + 1;
+    fixedId = !six && (buffer.u16(at + IP + 6) & IPV4_DONT_FRAGMENT) != 0;
     return true;
   }
 
-  private boolean plainNetwork(MemorySegment buffer, long ip, int length) {
+  private boolean plainNetwork(NativeBuffer buffer, int ip, int length) {
     return six
-        ? u8(buffer, ip) >> 4 == 6 && u16(buffer, ip + 4) + IPV6_BYTES == length
-        : u8(buffer, ip) == 0x45
-            && u16(buffer, ip + 2) == length
-            && (u16(buffer, ip + 6) & IPV4_FRAGMENT_BITS) == 0
+        ? buffer.u8(ip) >> 4 == 6 && buffer.u16(ip + 4) + IPV6_BYTES == length
+        : buffer.u8(ip) == 0x45
+            && buffer.u16(ip + 2) == length
+            && (buffer.u16(ip + 6) & IPV4_FRAGMENT_BITS) == 0
             && Checksum.ofPlainIpv4(buffer, ip) == RIGHT;
   }
 
-  private boolean plainTransport(MemorySegment buffer, long header, int length) {
+  private boolean plainTransport(NativeBuffer buffer, int header, int length) {
     return tcp
-        ? (u8(buffer, header + 13) & ~PSH) == ACK
-        : u16(buffer, header + 4) == length && u16(buffer, header + UDP_CHECKSUM_AT) != 0;
+        ? (buffer.u8(header + 13) & ~PSH) == ACK
+        : buffer.u16(header + 4) == length && buffer.u16(header + UDP_CHECKSUM_AT) != 0;
   }
 
-  private boolean checksumIsRight(MemorySegment buffer, long at, int length) {
+  private boolean checksumIsRight(NativeBuffer buffer, int at, int length) {
     int bytes = length - transport;
     int addresses = six ? 32 : 8; // of the pseudo-header: they stand right before the transport
     long sum = Checksum.sum(buffer, at + transport - addresses, addresses + bytes);
@@ -119,22 +112,22 @@ final class InnerFlow {
    * Whether the packet is the next of the flow whose first one lies at {@code first}; then it is
    * counted in.
    */
-  boolean takes(MemorySegment buffer, long first, long at, int length) {
+  boolean takes(NativeBuffer buffer, int first, int at, int length) {
     int payload = length - headerBytes;
     if (payload <= 0 || payload > segmentBytes || !sameHeaders(buffer, first, at)) {
       return false;
     }
-    long ip = at + IP;
+    int ip = at + IP;
     if (!plainNetwork(buffer, ip, length - IP)
         || !plainTransport(buffer, at + transport, length - transport)
-        || (!six && !fixedId && u16(buffer, ip + 4) != (nextId & 0xffff))
-        || (tcp && u32(buffer, at + transport + 4) != nextSequence)
+        || (!six && !fixedId && buffer.u16(ip + 4) != (nextId & 0xffff))
+        || (tcp && buffer.u32(at + transport + 4) != nextSequence)
         || !checksumIsRight(buffer, at, length)) {
       return false;
     }
     nextSequence += payload;
     nextId++;
-    pushed = tcp && (u8(buffer, at + transport + 13) & PSH) != 0;
+    pushed = tcp && (buffer.u8(at + transport + 13) & PSH) != 0;
     return true;
   }
 
@@ -145,7 +138,7 @@ final class InnerFlow {
   private static long[] fixedBits(boolean six, boolean tcp) {
     byte[] bits = new byte[MOST_WORDS * Long.BYTES];
     Arrays.fill(bits, (byte) -1);
-    ByteBuffer fields = ByteBuffer.wrap(bits).order(ByteOrder.LITTLE_ENDIAN).putInt(4, 0);
+    ByteBuffer fields = ByteBuffer.wrap(bits).putInt(4, 0);
     if (six) {
       fields.putShort(IP + 4, (short) 0);
     } else {
@@ -162,20 +155,20 @@ final class InnerFlow {
   }
 
   /** Headers never end with a word, so it reads some bytes behind them, which do not count. */
-  private boolean sameHeaders(MemorySegment buffer, long a, long b) {
+  private boolean sameHeaders(NativeBuffer buffer, int a, int b) {
     long[] fixed = FIXED_BITS[(six ? 2 : 0) + (tcp ? 1 : 0)];
     int last = headerBytes / Long.BYTES;
     long different =
         (difference(buffer, a, b, last) & fixed[last])
-            << (Long.SIZE - headerBytes % Long.BYTES * Byte.SIZE);
+            >>> (Long.SIZE - headerBytes % Long.BYTES * Byte.SIZE);
     for (int word = 0; word < last; word++) {
       different |= difference(buffer, a, b, word) & fixed[word];
     }
     return different == 0;
   }
 
-  private static long difference(MemorySegment buffer, long a, long b, long word) {
-    return buffer.get(WORD, a + word * Long.BYTES) ^ buffer.get(WORD, b + word * Long.BYTES);
+  private static long difference(NativeBuffer buffer, int a, int b, int word) {
+    return buffer.u64(a + word * Long.BYTES) ^ buffer.u64(b + word * Long.BYTES);
   }
 
   /** Whether nothing may follow: the sender pushed, or the segment was a shorter one. */
@@ -194,28 +187,28 @@ final class InnerFlow {
    * @param frame where the outer Ethernet header begins
    * @param length of all, from the outer UDP header on
    */
-  void finish(MemorySegment buffer, long frame, long at, int length, int tunnelBit) {
-    long ip = at + IP;
+  void finish(NativeBuffer buffer, int frame, int at, int length, int tunnelBit) {
+    int ip = at + IP;
     if (six) {
-      Packets.put16(buffer, ip + 4, length - IP - IPV6_BYTES);
+      buffer.put16(ip + 4, length - IP - IPV6_BYTES);
     } else {
-      Packets.put16(buffer, ip + 2, length - IP);
+      buffer.put16(ip + 2, length - IP);
       Packets.checksumIpv4(buffer, ip);
     }
-    long header = at + transport;
+    int header = at + transport;
     int bytes = length - transport;
     if (tcp) {
       if (pushed) {
-        Packets.put8(buffer, header + 13, u8(buffer, header + 13) | PSH);
+        buffer.put8(header + 13, buffer.u8(header + 13) | PSH);
       }
     } else {
-      Packets.put16(buffer, header + 4, bytes);
+      buffer.put16(header + 4, bytes);
     }
     int checksumAt = tcp ? TCP_CHECKSUM_AT : UDP_CHECKSUM_AT;
     int pseudo = Checksum.pseudo(buffer, ip, six, tcp ? TCP : UDP, bytes);
-    Packets.put16(buffer, header + checksumAt, pseudo);
+    buffer.put16(header + checksumAt, pseudo);
     int type = tcp ? six ? VnetHeader.TCP6 : VnetHeader.TCP4 : VnetHeader.UDP;
-    int before = (int) (at - frame);
+    int before = at - frame;
     VnetHeader.segmented(
         buffer,
         frame - VnetHeader.BYTES,

@@ -1,8 +1,6 @@
 package io.weft.vxlan.user;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
+import io.weft.vxlan.ffi.NativeBuffer;
 
 /** The sizes and fields of headers that more than one part of the encryptor looks at. */
 final class Packets {
@@ -26,42 +24,11 @@ final class Packets {
 
   static final int IPV4_DONT_FRAGMENT = 0x4000;
 
-  static final ValueLayout.OfShort NET16 =
-      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-  static final ValueLayout.OfInt NET32 =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-  static final ValueLayout.OfLong NET64 =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-
   private Packets() {}
 
-  static int u8(MemorySegment buffer, long at) {
-    return Byte.toUnsignedInt(buffer.get(ValueLayout.JAVA_BYTE, at));
-  }
-
-  static int u16(MemorySegment buffer, long at) {
-    return Short.toUnsignedInt(buffer.get(NET16, at));
-  }
-
-  static int u32(MemorySegment buffer, long at) {
-    return buffer.get(NET32, at);
-  }
-
-  static void put8(MemorySegment buffer, long at, int value) {
-    buffer.set(ValueLayout.JAVA_BYTE, at, (byte) value);
-  }
-
-  static void put16(MemorySegment buffer, long at, int value) {
-    buffer.set(NET16, at, (short) value);
-  }
-
-  static void put32(MemorySegment buffer, long at, int value) {
-    buffer.set(NET32, at, value);
-  }
-
   /** Sets the checksum of an IPv4 header without options. */
-  static void checksumIpv4(MemorySegment buffer, long ip) {
-    put16(buffer, ip + 10, 0);
-    put16(buffer, ip + 10, ~Checksum.ofHeader(buffer, ip, IPV4_BYTES));
+  static void checksumIpv4(NativeBuffer buffer, int ip) {
+    buffer.put16(ip + 10, 0);
+    buffer.put16(ip + 10, ~Checksum.ofPlainIpv4(buffer, ip));
   }
 }

@@ -1,11 +1,8 @@
 package io.weft.vxlan.user;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
+import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.ffi.Sockets;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -28,27 +25,27 @@ final class Receiver {
   private static final int CMSG_BYTES = 20;
 
   private final int socket;
-  private final MemorySegment messages;
-  private final MemorySegment vectors;
-  private final MemorySegment controls;
-  private final MemorySegment[] sources = new MemorySegment[MESSAGES];
-  private final MemorySegment[] buffers = new MemorySegment[MESSAGES];
+  private final NativeBuffer messages;
+  private final NativeBuffer vectors;
+  private final NativeBuffer controls;
+  private final NativeBuffer[] sources = new NativeBuffer[MESSAGES];
+  private final NativeBuffer[] buffers = new NativeBuffer[MESSAGES];
 
-  Receiver(Arena arena, int socket) {
+  Receiver(int socket) {
     this.socket = socket;
-    messages = arena.allocate((long) MESSAGES * MESSAGE_BYTES, 8);
-    vectors = arena.allocate(MESSAGES * 16L, 8);
-    controls = arena.allocate((long) MESSAGES * CONTROL_BYTES, 8);
+    messages = new NativeBuffer(MESSAGES * MESSAGE_BYTES);
+    vectors = new NativeBuffer(MESSAGES * 16);
+    controls = new NativeBuffer(MESSAGES * CONTROL_BYTES);
     for (int i = 0; i < MESSAGES; i++) {
-      sources[i] = arena.allocate(SocketAddresses.INET6_BYTES, 8);
-      buffers[i] = arena.allocate(BUFFER_BYTES, 64);
-      vectors.set(JAVA_LONG, i * 16L, buffers[i].address());
-      vectors.set(JAVA_LONG, i * 16L + 8, BUFFER_BYTES);
-      long at = (long) i * MESSAGE_BYTES;
-      messages.set(JAVA_LONG, at, sources[i].address());
-      messages.set(JAVA_LONG, at + 16, vectors.address() + i * 16L);
-      messages.set(JAVA_LONG, at + 24, 1);
-      messages.set(JAVA_LONG, at + 32, controls.address() + (long) i * CONTROL_BYTES);
+      sources[i] = new NativeBuffer(SocketAddresses.INET6_BYTES);
+      buffers[i] = new NativeBuffer(BUFFER_BYTES);
+      vectors.putHost64(i * 16, buffers[i].address());
+      vectors.putHost64(i * 16 + 8, BUFFER_BYTES);
+      int at = i * MESSAGE_BYTES;
+      messages.putHost64(at, sources[i].address());
+      messages.putHost64(at + 16, vectors.address(i * 16, 16));
+      messages.putHost64(at + 24, 1);
+      messages.putHost64(at + 32, controls.address(i * CONTROL_BYTES, CONTROL_BYTES));
     }
   }
 
@@ -60,33 +57,33 @@ final class Receiver {
   int receive() {
     for (int i = 0; i < MESSAGES; i++) {
       // The kernel shortens both to what it wrote.
-      messages.set(JAVA_INT, (long) i * MESSAGE_BYTES + 8, SocketAddresses.INET6_BYTES);
-      messages.set(JAVA_LONG, (long) i * MESSAGE_BYTES + 40, CONTROL_BYTES);
+      messages.putHost32(i * MESSAGE_BYTES + 8, SocketAddresses.INET6_BYTES);
+      messages.putHost64(i * MESSAGE_BYTES + 40, CONTROL_BYTES);
     }
-    return Sockets.tryRecvmmsg(socket, messages, MESSAGES, Sockets.MSG_DONTWAIT);
+    return Sockets.tryRecvmmsg(socket, messages.segment(), MESSAGES, Sockets.MSG_DONTWAIT);
   }
 
-  MemorySegment buffer(int message) {
+  NativeBuffer buffer(int message) {
     return buffers[message];
   }
 
   /** Bytes in all datagrams of the message. */
   int length(int message) {
-    return messages.get(JAVA_INT, (long) message * MESSAGE_BYTES + LENGTH_AT);
+    return messages.host32(message * MESSAGE_BYTES + LENGTH_AT);
   }
 
   /** Bytes in each datagram of the message but the last. */
   int size(int message) {
-    long control = (long) message * CONTROL_BYTES;
+    int control = message * CONTROL_BYTES;
     boolean several =
-        messages.get(JAVA_LONG, (long) message * MESSAGE_BYTES + 40) >= CMSG_BYTES
-            && controls.get(JAVA_INT, control + 8) == SOL_UDP
-            && controls.get(JAVA_INT, control + 12) == UDP_GRO;
-    return several ? controls.get(JAVA_INT, control + 16) : length(message);
+        messages.host64(message * MESSAGE_BYTES + 40) >= CMSG_BYTES
+            && controls.host32(control + 8) == SOL_UDP
+            && controls.host32(control + 12) == UDP_GRO;
+    return several ? controls.host32(control + 16) : length(message);
   }
 
   /** The {@code struct sockaddr} that the message came from. */
   MemorySegment source(int message) {
-    return sources[message];
+    return sources[message].segment();
   }
 }

@@ -2,22 +2,15 @@ package io.weft.vxlan.user;
 
 import static io.weft.vxlan.user.Packets.IPV4_BYTES;
 import static io.weft.vxlan.user.Packets.IPV6_BYTES;
-import static io.weft.vxlan.user.Packets.NET32;
 import static io.weft.vxlan.user.Packets.TCP;
 import static io.weft.vxlan.user.Packets.TCP_CHECKSUM_AT;
 import static io.weft.vxlan.user.Packets.UDP;
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.UDP_CHECKSUM_AT;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
-import static io.weft.vxlan.user.Packets.put16;
-import static io.weft.vxlan.user.Packets.put32;
-import static io.weft.vxlan.user.Packets.put8;
-import static io.weft.vxlan.user.Packets.u16;
-import static io.weft.vxlan.user.Packets.u8;
 
 import io.weft.vxlan.esp.OutboundSa;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 
 /**
  * Cuts a super-frame, as the kernel hands it to a device that says it can do so, into the packets
@@ -35,12 +28,12 @@ final class Segmenter {
   private static final int CWR = 0x80;
 
   private final SendBatch batch;
-  private final MemorySegment headers;
+  private final NativeBuffer headers;
   private final Cut cut = new Cut();
 
-  Segmenter(Arena arena, SendBatch batch) {
+  Segmenter(SendBatch batch) {
     this.batch = batch;
-    headers = arena.allocate(MAX_HEADER_BYTES, 8);
+    headers = new NativeBuffer(MAX_HEADER_BYTES);
   }
 
   /**
@@ -50,15 +43,15 @@ final class Segmenter {
    * @param end behind the packet's last byte
    * @return whether the header makes sense
    */
-  static boolean completeChecksum(MemorySegment buffer, long vnet, long end) {
-    long start = vnet + VnetHeader.BYTES + VnetHeader.checksumStart(buffer, vnet);
-    long field = start + VnetHeader.checksumOffset(buffer, vnet);
+  static boolean completeChecksum(NativeBuffer buffer, int vnet, int end) {
+    int start = vnet + VnetHeader.BYTES + VnetHeader.checksumStart(buffer, vnet);
+    int field = start + VnetHeader.checksumOffset(buffer, vnet);
     if (field + 2 > end) {
       return false;
     }
-    int sum = ~Checksum.sum(buffer, start, (int) (end - start)) & 0xffff;
+    int sum = ~Checksum.sum(buffer, start, end - start) & 0xffff;
     // Zero means "none" in UDP (RFC 768); ones are the same number.
-    put16(buffer, field, sum == 0 ? 0xffff : sum);
+    buffer.put16(field, sum == 0 ? 0xffff : sum);
     return true;
   }
 
@@ -70,38 +63,38 @@ final class Segmenter {
    * @return whether its headers make sense
    */
   boolean split(
-      MemorySegment buffer, long vnet, long udp, long end, TunnelTable.Path path, OutboundSa sa) {
+      NativeBuffer buffer, int vnet, int udp, int end, TunnelTable.Path path, OutboundSa sa) {
     int type = VnetHeader.type(buffer, vnet);
     boolean tcp = type == VnetHeader.TCP4 || type == VnetHeader.TCP6;
     if (!VnetHeader.isTunnelled(buffer, vnet) || !(tcp || type == VnetHeader.UDP)) {
       return false;
     }
-    long frame = vnet + VnetHeader.BYTES;
-    long ip = frame + VnetHeader.innerNetwork(buffer, vnet);
-    long transport = frame + VnetHeader.checksumStart(buffer, vnet);
+    int frame = vnet + VnetHeader.BYTES;
+    int ip = frame + VnetHeader.innerNetwork(buffer, vnet);
+    int transport = frame + VnetHeader.checksumStart(buffer, vnet);
     int size = VnetHeader.segmentSize(buffer, vnet);
     int least = tcp ? TCP_LEAST_BYTES : UDP_BYTES;
     if (ip < udp + UDP_BYTES + VXLAN_BYTES || size == 0 || Math.max(ip, transport) + least > end) {
       return false;
     }
-    boolean six = u8(buffer, ip) >> 4 == 6;
+    boolean six = buffer.u8(ip) >> 4 == 6;
     // An endpoint may write any length into its headers: none may reach into the next.
-    int ipBytes = six ? IPV6_BYTES : (u8(buffer, ip) & 0xf) * 4;
+    int ipBytes = six ? IPV6_BYTES : (buffer.u8(ip) & 0xf) * 4;
     if (ipBytes < IPV4_BYTES || transport < ip + ipBytes) {
       return false;
     }
-    long payload = transport + (tcp ? (u8(buffer, transport + 12) >> 4) * 4 : UDP_BYTES);
-    int headerBytes = (int) (payload - udp);
+    int payload = transport + (tcp ? (buffer.u8(transport + 12) >> 4) * 4 : UDP_BYTES);
+    int headerBytes = payload - udp;
     if (headerBytes > MAX_HEADER_BYTES || payload >= end || payload < transport + least) {
       return false;
     }
-    MemorySegment.copy(buffer, udp, headers, 0, headerBytes);
+    headers.put(0, buffer, udp, headerBytes);
     cut.six = six;
     cut.tcp = tcp;
-    cut.ip = (int) (ip - udp);
-    cut.transport = (int) (transport - udp);
+    cut.ip = ip - udp;
+    cut.transport = transport - udp;
     cut.headerBytes = headerBytes;
-    cut(buffer, udp, (int) (end - payload), size, path, sa);
+    cut(buffer, udp, end - payload, size, path, sa);
     return true;
   }
 
@@ -123,66 +116,66 @@ final class Segmenter {
   }
 
   private void cut(
-      MemorySegment buffer,
-      long udp,
+      NativeBuffer buffer,
+      int udp,
       int payloadBytes,
       int size,
       TunnelTable.Path path,
       OutboundSa sa) {
     int count = (payloadBytes + size - 1) / size;
-    int sequence = cut.tcp ? headers.get(NET32, cut.transport + 4) : 0;
-    int flags = cut.tcp ? u8(headers, cut.transport + 13) : 0;
-    int id = cut.six ? 0 : u16(headers, cut.ip + 4);
+    int sequence = cut.tcp ? headers.u32(cut.transport + 4) : 0;
+    int flags = cut.tcp ? headers.u8(cut.transport + 13) : 0;
+    int id = cut.six ? 0 : headers.u16(cut.ip + 4);
     clearWhatDiffers();
     // What all segments have in common is summed once.
     int transportBytes = cut.headerBytes - cut.transport;
     long common = Checksum.pseudo(headers, cut.ip, cut.six, cut.protocol(), transportBytes);
     common += Checksum.ofHeader(headers, cut.transport, transportBytes);
-    int ipSum = cut.six ? 0 : Checksum.ofHeader(headers, cut.ip, (u8(headers, cut.ip) & 0xf) * 4);
+    int ipSum = cut.six ? 0 : Checksum.ofHeader(headers, cut.ip, (headers.u8(cut.ip) & 0xf) * 4);
     for (int i = 0; i < count; i++) {
       int offset = i * size;
       int bytes = Math.min(size, payloadBytes - offset);
-      long at = udp + offset;
-      MemorySegment.copy(headers, 0, buffer, at, cut.headerBytes);
-      put16(buffer, at + 4, cut.headerBytes + bytes); // outer UDP, as if it were alone
+      int at = udp + offset;
+      buffer.put(at, headers, 0, cut.headerBytes);
+      buffer.put16(at + 4, cut.headerBytes + bytes); // outer UDP, as if it were alone
       network(buffer, at + cut.ip, bytes, (id + i) & 0xffff, ipSum);
       long sum = common + bytes;
       if (cut.tcp) {
         int own = flags & ~(i < count - 1 ? FIN_PSH : 0) & ~(i > 0 ? CWR : 0);
-        put32(buffer, at + cut.transport + 4, sequence + offset);
-        put8(buffer, at + cut.transport + 13, own);
+        buffer.put32(at + cut.transport + 4, sequence + offset);
+        buffer.put8(at + cut.transport + 13, own);
         sum += Integer.toUnsignedLong(sequence + offset) + own;
       } else {
-        put16(buffer, at + cut.transport + 4, UDP_BYTES + bytes);
+        buffer.put16(at + cut.transport + 4, UDP_BYTES + bytes);
         sum += UDP_BYTES + bytes;
       }
       int checksum =
           ~Checksum.fold(sum + Checksum.sum(buffer, at + cut.headerBytes, bytes)) & 0xffff;
-      put16(buffer, at + cut.checksumAt(), checksum == 0 && !cut.tcp ? 0xffff : checksum);
+      buffer.put16(at + cut.checksumAt(), checksum == 0 && !cut.tcp ? 0xffff : checksum);
       batch.add(path, sa, buffer, at, cut.headerBytes + bytes);
     }
   }
 
   private void clearWhatDiffers() {
-    put16(headers, 6, 0); // VXLAN sends no checksum
+    headers.put16(6, 0); // VXLAN sends no checksum
     if (!cut.six) {
-      put32(headers, cut.ip + 2, 0); // length and identification
-      put16(headers, cut.ip + 10, 0);
+      headers.put32(cut.ip + 2, 0); // length and identification
+      headers.put16(cut.ip + 10, 0);
     }
-    put32(headers, cut.transport + 4, 0); // TCP's sequence number; UDP's length and checksum
+    headers.put32(cut.transport + 4, 0); // TCP's sequence number; UDP's length and checksum
     if (cut.tcp) {
-      put8(headers, cut.transport + 13, 0);
-      put16(headers, cut.checksumAt(), 0);
+      headers.put8(cut.transport + 13, 0);
+      headers.put16(cut.checksumAt(), 0);
     }
   }
 
-  private void network(MemorySegment buffer, long ip, int bytes, int id, int commonSum) {
+  private void network(NativeBuffer buffer, int ip, int bytes, int id, int commonSum) {
     int length = cut.headerBytes - cut.ip + bytes;
     if (cut.six) {
-      put16(buffer, ip + 4, length - IPV6_BYTES);
+      buffer.put16(ip + 4, length - IPV6_BYTES);
     } else {
-      put32(buffer, ip + 2, length << 16 | id);
-      put16(buffer, ip + 10, ~Checksum.fold((long) commonSum + length + id));
+      buffer.put32(ip + 2, length << 16 | id);
+      buffer.put16(ip + 10, ~Checksum.fold((long) commonSum + length + id));
     }
   }
 }

@@ -1,14 +1,10 @@
 package io.weft.vxlan.user;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
-
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.Sockets;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
@@ -31,36 +27,35 @@ final class SendBatch {
 
   private final int socket;
   private final Drops drops;
-  private final MemorySegment packets;
-  private final MemorySegment header;
-  private final MemorySegment vector;
-  private final MemorySegment control;
+  private final NativeBuffer packets;
+  private final NativeBuffer header;
+  private final NativeBuffer vector;
+  private final NativeBuffer control;
   private boolean segmentation;
   private TunnelTable.@Nullable Path path;
   private int bytes;
   private int segmentBytes;
   private int segments;
 
-  SendBatch(Arena arena, int socket, boolean segmentation, Drops drops) {
+  SendBatch(int socket, boolean segmentation, Drops drops) {
     this.segmentation = segmentation;
     this.socket = socket;
     this.drops = drops;
-    packets = arena.allocate(MAX_BYTES + 64, 64);
-    header = arena.allocate(HEADER_BYTES, 8);
-    vector = arena.allocate(16, 8);
-    control = arena.allocate(CONTROL_BYTES, 8);
+    packets = new NativeBuffer(MAX_BYTES + 64);
+    header = new NativeBuffer(HEADER_BYTES);
+    vector = new NativeBuffer(16);
+    control = new NativeBuffer(CONTROL_BYTES);
     // struct msghdr: name 0, namelen 8, iov 16, iovlen 24, control 32, controllen 40.
-    header.set(JAVA_LONG, 16, vector.address());
-    header.set(JAVA_LONG, 24, 1);
-    control.set(JAVA_LONG, 0, CONTROL_LENGTH);
-    control.set(JAVA_INT, 8, SOL_UDP);
-    control.set(JAVA_INT, 12, UDP_SEGMENT);
+    header.putHost64(16, vector.address());
+    header.putHost64(24, 1);
+    control.putHost64(0, CONTROL_LENGTH);
+    control.putHost32(8, SOL_UDP);
+    control.putHost32(12, UDP_SEGMENT);
   }
 
   /** Seals a payload and adds it; what cannot go in one batch with it is sent before. */
   @SuppressWarnings("ReferenceEquality") // the same entry of one table, not one like it
-  void add(
-      TunnelTable.Path to, OutboundSa sa, MemorySegment from, long payloadAt, int payloadBytes) {
+  void add(TunnelTable.Path to, OutboundSa sa, NativeBuffer from, int payloadAt, int payloadBytes) {
     int sealed = Esp.sealedBytes(payloadBytes);
     if (sealed > MAX_BYTES) { // no datagram holds it, nor is there room to seal it
       drops.add(DropCause.TOO_BIG, 1, to.counters(), "a packet was too big for ESP in UDP");
@@ -119,14 +114,14 @@ final class SendBatch {
   /** {@code size} 0: one datagram. */
   private long send(TunnelTable.Path to, int at, int length, int size) {
     MemorySegment sockaddr = to.where().destination(System.nanoTime());
-    header.set(JAVA_LONG, 0, sockaddr.address());
-    header.set(JAVA_INT, 8, (int) sockaddr.byteSize());
-    vector.set(JAVA_LONG, 0, packets.address() + at);
-    vector.set(JAVA_LONG, 8, length);
-    header.set(JAVA_LONG, 32, size == 0 ? 0 : control.address());
-    header.set(JAVA_LONG, 40, size == 0 ? 0 : CONTROL_BYTES);
-    control.set(JAVA_SHORT, 16, (short) size);
-    return Sockets.trySendmsg(socket, header, 0);
+    header.putHost64(0, sockaddr.address());
+    header.putHost32(8, (int) sockaddr.byteSize());
+    vector.putHost64(0, packets.address(at, length));
+    vector.putHost64(8, length);
+    header.putHost64(32, size == 0 ? 0 : control.address());
+    header.putHost64(40, size == 0 ? 0 : CONTROL_BYTES);
+    control.putHost16(16, size);
+    return Sockets.trySendmsg(socket, header.segment(), 0);
   }
 
   private void count(TunnelTable.Path to, long sent, int count, int length) {

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.weft.vxlan.ffi.Descriptors;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -63,11 +64,11 @@ final class Strays implements AutoCloseable {
   }
 
   /** For any thread; false when there is no room. */
-  boolean offer(MemorySegment source, MemorySegment in, long at, int length) {
+  boolean offer(MemorySegment source, NativeBuffer in, int at, int length) {
     if (!room.tryAcquire(length + OVERHEAD_BYTES)) {
       return false;
     }
-    waiting.add(new Stray(source.toArray(JAVA_BYTE), in.asSlice(at, length).toArray(JAVA_BYTE)));
+    waiting.add(new Stray(source.toArray(JAVA_BYTE), in.toArray(at, length)));
     ring();
     return true;
   }

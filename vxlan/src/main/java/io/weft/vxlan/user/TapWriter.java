@@ -5,13 +5,10 @@ import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV4;
 import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV6;
 import static io.weft.vxlan.user.Packets.IPV4_BYTES;
 import static io.weft.vxlan.user.Packets.IPV6_BYTES;
-import static io.weft.vxlan.user.Packets.NET64;
 import static io.weft.vxlan.user.Packets.UDP;
-import static io.weft.vxlan.user.Packets.put16;
-import static io.weft.vxlan.user.Packets.put32;
 
 import io.weft.vxlan.ffi.Descriptors;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 
@@ -40,7 +37,7 @@ final class TapWriter {
   }
 
   /** Where the frame begins, whose outer UDP header is there. */
-  long frameOf(long udp) {
+  int frameOf(int udp) {
     return udp - (six ? IPV6_BYTES : IPV4_BYTES) - ETHERNET_BYTES;
   }
 
@@ -50,55 +47,55 @@ final class TapWriter {
   }
 
   /** Writes one packet. */
-  void plain(TunnelTable.Entrance from, MemorySegment buffer, long udp, int length) {
+  void plain(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
     VnetHeader.plain(buffer, frameOf(udp) - VnetHeader.BYTES);
     write(from, buffer, udp, length);
   }
 
   /** Writes what has its {@link VnetHeader} already; {@code length} from the UDP header on. */
-  void write(TunnelTable.Entrance from, MemorySegment buffer, long udp, int length) {
-    put16(buffer, udp + 4, length);
+  void write(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
+    buffer.put16(udp + 4, length);
     // The ICV has vouched for it; the addresses under the checksum may be another NAT's.
-    put16(buffer, udp + 6, 0);
+    buffer.put16(udp + 6, 0);
     if (six) {
       ipv6(from, buffer, udp - IPV6_BYTES, length);
     } else {
       ipv4(from, buffer, udp - IPV4_BYTES, length);
     }
-    long frame = frameOf(udp);
+    int frame = frameOf(udp);
     mac(buffer, frame, TapDevice.OWN_MAC);
     mac(buffer, frame + 6, TapDevice.FAR_MAC);
-    put16(buffer, frame + 12, six ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
-    long start = frame - VnetHeader.BYTES;
-    long bytes = udp + length - start;
-    if (Descriptors.tryWrite(tap, buffer, start, bytes) < 0) {
+    buffer.put16(frame + 12, six ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
+    int start = frame - VnetHeader.BYTES;
+    int bytes = udp + length - start;
+    if (Descriptors.tryWrite(tap, buffer.segment(), start, bytes) < 0) {
       drops.add(DropCause.TAP_FAILED);
     }
   }
 
-  private static void mac(MemorySegment buffer, long at, long bits) {
-    put16(buffer, at, (int) (bits >>> 32));
-    put32(buffer, at + 2, (int) bits);
+  private static void mac(NativeBuffer buffer, int at, long bits) {
+    buffer.put16(at, (int) (bits >>> 32));
+    buffer.put32(at + 2, (int) bits);
   }
 
-  private void ipv4(TunnelTable.Entrance from, MemorySegment buffer, long ip, int length) {
-    put16(buffer, ip, 0x4500);
-    put16(buffer, ip + 2, IPV4_BYTES + length);
-    put16(buffer, ip + 4, 0);
-    put16(buffer, ip + 6, Packets.IPV4_DONT_FRAGMENT);
-    put16(buffer, ip + 8, DEFAULT_HOPS << 8 | UDP);
-    put32(buffer, ip + 12, (int) from.low());
-    put32(buffer, ip + 16, (int) localLow);
+  private void ipv4(TunnelTable.Entrance from, NativeBuffer buffer, int ip, int length) {
+    buffer.put16(ip, 0x4500);
+    buffer.put16(ip + 2, IPV4_BYTES + length);
+    buffer.put16(ip + 4, 0);
+    buffer.put16(ip + 6, Packets.IPV4_DONT_FRAGMENT);
+    buffer.put16(ip + 8, DEFAULT_HOPS << 8 | UDP);
+    buffer.put32(ip + 12, (int) from.low());
+    buffer.put32(ip + 16, (int) localLow);
     Packets.checksumIpv4(buffer, ip);
   }
 
-  private void ipv6(TunnelTable.Entrance from, MemorySegment buffer, long ip, int length) {
-    put32(buffer, ip, 0x6000_0000);
-    put16(buffer, ip + 4, length);
-    put16(buffer, ip + 6, UDP << 8 | DEFAULT_HOPS);
-    buffer.set(NET64, ip + 8, from.high());
-    buffer.set(NET64, ip + 16, from.low());
-    buffer.set(NET64, ip + 24, localHigh);
-    buffer.set(NET64, ip + 32, localLow);
+  private void ipv6(TunnelTable.Entrance from, NativeBuffer buffer, int ip, int length) {
+    buffer.put32(ip, 0x6000_0000);
+    buffer.put16(ip + 4, length);
+    buffer.put16(ip + 6, UDP << 8 | DEFAULT_HOPS);
+    buffer.put64(ip + 8, from.high());
+    buffer.put64(ip + 16, from.low());
+    buffer.put64(ip + 24, localHigh);
+    buffer.put64(ip + 32, localLow);
   }
 }

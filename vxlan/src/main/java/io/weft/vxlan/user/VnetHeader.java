@@ -1,7 +1,6 @@
 package io.weft.vxlan.user;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import io.weft.vxlan.ffi.NativeBuffer;
 
 /**
  * What a TAP with IFF_VNET_HDR puts before each frame and wants before each frame (linux/
@@ -27,8 +26,6 @@ final class VnetHeader {
   /** The first segment tells of congestion. */
   private static final int ECN = 0x80;
 
-  private static final ValueLayout.OfByte U8 = ValueLayout.JAVA_BYTE;
-  private static final ValueLayout.OfShort U16 = ValueLayout.JAVA_SHORT_UNALIGNED;
   private static final int TYPE = 1;
   private static final int HEADER_LENGTH = 2;
   private static final int SEGMENT_SIZE = 4;
@@ -39,46 +36,42 @@ final class VnetHeader {
 
   private VnetHeader() {}
 
-  private static int u16(MemorySegment buffer, long at) {
-    return Short.toUnsignedInt(buffer.get(U16, at));
-  }
-
-  static boolean needsChecksum(MemorySegment buffer, long at) {
-    return (buffer.get(U8, at) & NEEDS_CHECKSUM) != 0;
+  static boolean needsChecksum(NativeBuffer buffer, int at) {
+    return (buffer.u8(at) & NEEDS_CHECKSUM) != 0;
   }
 
   /** TCP4, TCP6, UDP or NO_SEGMENTS. */
-  static int type(MemorySegment buffer, long at) {
-    return Byte.toUnsignedInt(buffer.get(U8, at + TYPE)) & ~(TUNNEL4 | TUNNEL6 | ECN);
+  static int type(NativeBuffer buffer, int at) {
+    return buffer.u8(at + TYPE) & ~(TUNNEL4 | TUNNEL6 | ECN);
   }
 
-  static boolean isTunnelled(MemorySegment buffer, long at) {
-    return (buffer.get(U8, at + TYPE) & (TUNNEL4 | TUNNEL6)) != 0;
+  static boolean isTunnelled(NativeBuffer buffer, int at) {
+    return (buffer.u8(at + TYPE) & (TUNNEL4 | TUNNEL6)) != 0;
   }
 
   /** Bytes of payload in each segment but the last. */
-  static int segmentSize(MemorySegment buffer, long at) {
-    return u16(buffer, at + SEGMENT_SIZE);
+  static int segmentSize(NativeBuffer buffer, int at) {
+    return buffer.host16(at + SEGMENT_SIZE);
   }
 
   /** Where the transport header begins, which the checksum covers from there on. */
-  static int checksumStart(MemorySegment buffer, long at) {
-    return u16(buffer, at + CHECKSUM_START);
+  static int checksumStart(NativeBuffer buffer, int at) {
+    return buffer.host16(at + CHECKSUM_START);
   }
 
-  static int checksumOffset(MemorySegment buffer, long at) {
-    return u16(buffer, at + CHECKSUM_OFFSET);
+  static int checksumOffset(NativeBuffer buffer, int at) {
+    return buffer.host16(at + CHECKSUM_OFFSET);
   }
 
   /** Where the inner IP header begins; only with a tunnel. */
-  static int innerNetwork(MemorySegment buffer, long at) {
-    return u16(buffer, at + INNER_NETWORK);
+  static int innerNetwork(NativeBuffer buffer, int at) {
+    return buffer.host16(at + INNER_NETWORK);
   }
 
   /** An ordinary frame, whose checksums are right. */
-  static void plain(MemorySegment buffer, long at) {
+  static void plain(NativeBuffer buffer, int at) {
     for (int i = 0; i < BYTES; i += Long.BYTES) {
-      buffer.set(Packets.NET64, at + i, 0);
+      buffer.put64(at + i, 0);
     }
   }
 
@@ -88,8 +81,8 @@ final class VnetHeader {
    * @param headerLength bytes up to the payload
    */
   static void segmented(
-      MemorySegment buffer,
-      long at,
+      NativeBuffer buffer,
+      int at,
       int type,
       int headerLength,
       int segmentSize,
@@ -98,13 +91,13 @@ final class VnetHeader {
       int outerTransport,
       int innerNetwork) {
     plain(buffer, at);
-    buffer.set(U8, at, (byte) NEEDS_CHECKSUM);
-    buffer.set(U8, at + TYPE, (byte) type);
-    buffer.set(U16, at + HEADER_LENGTH, (short) headerLength);
-    buffer.set(U16, at + SEGMENT_SIZE, (short) segmentSize);
-    buffer.set(U16, at + CHECKSUM_START, (short) checksumStart);
-    buffer.set(U16, at + CHECKSUM_OFFSET, (short) checksumOffset);
-    buffer.set(U16, at + OUTER_TRANSPORT, (short) outerTransport);
-    buffer.set(U16, at + INNER_NETWORK, (short) innerNetwork);
+    buffer.put8(at, NEEDS_CHECKSUM);
+    buffer.put8(at + TYPE, type);
+    buffer.putHost16(at + HEADER_LENGTH, headerLength);
+    buffer.putHost16(at + SEGMENT_SIZE, segmentSize);
+    buffer.putHost16(at + CHECKSUM_START, checksumStart);
+    buffer.putHost16(at + CHECKSUM_OFFSET, checksumOffset);
+    buffer.putHost16(at + OUTER_TRANSPORT, outerTransport);
+    buffer.putHost16(at + INNER_NETWORK, innerNetwork);
   }
 }

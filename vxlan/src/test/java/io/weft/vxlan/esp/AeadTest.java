@@ -1,12 +1,11 @@
 package io.weft.vxlan.esp;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIndexOutOfBoundsException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -25,41 +24,24 @@ class AeadTest {
   }
 
   private static byte[] seal(AeadProvider with, byte[] key, byte[] nonce, byte[] aad, byte[] text) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment data = arena.allocate(text.length + 16L);
-      MemorySegment.copy(text, 0, data, JAVA_BYTE, 0, text.length);
-      with.create(key)
-          .seal(
-              arena.allocateFrom(JAVA_BYTE, nonce),
-              arena.allocateFrom(JAVA_BYTE, aad),
-              data,
-              0,
-              text.length,
-              data,
-              0);
-      return data.toArray(JAVA_BYTE);
-    }
+    NativeBuffer data = new NativeBuffer(text.length + 16);
+    data.put(0, text);
+    with.create(key)
+        .seal(NativeBuffer.of(nonce), NativeBuffer.of(aad), data, 0, text.length, data, 0);
+    return data.toArray();
   }
 
   private static boolean opens(
       AeadProvider with, byte[] key, byte[] nonce, byte[] aad, byte[] sealed, byte[] expected) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment data = arena.allocateFrom(JAVA_BYTE, sealed);
-      boolean good =
-          with.create(key)
-              .open(
-                  arena.allocateFrom(JAVA_BYTE, nonce),
-                  arena.allocateFrom(JAVA_BYTE, aad),
-                  data,
-                  0,
-                  sealed.length - 16,
-                  data,
-                  0);
-      if (good) {
-        assertThat(data.asSlice(0, expected.length).toArray(JAVA_BYTE)).isEqualTo(expected);
-      }
-      return good;
+    NativeBuffer data = NativeBuffer.of(sealed);
+    boolean good =
+        with.create(key)
+            .open(
+                NativeBuffer.of(nonce), NativeBuffer.of(aad), data, 0, sealed.length - 16, data, 0);
+    if (good) {
+      assertThat(data.toArray(0, expected.length)).isEqualTo(expected);
     }
+    return good;
   }
 
   private static void check(
@@ -132,19 +114,32 @@ class AeadTest {
     byte[] zeros = new byte[12];
     byte[] sealed = seal(providers().getLast(), key, zeros, zeros, new byte[100]);
     Aead aead = with.create(key);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment twelve = arena.allocate(12);
-      MemorySegment opened = arena.allocate(100);
-      for (int flipped : new int[] {-1, 115, -1, 100, 0, -1}) {
-        byte[] packet = sealed.clone();
-        if (flipped >= 0) {
-          packet[flipped] ^= 1;
-        }
-        assertThat(
-                aead.open(twelve, twelve, arena.allocateFrom(JAVA_BYTE, packet), 0, 100, opened, 0))
-            .as("byte %d flipped", flipped)
-            .isEqualTo(flipped < 0);
+    NativeBuffer twelve = new NativeBuffer(12);
+    NativeBuffer opened = new NativeBuffer(100);
+    for (int flipped : new int[] {-1, 115, -1, 100, 0, -1}) {
+      byte[] packet = sealed.clone();
+      if (flipped >= 0) {
+        packet[flipped] ^= 1;
       }
+      assertThat(aead.open(twelve, twelve, NativeBuffer.of(packet), 0, 100, opened, 0))
+          .as("byte %d flipped", flipped)
+          .isEqualTo(flipped < 0);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("providers")
+  void noLibraryIsLetOutsideOfABuffer(AeadProvider with) {
+    NativeBuffer twelve = new NativeBuffer(12);
+    NativeBuffer text = new NativeBuffer(100);
+    NativeBuffer sealed = new NativeBuffer(100 + Esp.ICV_BYTES);
+    with.create(new byte[32]).seal(twelve, twelve, text, 0, 100, sealed, 0);
+    for (int[] at : new int[][] {{1, 0}, {0, 1}, {-1, 0}, {0, -1}, {Integer.MAX_VALUE, 0}}) {
+      Aead aead = with.create(new byte[32]);
+      assertThatIndexOutOfBoundsException()
+          .isThrownBy(() -> aead.seal(twelve, twelve, text, at[0], 100, sealed, at[1]));
+      assertThatIndexOutOfBoundsException()
+          .isThrownBy(() -> aead.open(twelve, twelve, sealed, at[0], 100, text, at[1]));
     }
   }
 

@@ -1,10 +1,8 @@
 package io.weft.vxlan.esp;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -29,23 +27,19 @@ class SaTest {
   }
 
   private static byte[] seal(OutboundSa sa, byte[] payload) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment buffer = arena.allocate(PAYLOAD_AT + payload.length + Esp.BEHIND_BYTES);
-      buffer.fill((byte) 0x5a);
-      MemorySegment.copy(payload, 0, buffer, JAVA_BYTE, PAYLOAD_AT, payload.length);
-      byte[] before = buffer.toArray(JAVA_BYTE);
-      MemorySegment packet = arena.allocate(Esp.sealedBytes(payload.length) + 1);
-      int length = sa.seal(buffer, PAYLOAD_AT, payload.length, packet, 1);
-      assertThat(buffer.toArray(JAVA_BYTE)).as("all is put back").isEqualTo(before);
-      return packet.asSlice(1, length).toArray(JAVA_BYTE);
-    }
+    NativeBuffer buffer = new NativeBuffer(PAYLOAD_AT + payload.length + Esp.BEHIND_BYTES);
+    buffer.segment().fill((byte) 0x5a);
+    buffer.put(PAYLOAD_AT, payload);
+    byte[] before = buffer.toArray();
+    NativeBuffer packet = new NativeBuffer(Esp.sealedBytes(payload.length) + 1);
+    int length = sa.seal(buffer, PAYLOAD_AT, payload.length, packet, 1);
+    assertThat(buffer.toArray()).as("all is put back").isEqualTo(before);
+    return packet.toArray(1, length);
   }
 
   private static EspVerdict open(InboundSa sa, byte[] packet) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment buffer = arena.allocateFrom(JAVA_BYTE, packet);
-      return sa.open(buffer, 0, packet.length, buffer, Esp.HEADER_BYTES);
-    }
+    NativeBuffer buffer = NativeBuffer.of(packet);
+    return sa.open(buffer, 0, packet.length, buffer, Esp.HEADER_BYTES);
   }
 
   @Property(tries = 300)
@@ -57,13 +51,11 @@ class SaTest {
     assertThat(packet.length).isEqualTo(Esp.sealedBytes(length));
     assertThat(packet.length % 4).isZero();
     InboundSa in = inbound();
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment buffer = arena.allocateFrom(JAVA_BYTE, packet);
-      assertThat(in.open(buffer, 0, packet.length, buffer, Esp.HEADER_BYTES))
-          .isEqualTo(EspVerdict.ACCEPTED);
-      assertThat(in.payloadBytes()).isEqualTo(length);
-      assertThat(buffer.asSlice(Esp.HEADER_BYTES, length).toArray(JAVA_BYTE)).isEqualTo(payload);
-    }
+    NativeBuffer buffer = NativeBuffer.of(packet);
+    assertThat(in.open(buffer, 0, packet.length, buffer, Esp.HEADER_BYTES))
+        .isEqualTo(EspVerdict.ACCEPTED);
+    assertThat(in.payloadBytes()).isEqualTo(length);
+    assertThat(buffer.toArray(Esp.HEADER_BYTES, length)).isEqualTo(payload);
   }
 
   @Test
@@ -95,7 +87,7 @@ class SaTest {
     long before = 0;
     for (int i = 0; i < 10_000; i++) {
       byte[] packet = seal(out, new byte[8]);
-      long iv = MemorySegment.ofArray(packet).get(Esp.LONG, 8);
+      long iv = NativeBuffer.of(packet).u64(8);
       assertThat(iv).isGreaterThan(before);
       before = iv;
     }
@@ -109,21 +101,19 @@ class SaTest {
     byte[] packet = seal(out, new byte[20]);
     byte[] payload = new byte[24];
     Arrays.fill(payload, 20, 24, (byte) 0);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment nonce = arena.allocate(12);
-      MemorySegment.copy(SALT, 0, nonce, JAVA_BYTE, 0, 4);
-      nonce.set(Esp.LONG, 4, 1);
-      MemorySegment aad = arena.allocate(12);
-      aad.set(Esp.INT, 0, SPI);
-      aad.set(Esp.INT, 4, 1);
-      aad.set(Esp.INT, 8, 1);
-      MemorySegment whole = arena.allocateFrom(JAVA_BYTE, packet);
-      Aead aead = crypto.create(KEY);
-      assertThat(aead.open(nonce, aad, whole, 16, packet.length - 32, whole, 16)).isFalse();
-      aad.set(Esp.INT, 4, 0);
-      MemorySegment again = arena.allocateFrom(JAVA_BYTE, packet);
-      assertThat(aead.open(nonce, aad, again, 16, packet.length - 32, again, 16)).isTrue();
-    }
+    NativeBuffer nonce = new NativeBuffer(12);
+    nonce.put(0, SALT);
+    nonce.put64(4, 1);
+    NativeBuffer aad = new NativeBuffer(12);
+    aad.put32(0, SPI);
+    aad.put32(4, 1);
+    aad.put32(8, 1);
+    NativeBuffer whole = NativeBuffer.of(packet);
+    Aead aead = crypto.create(KEY);
+    assertThat(aead.open(nonce, aad, whole, 16, packet.length - 32, whole, 16)).isFalse();
+    aad.put32(4, 0);
+    NativeBuffer again = NativeBuffer.of(packet);
+    assertThat(aead.open(nonce, aad, again, 16, packet.length - 32, again, 16)).isTrue();
   }
 
   @Test
@@ -136,27 +126,25 @@ class SaTest {
 
   @Test
   void aDummyPacketIsToldApart() {
-    try (Arena arena = Arena.ofConfined()) {
-      assertThat(openCrafted(arena, new byte[] {1, 2, 2, 59})).isEqualTo(EspVerdict.DUMMY);
-      assertThat(openCrafted(arena, new byte[] {1, 2, 2, 4})).isEqualTo(EspVerdict.BAD_NEXT_HEADER);
-      assertThat(openCrafted(arena, new byte[] {9, 9, 2, 17})).isEqualTo(EspVerdict.BAD_PADDING);
-      assertThat(openCrafted(arena, new byte[] {1, 2, 77, 17})).isEqualTo(EspVerdict.BAD_PADDING);
-    }
+    assertThat(openCrafted(new byte[] {1, 2, 2, 59})).isEqualTo(EspVerdict.DUMMY);
+    assertThat(openCrafted(new byte[] {1, 2, 2, 4})).isEqualTo(EspVerdict.BAD_NEXT_HEADER);
+    assertThat(openCrafted(new byte[] {9, 9, 2, 17})).isEqualTo(EspVerdict.BAD_PADDING);
+    assertThat(openCrafted(new byte[] {1, 2, 77, 17})).isEqualTo(EspVerdict.BAD_PADDING);
   }
 
-  private EspVerdict openCrafted(Arena arena, byte[] body) {
-    MemorySegment packet = arena.allocate(16 + body.length + 16L);
-    packet.set(Esp.INT, 0, SPI);
-    packet.set(Esp.INT, 4, 1);
-    packet.set(Esp.LONG, 8, 1);
-    MemorySegment.copy(body, 0, packet, JAVA_BYTE, 16, body.length);
-    MemorySegment nonce = arena.allocate(12);
-    MemorySegment.copy(SALT, 0, nonce, JAVA_BYTE, 0, 4);
-    nonce.set(Esp.LONG, 4, 1);
-    MemorySegment aad = arena.allocate(12);
-    aad.set(Esp.INT, 0, SPI);
-    aad.set(Esp.LONG, 4, 1);
+  private EspVerdict openCrafted(byte[] body) {
+    NativeBuffer packet = new NativeBuffer(16 + body.length + 16);
+    packet.put32(0, SPI);
+    packet.put32(4, 1);
+    packet.put64(8, 1);
+    packet.put(16, body);
+    NativeBuffer nonce = new NativeBuffer(12);
+    nonce.put(0, SALT);
+    nonce.put64(4, 1);
+    NativeBuffer aad = new NativeBuffer(12);
+    aad.put32(0, SPI);
+    aad.put64(4, 1);
     crypto.create(KEY).seal(nonce, aad, packet, 16, body.length, packet, 16);
-    return inbound().open(packet, 0, (int) packet.byteSize(), packet, Esp.HEADER_BYTES);
+    return inbound().open(packet, 0, packet.size(), packet, Esp.HEADER_BYTES);
   }
 }

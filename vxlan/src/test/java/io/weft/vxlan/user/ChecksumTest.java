@@ -2,9 +2,7 @@ package io.weft.vxlan.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.HexFormat;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -33,20 +31,16 @@ class ChecksumTest {
       @ForAll long seed) {
     byte[] data = new byte[length];
     new Random(seed).nextBytes(data);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment buffer = arena.allocate(at + length + 8L);
-      buffer.fill((byte) 0xff);
-      MemorySegment.copy(data, 0, buffer, ValueLayout.JAVA_BYTE, at, length);
-      assertThat(Checksum.sum(buffer, at, length)).isEqualTo(byDefinition(data));
-    }
+    NativeBuffer buffer = new NativeBuffer(at + length + 8);
+    buffer.segment().fill((byte) 0xff);
+    buffer.put(at, data);
+    assertThat(Checksum.sum(buffer, at, length)).isEqualTo(byDefinition(data));
   }
 
   @Test
   void aHeaderSeenOnAWireSumsUpToOnes() {
     byte[] header = HexFormat.of().parseHex("45000073000040004011b861c0a80001c0a800c7");
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment buffer = arena.allocateFrom(ValueLayout.JAVA_BYTE, header);
-      assertThat(Checksum.sum(buffer, 0, header.length)).isEqualTo(0xffff);
-    }
+    NativeBuffer buffer = NativeBuffer.of(header);
+    assertThat(Checksum.sum(buffer, 0, header.length)).isEqualTo(0xffff);
   }
 }

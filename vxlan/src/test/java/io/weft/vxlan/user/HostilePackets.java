@@ -4,6 +4,7 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.Descriptors;
+import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.roaming.Whereabouts;
@@ -38,8 +39,8 @@ final class HostilePackets implements AutoCloseable {
   private static final int SPI = 0x1234;
 
   private final Arena arena = Arena.ofShared();
-  private final MemorySegment buffer = arena.allocate(BUFFER_BYTES, 8);
-  private final MemorySegment sealed = arena.allocate(BUFFER_BYTES, 8);
+  private final NativeBuffer buffer = new NativeBuffer(BUFFER_BYTES);
+  private final NativeBuffer sealed = new NativeBuffer(BUFFER_BYTES);
   private final int containers = udp();
   private final int tap = udp();
   private final int peer = udp();
@@ -53,9 +54,7 @@ final class HostilePackets implements AutoCloseable {
     Sockets.connect(containers, addressOf(tap));
     Sockets.connect(tap, addressOf(containers));
     Sockets.connect(peer, addressOf(socket));
-    loop =
-        new EncryptorLoop(
-            arena, tap, Offloads.ALL, socket, strays, List.of(), LOCAL, Inner.VXLAN_PORT);
+    loop = new EncryptorLoop(tap, Offloads.ALL, socket, strays, List.of(), LOCAL, Inner.VXLAN_PORT);
     PeerCounters counters = new PeerCounters();
     Whereabouts where = new Whereabouts(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
     OutboundSa ours = new OutboundSa(SPI + 1, new byte[4], crypto());
@@ -87,7 +86,7 @@ final class HostilePackets implements AutoCloseable {
   private MemorySegment addressOf(int fd) {
     MemorySegment bound = arena.allocate(SocketAddresses.INET6_BYTES, 8);
     Sockets.getsockname(fd, bound);
-    return SocketAddresses.encode(arena, LOCAL, Short.toUnsignedInt(bound.get(Packets.NET16, 2)));
+    return SocketAddresses.encode(arena, LOCAL, SocketAddresses.decode(bound).getPort());
   }
 
   /** Gives the loop an input, and has it pass on all that it can. */
@@ -96,14 +95,15 @@ final class HostilePackets implements AutoCloseable {
     for (int i = 0; i < MOST_PACKETS && rest.remaining() >= HEADER_BYTES; i++) {
       int kind = Math.floorMod(rest.get(), KINDS);
       int length = Math.min(Short.toUnsignedInt(rest.getShort()), rest.remaining());
-      MemorySegment.copy(input, rest.position(), buffer, ValueLayout.JAVA_BYTE, 0, length);
+      MemorySegment.copy(
+          input, rest.position(), buffer.segment(), ValueLayout.JAVA_BYTE, 0, length);
       rest.position(rest.position() + length);
       switch (kind) {
-        case CONTAINER -> Descriptors.tryWrite(containers, buffer, length);
-        case STRANGER -> Descriptors.tryWrite(peer, buffer, length);
+        case CONTAINER -> Descriptors.tryWrite(containers, buffer.segment(), length);
+        case STRANGER -> Descriptors.tryWrite(peer, buffer.segment(), length);
         default -> {
           int bytes = theirs.seal(buffer, 0, length, sealed, 0);
-          Descriptors.tryWrite(peer, sealed, bytes);
+          Descriptors.tryWrite(peer, sealed.segment(), bytes);
         }
       }
     }
@@ -114,7 +114,7 @@ final class HostilePackets implements AutoCloseable {
   }
 
   private void drain(int fd) {
-    while (Descriptors.tryRead(fd, buffer, BUFFER_BYTES) >= 0) {
+    while (Descriptors.tryRead(fd, buffer.segment(), BUFFER_BYTES) >= 0) {
       // What comes out is for other tests.
     }
   }

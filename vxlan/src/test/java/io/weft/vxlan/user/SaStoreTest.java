@@ -8,7 +8,7 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.OutboundSa;
-import java.lang.foreign.Arena;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -48,9 +48,7 @@ class SaStoreTest {
   }
 
   private static void use(OutboundSa sa) {
-    try (Arena arena = Arena.ofConfined()) {
-      assertThat(sa.seal(arena.allocate(256), 64, 40, arena.allocate(256), 0)).isPositive();
-    }
+    assertThat(sa.seal(new NativeBuffer(256), 64, 40, new NativeBuffer(256), 0)).isPositive();
   }
 
   @Test

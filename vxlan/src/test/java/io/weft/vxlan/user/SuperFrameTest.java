@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.EspVerdict;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import io.weft.vxlan.ffi.NativeBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -36,22 +34,21 @@ class SuperFrameTest {
   private static List<byte[]> opened(Wire wire, List<byte[]> packets) {
     List<byte[]> all = new ArrayList<>();
     for (byte[] packet : packets) {
-      MemorySegment buffer = wire.arena.allocateFrom(ValueLayout.JAVA_BYTE, packet);
+      NativeBuffer buffer = NativeBuffer.of(packet);
       assertThat(wire.entrance.sa().open(buffer, 0, packet.length, buffer, Esp.HEADER_BYTES))
           .isEqualTo(EspVerdict.ACCEPTED);
       int length = wire.entrance.sa().payloadBytes();
-      all.add(buffer.asSlice(Esp.HEADER_BYTES, length).toArray(ValueLayout.JAVA_BYTE));
+      all.add(buffer.toArray(Esp.HEADER_BYTES, length));
     }
     return all;
   }
 
   private static boolean split(Wire wire, byte[] frame) {
-    MemorySegment buffer = wire.arena.allocate(frame.length + 8L);
-    MemorySegment.copy(frame, 0, buffer, ValueLayout.JAVA_BYTE, 0, frame.length);
-    SendBatch batch = new SendBatch(wire.arena, wire.sender, true, wire.drops);
+    NativeBuffer buffer = new NativeBuffer(frame.length + 8);
+    buffer.put(0, frame);
+    SendBatch batch = new SendBatch(wire.sender, true, wire.drops);
     boolean whole =
-        new Segmenter(wire.arena, batch)
-            .split(buffer, 0, UDP_AT, frame.length, wire.path, wire.out);
+        new Segmenter(batch).split(buffer, 0, UDP_AT, frame.length, wire.path, wire.out);
     batch.flush();
     return whole;
   }
@@ -209,21 +206,19 @@ class SuperFrameTest {
   }
 
   private static byte[] sealed(Wire wire, byte[] payload) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment from = arena.allocate(payload.length + 8L);
-      MemorySegment.copy(payload, 0, from, ValueLayout.JAVA_BYTE, 0, payload.length);
-      MemorySegment to = arena.allocate(payload.length + 64L);
-      int length = wire.out.seal(from, 0, payload.length, to, 0);
-      return to.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-    }
+    NativeBuffer from = new NativeBuffer(payload.length + 8);
+    from.put(0, payload);
+    NativeBuffer to = new NativeBuffer(payload.length + 64);
+    int length = wire.out.seal(from, 0, payload.length, to, 0);
+    return to.toArray(0, length);
   }
 
   private static List<byte[]> take(Wire wire, boolean superFrames, List<byte[]> packets) {
     TapWriter tap = new TapWriter(wire.sender, Wire.LOCAL, wire.drops);
-    Coalescer coalescer = new Coalescer(wire.arena, tap, superFrames, Inner.VXLAN_PORT, wire.drops);
+    Coalescer coalescer = new Coalescer(tap, superFrames, Inner.VXLAN_PORT, wire.drops);
     List<byte[]> frames = new ArrayList<>();
     for (byte[] packet : packets) {
-      MemorySegment in = wire.arena.allocateFrom(ValueLayout.JAVA_BYTE, packet);
+      NativeBuffer in = NativeBuffer.of(packet);
       coalescer.take(wire.entrance, in, 0, packet.length);
       frames.addAll(wire.drain());
     }

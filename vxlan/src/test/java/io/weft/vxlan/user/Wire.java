@@ -22,7 +22,7 @@ final class Wire implements AutoCloseable {
   private static final byte[] SALT = new byte[4];
   private static final int BUFFER_BYTES = 70_000;
 
-  final Arena arena = Arena.ofShared();
+  private final Arena arena = Arena.ofShared();
   final Drops drops = new Drops();
   final PeerCounters counters = new PeerCounters();
   final int sender = udp();
@@ -35,7 +35,7 @@ final class Wire implements AutoCloseable {
   Wire() {
     MemorySegment bound = arena.allocate(SocketAddresses.INET6_BYTES, 8);
     Sockets.getsockname(receiver, bound);
-    int port = Short.toUnsignedInt(bound.get(Packets.NET16, 2));
+    int port = SocketAddresses.decode(bound).getPort();
     MemorySegment address = SocketAddresses.encode(arena, LOCAL, port);
     Sockets.connect(sender, address);
     Whereabouts where = new Whereabouts(SocketAddresses.decode(address), System.nanoTime());
