@@ -95,8 +95,8 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     if (Files.isRegularFile(code)) {
       build.update(Files.readAllBytes(code));
     }
-    Stream<String> java =
-        Stream.of(
+    List<String> java =
+        List.of(
             System.getProperty("java.home") + "/bin/java",
             MARK + System.getProperty("weft.home", ""),
             "-Dweft.build=%08x/%s".formatted(build.getValue(), Runtime.version()),
@@ -106,11 +106,11 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             "-XX:-UsePerfData",
             "-Xms12m",
             "-Xmn4m",
-            "-Xmx512m",
-            "-cp",
-            classPath(code),
-            EncryptorMain.class.getName());
-    return Stream.concat(java, EncryptorMain.arguments(folder, settings).stream()).toList();
+            "-Xmx512m");
+    List<String> main = List.of("-cp", classPath(code), EncryptorMain.class.getName());
+    return Stream.of(java, Compilers.FLAGS, main, EncryptorMain.arguments(folder, settings))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /**
