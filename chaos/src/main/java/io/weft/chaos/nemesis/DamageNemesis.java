@@ -32,6 +32,11 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
   }
 
   @Override
+  public boolean losesLogs() {
+    return true;
+  }
+
+  @Override
   public Disturbance draw(LiveCluster cluster, String target, RandomGenerator random) {
     // Only who votes has files to lose, and the leader says who that is.
     String leader = Victims.leader(cluster);

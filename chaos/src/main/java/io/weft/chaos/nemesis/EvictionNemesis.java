@@ -47,6 +47,11 @@ final class EvictionNemesis implements HostsNemesis {
   }
 
   @Override
+  public boolean losesLogs() {
+    return true;
+  }
+
+  @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
     String host = hosts.getFirst();

@@ -1,10 +1,12 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.LiveCluster.State;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,7 +43,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     return new Full(shortage, cluster, victims, hosts, Victims.voters(cluster));
   }
 
-  private record Full(
+  record Full(
       Shortage shortage,
       LiveCluster cluster,
       Victims victims,
@@ -92,11 +94,13 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
       }
     }
 
+    /** What is lifted next may need all agents, and one that is ending is still there. */
     @Override
     public void lift() {
       fill(false);
       Pause.millis(LAST_MILLIS);
-      startEnded();
+      startEnded(); // not insisted on: a start that fails is the cluster's failure
+      awaitMended();
     }
 
     private void startEnded() {
@@ -107,7 +111,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
       }
     }
 
-    /** One that could not write may still be about to end. */
+    /** Again in the end, for those that another fault had frozen. */
     @Override
     public void awaitMended() {
       Insistence.until("all agents answer since there is room on their disks", this::allAnswer);
@@ -115,7 +119,10 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
 
     private boolean allAnswer() {
       startEnded();
-      hosts.forEach(host -> cluster.client(host).status());
+      List<String> frozen = cluster.in(hosts, Set.of(State.FROZEN));
+      hosts.stream()
+          .filter(host -> !frozen.contains(host))
+          .forEach(host -> cluster.client(host).status());
       return true;
     }
   }

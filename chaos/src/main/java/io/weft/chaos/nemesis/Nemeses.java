@@ -89,6 +89,12 @@ public final class Nemeses {
                 .formatted(aim.nemesis().name()));
       }
     }
+    if (aims.stream().filter(aim -> aim.nemesis().losesLogs()).count() > 1) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "'%s' may cost most voters their logs, which nobody can give back: put a comma between them"
+              .formatted(entry));
+    }
     return aims;
   }
 

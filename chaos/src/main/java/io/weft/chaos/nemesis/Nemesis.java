@@ -73,6 +73,11 @@ public interface Nemesis {
     return false;
   }
 
+  /** Whether what some voters have acknowledged is lost by it, as far as they are concerned. */
+  default boolean losesLogs() {
+    return false;
+  }
+
   /** Whether it has something to disturb where there are endpoints, or none. */
   default boolean fits(boolean endpoints) {
     return endpoints || !needsEndpoints();

@@ -29,6 +29,13 @@ final class NemesesTest {
         .containsExactly("full", "kill", "enospc");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"bitrot:one+truncate:one", "bitrot+bitrot", "evict+truncate"})
+  void twoMinoritiesMayBeAMajoritySoOnlyOneFaultAtATimeLosesLogs(String entry) {
+    assertThatThrownBy(() -> Nemeses.named(entry)).hasMessageContainingAll("logs", "put a comma");
+    assertThat(Nemeses.named(entry.replace("+", "+kill,"))).hasSize(2);
+  }
+
   @Test
   void wrongUseSaysHowToMendIt() {
     assertThatThrownBy(() -> Nemeses.named("partition:one+partition"))
