@@ -115,6 +115,25 @@ class ChaosCommandTest {
 
   /** A network that was made, acknowledged, and is gone after the heal, in the second part. */
   @Test
+  void aCombinationWhoseLabDidNotComeUpIsKeptAsAnError() {
+    Needs.netns();
+    String matrix = dir.resolve("matrix").toString();
+    assertThat(
+            weft(
+                "chaos",
+                "matrix",
+                "--dir",
+                matrix,
+                "--workload=names",
+                "--nemesis=upgrade:/bin/false"))
+        .isEqualTo(5);
+    out.getBuffer().setLength(0);
+
+    assertThat(weft("chaos", "report", matrix, "--check")).isEqualTo(5);
+    assertThat(out.toString()).contains("upgrade", "not judged: ");
+  }
+
+  @Test
   void aHistoryInWhichAnAcknowledgedNetworkIsLostDoesNotHold() throws IOException {
     Files.writeString(
         dir.resolve("run.json"),

@@ -70,7 +70,7 @@ final class ContainersChaosTest {
     "names, partition+loss, 1",
     "addresses, kill+bitrot, 1",
     "names, 'replace,wipe', 1",
-    "traffic, renumber, 1",
+    "traffic, partition:leader+renumber:leader, 1",
     "traffic, 'sabotage,pause', 1"
   })
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)

@@ -1,11 +1,15 @@
 package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.nemesis.Aim;
+import io.weft.chaos.nemesis.Disturbance;
 import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.run.ChaosRun;
 import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
@@ -18,12 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +94,23 @@ final class LabChaosTest {
       Needs.disks();
     }
     Rounds.hold(cluster, "lab", NAME, workload, nemesis, rounds);
+  }
+
+  @Test
+  void aLossOutlastsAPartitionThatIsLiftedBeforeIt() {
+    SplittableRandom random = new SplittableRandom(1);
+    List<Aim> aims = Nemeses.named("loss:one+partition:one").getFirst();
+    Disturbance loss = aims.getFirst().draw(cluster, random);
+    Disturbance cut = aims.getLast().draw(cluster, random);
+    loss.strike();
+    try {
+      cut.strike();
+      cut.lift();
+      assertThatCode(loss::prove).doesNotThrowAnyException();
+    } finally {
+      loss.lift();
+    }
+    loss.awaitMended();
   }
 
   /**

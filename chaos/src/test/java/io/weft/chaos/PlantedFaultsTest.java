@@ -129,6 +129,16 @@ final class PlantedFaultsTest {
             once,
             "INV-SEC-1"),
         new Plant(
+            "firewall",
+            Mutant.of(
+                "Weft's rule in the host's firewall is there, and lets nothing pass",
+                new CallGoesTo(
+                    "io.weft.vxlan.driver.BridgeFirewall", "<clinit>", "of", PlantedMethods.class)),
+            "traffic",
+            "firewall:one",
+            once,
+            "INV-NET-1"),
+        new Plant(
             "refutation",
             Mutant.of(
                 "who lives does not say so when others hold it dead",
@@ -244,6 +254,9 @@ final class PlantedFaultsTest {
     Set<Outfit.Part> needed = Nemeses.needs(plant.nemesis()).parts();
     if (needed.contains(Outfit.Part.DISKS)) {
       Needs.disks();
+    }
+    if (needed.contains(Outfit.Part.IPTABLES)) {
+      Needs.bridgeFirewall();
     }
     Path log = directory.resolve("run-" + seed + ".log");
     // The lab starts its agents with the class path of who builds it.

@@ -2,9 +2,11 @@ package io.weft.chaos;
 
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.VxlanSpec;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What agents with a planted fault run in place of their own methods. */
 public final class PlantedMethods {
@@ -21,6 +23,21 @@ public final class PlantedMethods {
   /** Of a tunnel's inbound associations only the newest. */
   public static <T> List<T> copyOf(Collection<T> all) {
     return all.stream().skip(Math.max(0, all.size() - 1)).toList();
+  }
+
+  /** The words of a firewall's rule, which leaves to the chain's policy what it should accept. */
+  public static List<Object> of(Object... words) {
+    return Stream.of(words).map(word -> word.equals("ACCEPT") ? "RETURN" : word).toList();
+  }
+
+  /** Is called beside that, and stays as it is. */
+  public static List<Object> of(Object only) {
+    return List.of(only);
+  }
+
+  /** The same. */
+  public static Path of(String first, String... more) {
+    return Path.of(first, more);
   }
 
   /** In the host's namespace, where nothing keeps its frames from the wire (decision 0003). */

@@ -148,10 +148,14 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     if (!sofar.ok() || sofar.rounds() >= rounds) {
       return;
     }
+    int parts = folder.parts();
     try {
       stages.now().run(folder, timeLimit.untilNanos(), _ -> {});
       show(folder.summary());
     } catch (RuntimeException | IOException e) {
+      if (folder.parts() == parts) {
+        folder.addFailedStart(String.valueOf(e.getMessage()));
+      }
       errors.add(folder.path() + ": " + e.getMessage());
       output.err().println("weft: " + errors.getLast());
       stages.end();

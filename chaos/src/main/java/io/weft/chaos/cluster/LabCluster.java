@@ -38,6 +38,7 @@ public final class LabCluster implements LiveCluster {
   private record Host(
       String name, String address, String netns, Path socket, Path log, Path data) {}
 
+  private final Map<String, Integer> lossPercents = new TreeMap<>();
   private final String lab;
   private final Guard guard;
   private final KeptLogs logs = new KeptLogs();
@@ -318,12 +319,20 @@ public final class LabCluster implements LiveCluster {
   @Override
   public void lose(String host, int percent) {
     lab("loss", number(host), percent + "%");
+    lossPercents.put(host, percent);
   }
 
   @Override
   public void heal() {
+    lossPercents.clear();
+    healCuts();
+  }
+
+  @Override
+  public void healCuts() {
     try {
-      lab("heal");
+      lab("heal"); // which ends losses too
+      Map.copyOf(lossPercents).forEach(this::lose);
     } catch (ApiException e) {
       throw new ClusterException("the lab's wires are not healed: " + e.line(), e);
     }

@@ -161,6 +161,9 @@ public interface LiveCluster extends AutoCloseable {
   /** Loses a share of what a host sends, and of what it is sent. */
   void lose(String host, int percent);
 
+  /** Lifts every partition; losses go on. */
+  void healCuts();
+
   /** Lifts every partition and every loss. */
   void heal();
 

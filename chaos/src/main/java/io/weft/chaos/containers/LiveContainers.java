@@ -318,6 +318,11 @@ public final class LiveContainers implements LiveCluster {
   }
 
   @Override
+  public void healCuts() {
+    losses.healCuts();
+  }
+
+  @Override
   public void heal() {
     losses.heal();
   }

@@ -76,6 +76,11 @@ final class Losses {
     rules.add(rule);
   }
 
+  /** As {@link io.weft.chaos.cluster.LiveCluster#healCuts}. */
+  void healCuts() {
+    lift(cuts);
+  }
+
   /** As {@link io.weft.chaos.cluster.LiveCluster#heal}. */
   void heal() {
     lift(cuts);

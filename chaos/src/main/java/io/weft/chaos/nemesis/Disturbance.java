@@ -53,6 +53,9 @@ public interface Disturbance {
    */
   default void awaitMended() {}
 
+  /** Takes away what the cluster has had to live with until the end of the round. */
+  default void tidy() {}
+
   /**
    * What went wrong in the cluster on the way, and was made up for: nothing but another fault
    * excuses that.

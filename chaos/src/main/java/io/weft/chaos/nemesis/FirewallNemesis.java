@@ -105,6 +105,11 @@ final class FirewallNemesis implements HostsNemesis {
     @Override
     public void awaitMended() {
       awaitRules();
+    }
+
+    /** Only now: that Weft's rule is there does not show that frames pass by it. */
+    @Override
+    public void tidy() {
       hosts.forEach(host -> must(host, "iptables -w -P FORWARD ACCEPT"));
     }
 

@@ -255,7 +255,7 @@ final class PartitionNemesis implements Nemesis {
 
     @Override
     public void lift() {
-      cluster.heal();
+      cluster.healCuts();
       Survey.expect(cluster, _ -> true);
     }
 

@@ -1,8 +1,7 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -24,13 +23,25 @@ final class RenumberNemesis implements HostsNemesis {
     return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.MAJORITY);
   }
 
+  /** Two together may move all. */
+  @Override
+  public boolean stacks() {
+    return false;
+  }
+
   @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
-    return new Move(cluster, victims, hosts, Victims.voters(cluster));
+    List<String> former = hosts.stream().map(cluster::address).toList();
+    return new Move(cluster, victims, hosts, former, Victims.voters(cluster));
   }
 
-  private record Move(LiveCluster cluster, Victims victims, List<String> hosts, List<String> voters)
+  private record Move(
+      LiveCluster cluster,
+      Victims victims,
+      List<String> hosts,
+      List<String> former,
+      List<String> voters)
       implements Disturbance {
     @Override
     public String kind() {
@@ -57,15 +68,28 @@ final class RenumberNemesis implements HostsNemesis {
       cluster.renumber(hosts);
     }
 
-    /** The new address answers, whoever has it. */
+    /** On the hosts themselves: another fault may have cut them off. */
     @Override
     public void prove() {
+      for (int i = 0; i < hosts.size(); i++) {
+        String host = hosts.get(i);
+        if (has(host, former.get(i)) || !has(host, cluster.address(host))) {
+          throw new ClusterException(host + " has not changed its address");
+        }
+      }
+    }
+
+    private boolean has(String host, String address) {
+      return cluster.run(host, "ip -o address | grep -Fw " + address);
+    }
+
+    /** The new address answers, whoever has it. */
+    private void expectPaths() {
       String other =
           cluster.hosts().stream().filter(host -> !hosts.contains(host)).findFirst().orElseThrow();
       for (String host : hosts) {
         if (!cluster.hasPath(other, host, "tcp")) {
-          throw new ApiException(
-              ErrorKind.REFUSED, other + " cannot reach " + host + " at its new address");
+          throw new ClusterException(other + " cannot reach " + host + " at its new address");
         }
       }
     }
@@ -76,6 +100,7 @@ final class RenumberNemesis implements HostsNemesis {
 
     @Override
     public void awaitMended() {
+      expectPaths();
       Reunion.await(cluster, kind());
     }
   }

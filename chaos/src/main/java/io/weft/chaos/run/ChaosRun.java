@@ -176,6 +176,7 @@ public final class ChaosRun {
       work.settle();
       Survivors.besides(cluster, List.of());
     }
+    judged.faults.forEach(Disturbance::tidy);
   }
 
   private void disturb(

@@ -156,6 +156,13 @@ public final class RunFolder {
     append(part(part).resolve(ERROR), what + "\n");
   }
 
+  /** Adds a part that did nothing, as its cluster did not come up. */
+  public void addFailedStart(String why) throws IOException {
+    Files.createDirectories(part(parts() + 1));
+    addError(parts(), why);
+    draw();
+  }
+
   /** How many parts there are. */
   public int parts() {
     int parts = 0;

@@ -40,6 +40,7 @@ final class NemesesTest {
   void wrongUseSaysHowToMendIt() {
     assertThatThrownBy(() -> Nemeses.named("partition:one+partition"))
         .hasMessageContaining("put a comma");
+    assertThatThrownBy(() -> Nemeses.named("renumber+renumber")).hasMessageContaining("twice");
     assertThatThrownBy(() -> Nemeses.named("roll+wipe")).hasMessageContaining("takes hosts away");
     assertThatThrownBy(() -> Nemeses.named("upgrade"))
         .hasMessageContaining("give the 'weft' of another build");
