@@ -212,7 +212,7 @@ final class TunnelDesk implements TunnelKeyEffects {
 
   void rotate(Reply<List<TunnelKeyStatus>> reply) {
     List<TunnelKeyStatus> before = core.statuses();
-    step(new TunnelKeyInput.Rekey(null));
+    step(new TunnelKeyInput.Rotate());
     reply.done(before);
   }
 

@@ -48,11 +48,10 @@ final class PeerKeys {
   private final NodeId peer;
   private final TunnelKeyCore.Shared shared;
   private final InboundKeys inbound;
+  private final Renewal renewal = new Renewal();
 
   private boolean linked;
   private long offerAtNanos = NEVER;
-  private long rekeyAtNanos = NEVER;
-  private boolean onceMore;
   private int failures;
   private @Nullable Offering offering;
   private @Nullable Answering answering;
@@ -115,12 +114,23 @@ final class PeerKeys {
 
   /** Somebody wants keys that are agreed on from now on. */
   void renew(long nowNanos, TunnelKeyEffects out) {
-    onceMore = linked && isExchanging();
+    if (isExchanging()) {
+      renewal.neededAgain();
+    }
     rekey(nowNanos, out);
   }
 
+  /** The same without haste. */
+  void rotate(long nowNanos, TunnelKeyEffects out) {
+    if (isExchanging()) {
+      renewal.askedAgain(nowNanos);
+    } else if (!renewal.isResting()) {
+      rekey(nowNanos, out);
+    }
+  }
+
   private void rekey(long nowNanos, TunnelKeyEffects out) {
-    rekeyAtNanos = NEVER; // set anew when an exchange, this one or the one under way, is complete
+    renewal.begun();
     if (linked && !isExchanging()) {
       startOffer(nowNanos, out);
     }
@@ -243,9 +253,7 @@ final class PeerKeys {
     failures = 0;
     inbound.confirm(spi, drainedAt(nowNanos));
     long age = shared.config().rekeyMillis() * NANOS_PER_MILLI;
-    long due = nowNanos + age - shared.random().nextLong(age / 10 + 1);
-    rekeyAtNanos = onceMore ? nowNanos : due;
-    onceMore = false;
+    renewal.completed(nowNanos, nowNanos + age - shared.random().nextLong(age / 10 + 1));
   }
 
   private long drainedAt(long nowNanos) {
@@ -294,7 +302,7 @@ final class PeerKeys {
     if (offerAtNanos <= nowNanos) {
       startOffer(nowNanos, out);
     }
-    if (rekeyAtNanos <= nowNanos) {
+    if (renewal.dueNanos() <= nowNanos) {
       rekey(nowNanos, out);
     }
   }
@@ -304,7 +312,7 @@ final class PeerKeys {
     if (!linked) {
       return next;
     }
-    next = Math.min(next, Math.min(offerAtNanos, rekeyAtNanos));
+    next = Math.min(next, Math.min(offerAtNanos, renewal.dueNanos()));
     next = answering == null ? next : Math.min(next, answering.giveUpAtNanos);
     next = confirming == null ? next : Math.min(next, confirming.retry.atNanos);
     return offering == null ? next : Math.min(next, offering.retry.atNanos);
@@ -366,7 +374,7 @@ final class PeerKeys {
     confirming = null;
     unheard = null;
     offerAtNanos = NEVER;
-    onceMore = false;
+    renewal.forgetWishes();
   }
 
   private void dropOffering() {

@@ -114,6 +114,7 @@ public final class TunnelKeyCore {
                   known.renew(nowNanos, out);
                 }
               });
+      case TunnelKeyInput.Rotate() -> peers.values().forEach(known -> known.rotate(nowNanos, out));
       case TunnelKeyInput.Sent sent -> {
         PeerKeys known = peers.get(sent.peer());
         if (known != null) {

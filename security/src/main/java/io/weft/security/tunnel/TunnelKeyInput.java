@@ -24,6 +24,12 @@ public sealed interface TunnelKeyInput {
    */
   record Rekey(@Nullable NodeId peer) implements TunnelKeyInput {}
 
+  /**
+   * As {@link Rekey} with all peers, where nothing is wrong with the keys in use: if this comes
+   * faster than exchanges end, they pause in between, for 20 s at most.
+   */
+  record Rotate() implements TunnelKeyInput {}
+
   /** What has gone out to a peer since this was last told. */
   record Sent(NodeId peer, long packets, long bytes) implements TunnelKeyInput {}
 

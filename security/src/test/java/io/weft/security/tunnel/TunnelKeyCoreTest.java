@@ -39,6 +39,56 @@ class TunnelKeyCoreTest {
     assertThat(hosts.high.installs).isEqualTo(1);
   }
 
+  /** Found by the chaos suite on starved hosts, whose registry then stood still. */
+  @Test
+  void rotationsThatAreAskedForAllTheTimeLeaveSlowHostsMostOfIt() {
+    settled();
+    int busySeconds = 0;
+    for (int second = 0; second < 300; second++) {
+      for (TwoHosts.Host host : List.of(hosts.low, hosts.high)) {
+        host.step(new TunnelKeyInput.Rotate());
+        host.step(new TunnelKeyInput.Timer());
+      }
+      List<TwoHosts.Letter> sent = List.copyOf(hosts.wire);
+      hosts.wire.clear();
+      busySeconds += hosts.low.status().exchanging() ? 1 : 0;
+      hosts.nowNanos += SECOND;
+      sent.forEach(hosts::deliver);
+    }
+    assertThat(busySeconds).isLessThan(150);
+    assertThat(hosts.low.installs).isGreaterThan(10);
+  }
+
+  /** One exchange has taken a minute, and another was asked for at its beginning. */
+  private int installsWhenARestBegins() {
+    settled();
+    hosts.low.step(new TunnelKeyInput.Rotate());
+    hosts.low.step(new TunnelKeyInput.Rotate());
+    hosts.nowNanos += MINUTE;
+    hosts.deliverAll();
+    return hosts.low.installs;
+  }
+
+  @Test
+  void aRotationThatRestsIsDoneAfterTwentySecondsAtMostAndOnceForAll() {
+    int before = installsWhenARestBegins();
+    hosts.low.step(new TunnelKeyInput.Rotate());
+    hosts.run(19 * SECOND);
+    assertThat(hosts.low.installs).isEqualTo(before);
+    hosts.run(SECOND);
+    assertThat(hosts.low.installs).isEqualTo(before + 1);
+    hosts.run(MINUTE);
+    assertThat(hosts.low.installs).isEqualTo(before + 1);
+  }
+
+  @Test
+  void keysThatMustGoWaitForNoRest() {
+    int before = installsWhenARestBegins();
+    hosts.low.step(new TunnelKeyInput.Rekey(null));
+    hosts.deliverAll();
+    assertThat(hosts.low.installs).isEqualTo(before + 1);
+  }
+
   @Test
   void ofTwoOffersThatCrossTheLowerIdsIsTaken() {
     settled();

@@ -139,7 +139,7 @@ class TunnelKeySimulationTest {
       world.run(random.nextLong(1, 6_000));
       switch (random.nextInt(4)) {
         case 0 -> world.low.step(new Rekey(null));
-        case 1 -> world.high.step(new Rekey(null));
+        case 1 -> world.high.step(new TunnelKeyInput.Rotate());
         case 2 -> {
           world.low.step(new Rekey(null));
           world.high.step(new Rekey(null));
