@@ -252,6 +252,9 @@ final class PeerKeys {
   private void complete(long nowNanos, int spi) {
     failures = 0;
     inbound.confirm(spi, drainedAt(nowNanos));
+    if (isExchanging()) {
+      return; // What was asked for meanwhile may be newer than that other exchange too.
+    }
     long age = shared.config().rekeyMillis() * NANOS_PER_MILLI;
     renewal.completed(nowNanos, nowNanos + age - shared.random().nextLong(age / 10 + 1));
   }

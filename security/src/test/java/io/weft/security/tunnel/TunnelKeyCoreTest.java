@@ -90,6 +90,24 @@ class TunnelKeyCoreTest {
   }
 
   @Test
+  void aWishOutlastsBothOfTwoExchangesThatAreOpen() {
+    settled();
+    hosts.low.step(new TunnelKeyInput.Rotate());
+    for (int i = 0; i < 3; i++) { // offer, answer, ready
+      hosts.deliver(hosts.wire.removeFirst());
+    }
+    hosts.high.step(new TunnelKeyInput.Rotate());
+    hosts.deliver(hosts.wire.removeLast()); // its offer overtakes 'done'
+    int before = hosts.low.installs;
+
+    hosts.low.step(new TunnelKeyInput.Rekey(null));
+    hosts.run(MINUTE);
+
+    assertThat(hosts.low.installs).isEqualTo(before + 1);
+    hosts.assertSettled();
+  }
+
+  @Test
   void ofTwoOffersThatCrossTheLowerIdsIsTaken() {
     settled();
     hosts.low.step(new TunnelKeyInput.Rekey(null));
