@@ -12,6 +12,7 @@ import io.weft.vxlan.ffi.NativeBuffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
+import java.lang.ref.Reference;
 import java.util.Optional;
 
 /**
@@ -115,6 +116,8 @@ final class OpenSslAead implements Aead {
       throw e;
     } catch (Throwable t) {
       throw new AssertionError(t);
+    } finally {
+      Reference.reachabilityFence(tag);
     }
   }
 
@@ -143,6 +146,8 @@ final class OpenSslAead implements Aead {
       throw e;
     } catch (Throwable t) {
       throw new AssertionError(t);
+    } finally {
+      Reference.reachabilityFence(tag);
     }
   }
 
