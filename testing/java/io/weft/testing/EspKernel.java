@@ -23,6 +23,17 @@ public final class EspKernel {
   /** Where a checkout has it; the working directory is a module's. */
   private static final Path MACHINE = Path.of("testing", "qemu", "run");
 
+  /** How time passes in QEMU. */
+  public enum Clock {
+    /** As outside. */
+    REAL,
+    /**
+     * By the instructions that are run. Whole agents need that: their timers alone would fill the
+     * machine. It does not notice either how busy this one is.
+     */
+    COUNTED
+  }
+
   private EspKernel() {}
 
   /**
@@ -32,16 +43,13 @@ public final class EspKernel {
    * @param here whether this machine's own kernel has ESP
    * @param minutes when to give up in QEMU
    */
-  public static void run(boolean here, int minutes, Class<?>... tests)
+  public static void run(boolean here, int minutes, Clock clock, Class<?>... tests)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     if (!here) {
       command.add(machine().toString());
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    if (!here) {
-      command.add("-Dweft.lab.patienceSeconds=600");
-    }
     command.addAll(
         List.of(
             "-XX:+UseSerialGC",
@@ -55,6 +63,7 @@ public final class EspKernel {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
     if (!here) {
       builder.environment().put("WEFT_QEMU_SECONDS", Integer.toString(minutes * 60));
+      builder.environment().put("WEFT_QEMU_COUNTED", clock == Clock.COUNTED ? "yes" : "");
       // A second compiler does not pay where both are emulated; for processes that tests start too.
       builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
     }

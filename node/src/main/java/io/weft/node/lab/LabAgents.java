@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Starting the agents of a lab, and waiting for them. */
 final class LabAgents {
-  /** The property is for machines that are emulated. */
-  static final int START_TIMEOUT_SECONDS = Integer.getInteger("weft.lab.patienceSeconds", 180);
+  static final int START_TIMEOUT_SECONDS = 180;
 
   private static final int STOP_TIMEOUT_MILLIS = 10_000;
   private static final int POLL_MILLIS = 50;

@@ -37,9 +37,7 @@ final class AcceptanceLab implements AutoCloseable {
   private static final int PING_TIMEOUT_MILLIS = 500;
   private static final int PAYLOAD_BYTES = 56;
   private static final int POLL_MILLIS = 50;
-
-  /** An emulated machine needs more of it. */
-  private static final int PATIENCE_SECONDS = Integer.getInteger("weft.lab.patienceSeconds", 60);
+  private static final int PATIENCE_SECONDS = 60;
 
   /** Something attached, and the namespace it was put in. */
   record Attached(int host, EndpointView view, Path netns) {

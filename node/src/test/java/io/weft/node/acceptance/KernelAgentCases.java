@@ -2,11 +2,7 @@ package io.weft.node.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.acceptance.AcceptanceLab.Attached;
-import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.TunnelView;
 import io.weft.node.lab.LabNetwork;
-import io.weft.node.lab.PingLoop;
 import io.weft.testing.PingFlood;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.TableCounters;
@@ -15,8 +11,6 @@ import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -24,45 +18,12 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Real agents with the {@code kernel} driver: run by {@link KernelAgentTest}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class KernelAgentCases {
+final class KernelAgentCases extends KernelAgents {
   private static final int VXLAN_PORT = 7943;
   private static final int FORGED = 5;
-  private static final String NAT = "198.51.100.7";
-  private static AcceptanceLab lab;
-  private static NetworkView network;
-  private static Attached first;
-  private static Attached second;
-
-  @BeforeAll
-  static void build() throws Exception {
-    lab = AcceptanceLab.up(2);
-    network = lab.createNetwork(1, "blue", "10.32.0.0/16");
-    first = lab.attach(1, "blue", "first");
-    second = lab.attach(2, "blue", "second");
-    lab.untilAllPing(List.of(first, second));
-  }
-
-  @AfterAll
-  static void remove() throws Exception {
-    if (lab != null) {
-      lab.close();
-    }
-  }
-
-  private static TunnelView tunnel(int host) {
-    return lab.client(host).tunnels().tunnels().getFirst();
-  }
-
-  private static void untilUp(int host, String driver) throws Exception {
-    AcceptanceLab.until(
-        "host " + host + "'s tunnel is up with the driver " + driver,
-        () ->
-            lab.client(host).tunnels().tunnels().stream()
-                .anyMatch(t -> t.state().equals("up") && t.driver().equals(driver)));
-  }
 
   /** Clear frames that the kernel of host 1 did not let in. */
-  private static long counted() {
+  private long counted() {
     try (NetworkNamespace host = lab.hostNamespace(1)) {
       return host.call(() -> TableCounters.read("weft-guard")).getOrDefault("clear_in", 0L);
     }
@@ -120,69 +81,38 @@ final class KernelAgentCases {
     try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
         PingFlood pings = PingFlood.afterLosses(endpoint::call, second.address())) {
       pings.awaitAnswers();
-      restart(2);
+      restartUnderPings(2, second, first);
       pings.assertNoneLost();
     }
-    restartUnderPings(2);
   }
 
-  /** Unlike a flood these count as lost what the endpoint could not even send. */
-  private static void restartUnderPings(int host) throws Exception {
-    try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
-        PingLoop pings = new PingLoop(endpoint, second.address())) {
-      restart(host);
-      PingLoop.Tally tally = pings.end();
-      assertThat(tally.lost()).as(tally.toString()).isZero();
-    }
-  }
-
-  private static void restart(int host) throws Exception {
-    int other = 3 - host;
-    long old = tunnel(other).spiOut();
-    lab.lab().kill(host);
-    lab.lab().start(host);
-    untilUp(host, "kernel");
-    AcceptanceLab.until("its peer sends under a new key", () -> tunnel(other).spiOut() != old);
-    untilUp(other, "kernel");
-  }
-
-  /** Without conntrack, which not every kernel of these tests has; so links pass as they are. */
   @Test
   @Order(4)
-  void aNatThatNobodyHasNamedIsFoundAndPassedAlsoThroughRestarts() throws Exception {
-    lab.nftOnWire(
-        """
-        table inet nat {
-          chain in {
-            type filter hook prerouting priority 0
-            ip daddr %2$s ip daddr set %1$s
-          }
-          chain out {
-            type filter hook postrouting priority 0
-            ip saddr %1$s meta l4proto { udp, esp } ip saddr set %2$s
-          }
-        }
-        """
-            .formatted(LabNetwork.address(2).getHostAddress(), NAT));
-    try {
-      assertThat(lab.pings(first, second)).as("protocol 50 passes it").isFalse();
-      AcceptanceLab.until("host 1 follows", () -> (NAT + ":7942").equals(tunnel(1).roamedTo()));
-      lab.untilAllPing(List.of(first, second));
-      assertThat(lab.eventsAbout(1, 2)).contains("nat-found");
-      untilUp(1, "kernel");
-      untilUp(2, "kernel");
-      restartUnderPings(1);
-      restartUnderPings(2);
-    } finally {
-      lab.nftOnWire("delete table inet nat");
+  void rotationsLoseNoPing() throws Exception {
+    rotateUnderFlood();
+  }
+
+  /** INV-SEC-3: once by each host, as the two ends of an exchange take different steps. */
+  private void rotateUnderFlood() throws Exception {
+    try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
+        PingFlood pings = PingFlood.afterLosses(endpoint::call, second.address())) {
+      for (int host = 1; host <= 2; host++) {
+        pings.awaitAnswers();
+        long there = tunnel(1).spiOut();
+        long back = tunnel(2).spiOut();
+        var _ = lab.client(host).rotateTunnelKeys();
+        AcceptanceLab.until(
+            "both send under new keys",
+            () -> tunnel(1).spiOut() != there && tunnel(2).spiOut() != back);
+      }
+      pings.assertNoneLost();
     }
-    AcceptanceLab.until("host 2 is at home", () -> tunnel(1).roamedTo() == null);
-    lab.untilAllPing(List.of(first, second));
   }
 
   @Test
   @Order(5)
-  void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOther() throws Exception {
+  void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOtherThroughRotations()
+      throws Exception {
     lab.lab().kill(2);
     String config = Files.readString(lab.config(2));
     Files.writeString(lab.config(2), config.replace("driver: auto", "driver: user"));
@@ -190,5 +120,6 @@ final class KernelAgentCases {
     untilUp(2, "user");
     untilUp(1, "kernel");
     lab.untilAllPing(List.of(first, second));
+    rotateUnderFlood();
   }
 }

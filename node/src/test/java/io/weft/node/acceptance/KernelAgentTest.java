@@ -12,27 +12,35 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Agents with the {@code kernel} driver, on a kernel that has ESP. In QEMU they take so long that
- * they run on demand only.
- */
+/** Agents with the {@code kernel} driver, on a kernel that has ESP. */
 @Tag("netns")
 final class KernelAgentTest {
   private static final String WORD = "qemu-agents";
-  private static final int MINUTES = 45;
+
+  /** In CI it has only the processor time that other tests leave. */
+  private static final int MINUTES = 70;
 
   @Test
-  void allCasesHoldOnAKernelWithEsp() throws IOException, InterruptedException {
+  void tunnelsRotationsAndARestartHoldOnAKernelWithEsp() throws IOException, InterruptedException {
     AcceptanceLab.requireNamespaces();
-    boolean here = thisKernelHasEsp();
+    run(KernelAgentCases.class);
+  }
+
+  @Test
+  void soDoRestartsBehindANat() throws IOException, InterruptedException {
+    AcceptanceLab.requireNamespaces();
     String required = System.getenv().getOrDefault("WEFT_REQUIRE", "");
     Assumptions.assumeTrue(
-        here || List.of(required.split(",", -1)).contains(WORD),
-        "this kernel has no ESP, and agents in QEMU take many minutes: WEFT_REQUIRE="
+        thisKernelHasEsp() || List.of(required.split(",", -1)).contains(WORD),
+        "this kernel has no ESP, and in QEMU these take many minutes: WEFT_REQUIRE="
             + WORD
             + " runs them");
+    run(KernelNatCases.class);
+  }
+
+  private static void run(Class<?> cases) throws IOException, InterruptedException {
     var _ = PackedProgram.get(); // here, where nothing is emulated
-    EspKernel.run(here, MINUTES, KernelAgentCases.class);
+    EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.COUNTED, cases);
   }
 
   private static boolean thisKernelHasEsp() {

@@ -49,7 +49,7 @@ class DetachedEncryptorTest {
 
   @Test
   void aKillUnderPingLosesNothingNorDoesANewRun_INV_NET_4() throws Exception {
-    Restarts.killUnderPing(hosts, USER, ESP_IN_UDP);
+    Restarts.killUnderPing(hosts, USER, USER, ESP_IN_UDP);
     assertThat(hosts.one.encryptors()).hasSize(1);
     assertThat(hosts.two.stats().replayDrops()).as("INV-SEC-2: no number came twice").isZero();
 

@@ -34,6 +34,14 @@ class KernelDriverCases {
   private static final int ICMP = 1;
   private static final int ROUNDS = 5;
 
+  /** By {@link #protocol}: ARP, and IPv6's neighbour discovery and multicast reports. */
+  private static final List<Integer> OF_THE_LINK = List.of(-1, 58, 0);
+
+  private static boolean isEspInUdp(byte[] frame) {
+    int udp = 14 + (frame[14] >> 4 == 6 ? 40 : 20);
+    return protocol(frame) == 17 && ByteBuffer.wrap(frame).getShort(udp + 2) == 7942;
+  }
+
   /** The protocol in an IP packet on Ethernet, or -1 for ARP and others. */
   private static int protocol(byte[] frame) {
     return switch (ByteBuffer.wrap(frame).getShort(12) & 0xffff) {
@@ -69,9 +77,8 @@ class KernelDriverCases {
       assertThat(frames).filteredOn(f -> protocol(f) == 50).hasSizeGreaterThan(100);
       for (byte[] frame : frames) {
         assertThat(UserDriverTest.contains(frame, "INNER-CONTENT")).isFalse();
-        // Besides: ARP, and IPv6's neighbour discovery and multicast reports.
-        assertThat(protocol(frame)).isIn(50, -1, 58, 0);
       }
+      assertThat(frames).allMatch(f -> protocol(f) == 50 || OF_THE_LINK.contains(protocol(f)));
       TunnelStats stats = hosts.one.stats();
       assertThat(stats.state()).isEqualTo(TunnelState.UP);
       assertThat(stats.txPackets()).isPositive();
@@ -92,18 +99,23 @@ class KernelDriverCases {
       echoes(hosts, mtu);
       byte[] much = UserDriverTest.content(1 << 20);
       assertThat(hosts.tcp(true, much)).isEqualTo(much);
-      assertThat(wire.drain()).noneMatch(f -> UserDriverTest.contains(f, "INNER-CONTENT"));
+      assertThat(wire.drain())
+          .noneMatch(f -> UserDriverTest.contains(f, "INNER-CONTENT"))
+          .anyMatch(KernelDriverCases::isEspInUdp)
+          .allMatch(f -> isEspInUdp(f) || OF_THE_LINK.contains(protocol(f)));
       for (TwoHosts.Host host : List.of(hosts.one, hosts.two)) {
         assertThat(host.stats().authDrops() + host.stats().replayDrops()).isZero();
       }
     }
   }
 
-  @Test
-  void aClearFrameForgedFromTheUnderlayReachesNobodyAndIsCounted() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"KERNEL", "USER"})
+  void aClearFrameForgedFromTheUnderlayReachesNobodyAndIsCounted(DriverChoice peer)
+      throws IOException {
     // INV-SEC-1
     try (TwoHosts hosts = new TwoHosts(false)) {
-      int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP);
+      int mtu = up(hosts, peer, DriverChoice.KERNEL, KernelHosts.towards(peer));
       echoes(hosts, mtu);
       // A sender whose own policies do not encrypt what it forges, nor come back.
       hosts.one.plane().close();
@@ -124,18 +136,28 @@ class KernelDriverCases {
     }
   }
 
-  @Test
-  void anEspPacketThatIsSentAgainReachesNobodyAndIsCounted() throws Exception { // INV-SEC-2
+  @ParameterizedTest
+  @EnumSource(names = {"KERNEL", "USER"})
+  void anEspPacketThatIsSentAgainReachesNobodyAndIsCounted(DriverChoice peer)
+      throws Exception { // INV-SEC-2
     try (TwoHosts hosts = new TwoHosts(false);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE);
         RawLink attacker = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
-      int mtu = up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, Encapsulation.ESP);
+      KernelHosts.copyOntoTheCable(hosts);
+      int mtu = up(hosts, peer, DriverChoice.KERNEL, KernelHosts.towards(peer));
       echoes(hosts, mtu);
       List<byte[]> captured =
           wire.drain().stream()
-              .filter(f -> protocol(f) == 50 && UserDriverTest.isFrom(f, hosts.one.vtep()))
+              .filter(
+                  f ->
+                      (protocol(f) == 50 || isEspInUdp(f))
+                          && UserDriverTest.isFrom(f, hosts.one.vtep()))
               .toList();
       assertThat(captured).isNotEmpty();
+      // UDP's checksum was left to the link; wrong, it would keep the copy from ESP.
+      captured.stream()
+          .filter(KernelDriverCases::isEspInUdp)
+          .forEach(f -> ByteBuffer.wrap(f).putShort(14 + 20 + 6, (short) 0));
       long before = drops(hosts.two, REPLAYED);
       try (RawLink inside = RawLink.open(hosts.two.endpoint, "eth7")) {
         UserDriverTest.await(

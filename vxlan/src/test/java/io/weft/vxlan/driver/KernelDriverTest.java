@@ -10,13 +10,14 @@ import org.junit.jupiter.api.Test;
 
 /** The {@code kernel} driver, on a kernel that has ESP, wherever there is one. */
 class KernelDriverTest {
-  private static final int MINUTES = KernelHosts.MATRIX ? 30 : 10;
+  private static final int MINUTES = KernelHosts.MATRIX ? 45 : 15;
 
   @Test
   void allCasesHoldOnAKernelWithEsp() throws IOException, InterruptedException {
     EspKernel.run(
         thisKernelHasEsp(),
         MINUTES,
+        EspKernel.Clock.REAL,
         KernelDriverCases.class,
         KernelLifeCases.class,
         KernelSabotageCases.class,

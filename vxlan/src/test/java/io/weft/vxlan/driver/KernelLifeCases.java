@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -70,10 +71,11 @@ class KernelLifeCases {
 
   /** In UDP there is one thing more to lose: the socket. */
   @ParameterizedTest
-  @EnumSource(Encapsulation.class)
-  void aKillUnderPingLosesNothingNorDoesANewRun(Encapsulation how) throws Exception { // INV-NET-4
+  @CsvSource({"KERNEL, ESP", "KERNEL, ESP_IN_UDP", "USER, ESP_IN_UDP"})
+  void aKillUnderPingLosesNothingNorDoesANewRun(DriverChoice peer, Encapsulation how)
+      throws Exception { // INV-NET-4
     try (TwoHosts hosts = new TwoHosts(false)) {
-      Restarts.killUnderPing(hosts, DriverChoice.KERNEL, how);
+      Restarts.killUnderPing(hosts, DriverChoice.KERNEL, peer, how);
       assertThat(associations(hosts.one)).as("the former run's are gone").isEqualTo(2);
     }
   }

@@ -17,9 +17,9 @@ final class Restarts {
   private Restarts() {}
 
   /** The first host's process is killed under {@code ping -f}, and a new run takes over. */
-  static void killUnderPing(TwoHosts hosts, DriverChoice driver, Encapsulation how)
-      throws Exception {
-    int mtu = hosts.two.open(driver).innerMtu(1500);
+  static void killUnderPing(
+      TwoHosts hosts, DriverChoice driver, DriverChoice peer, Encapsulation how) throws Exception {
+    int mtu = hosts.two.open(peer).innerMtu(1500);
     hosts.one.attach(mtu);
     hosts.two.attach(mtu);
     apply(hosts.two, state(hosts, hosts.two, mtu, how, List.of(1), 1));
