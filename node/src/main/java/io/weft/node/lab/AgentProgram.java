@@ -2,7 +2,6 @@ package io.weft.node.lab;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.vxlan.detached.Compilers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,6 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
     List<String> java = new ArrayList<>();
     java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     java.addAll(COMMON_FLAGS);
-    java.addAll(Compilers.FLAGS);
     java.addAll(flags);
     String more = System.getenv().getOrDefault(FLAGS_VARIABLE, "").strip();
     if (!more.isEmpty()) {

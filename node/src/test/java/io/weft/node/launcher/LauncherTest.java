@@ -2,7 +2,6 @@ package io.weft.node.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.detached.Compilers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -88,7 +87,6 @@ final class LauncherTest {
     assertThat(weft(jdk, "members").lines()).contains("-XX:TieredStopAtLevel=1");
     assertThat(weft(jdk, "agent").lines())
         .doesNotContain("-XX:TieredStopAtLevel=1")
-        .containsAll(Compilers.FLAGS)
         .contains("-Xmx1g", "--enable-native-access=ALL-UNNAMED");
   }
 

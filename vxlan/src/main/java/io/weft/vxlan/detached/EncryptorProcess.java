@@ -95,8 +95,8 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     if (Files.isRegularFile(code)) {
       build.update(Files.readAllBytes(code));
     }
-    List<String> java =
-        List.of(
+    Stream<String> java =
+        Stream.of(
             System.getProperty("java.home") + "/bin/java",
             MARK + System.getProperty("weft.home", ""),
             "-Dweft.build=%08x/%s".formatted(build.getValue(), Runtime.version()),
@@ -106,11 +106,17 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             "-XX:-UsePerfData",
             "-Xms12m",
             "-Xmn4m",
-            "-Xmx512m");
-    List<String> main = List.of("-cp", classPath(code), EncryptorMain.class.getName());
-    return Stream.of(java, Compilers.FLAGS, main, EncryptorMain.arguments(folder, settings))
-        .flatMap(List::stream)
-        .toList();
+            "-Xmx512m",
+            // Twenty times the optimising compiler's thresholds: a stream passes them within
+            // seconds, and a start does not pay for it (decision 0059).
+            "-XX:Tier4InvocationThreshold=100000",
+            "-XX:Tier4MinInvocationThreshold=12000",
+            "-XX:Tier4CompileThreshold=300000",
+            "-XX:Tier4BackEdgeThreshold=800000",
+            "-cp",
+            classPath(code),
+            EncryptorMain.class.getName());
+    return Stream.concat(java, EncryptorMain.arguments(folder, settings).stream()).toList();
   }
 
   /**
