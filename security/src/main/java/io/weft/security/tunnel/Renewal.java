@@ -1,7 +1,5 @@
 package io.weft.security.tunnel;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * When the keys with one peer are to be replaced next.
  *
@@ -13,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class Renewal {
   private static final long NEVER = Long.MAX_VALUE;
   private static final int REST_FACTOR = 4;
-  private static final long LONGEST_REST_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long LONGEST_REST_NANOS = 20_000_000_000L;
 
   private long dueNanos = NEVER;
   private long askedNanos = NEVER;
