@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What the JVM has counted for the encryptors' own threads, while real traffic passes. */
 class AllocationTest {
   /** The JDK makes an object for each system call's errno, until its best compiler has seen it. */
-  private static final int MOST_ROUNDS = 1_500;
+  private static final int MOST_ROUNDS = 300;
 
   private static final int DATAGRAMS = 1_000;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The {@code kernel} driver, on a kernel that has ESP, wherever there is one. */
 class KernelDriverTest {
-  private static final int MINUTES = KernelHosts.MATRIX ? 45 : 15;
+  private static final int MINUTES = KernelHosts.MATRIX ? 30 : 10;
 
   @Test
   void allCasesHoldOnAKernelWithEsp() throws IOException, InterruptedException {
