@@ -89,8 +89,12 @@ public final class AddressChecker implements Checker {
     void attached(Operation operation, JsonNode endpoint) {
       judged++;
       String id = text(endpoint, "id");
-      live.put(id, endpoint);
-      String other = idsByAddress.put(address(endpoint), id);
+      String other = idsByAddress.get(address(endpoint));
+      // Who saw it in a list may have asked for its end before this answer came.
+      if (!gone.containsKey(id)) {
+        live.put(id, endpoint);
+        idsByAddress.put(address(endpoint), id);
+      }
       if (other != null) {
         violated(
             "INV-IPAM-1",
@@ -101,10 +105,14 @@ public final class AddressChecker implements Checker {
 
     void detaching(Operation operation) {
       JsonNode value = operation.value();
-      JsonNode endpoint = value == null ? null : live.remove(text(value, "id"));
+      if (value == null) {
+        return;
+      }
+      String id = text(value, "id");
+      gone.putIfAbsent(id, false);
+      JsonNode endpoint = live.remove(id);
       if (endpoint != null) {
-        idsByAddress.remove(address(endpoint), text(endpoint, "id"));
-        gone.put(text(endpoint, "id"), false);
+        idsByAddress.remove(address(endpoint), id);
       }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * INV-SYN-1 for the set of one network's endpoints, after Jepsen's set-full. An endpoint is due in
@@ -62,7 +63,7 @@ public final class SetFullChecker implements Checker {
   public static List<Fate> fates(List<Operation> history) {
     Map<String, Long> began = new TreeMap<>();
     Map<String, Long> acknowledged = new TreeMap<>();
-    Map<String, Long> live = new TreeMap<>();
+    Set<String> detaching = new TreeSet<>();
     Map<String, Long> unstable = new TreeMap<>();
     Map<String, Set<String>> lastMissed = new TreeMap<>();
     for (Operation line : Partings.asDetaching(Refusals.without(history))) {
@@ -71,12 +72,12 @@ public final class SetFullChecker implements Checker {
         began.put(line.process(), line.timeNanos());
       } else if (value != null && is(line, OperationType.OK, AddressCalls.ATTACH)) {
         acknowledged.put(value.path("id").asText(), line.timeNanos());
-        live.put(value.path("id").asText(), line.timeNanos());
       } else if (value != null && is(line, OperationType.INVOKE, AddressCalls.DETACH)) {
-        live.remove(value.path("id").asText());
+        detaching.add(value.path("id").asText()); // perhaps before it is acknowledged
       } else if (value != null && is(line, OperationType.OK, AddressCalls.SHOWN)) {
         long readNanos = began.getOrDefault(line.process(), 0L);
-        Map<String, Long> missed = new TreeMap<>(live);
+        Map<String, Long> missed = new TreeMap<>(acknowledged);
+        missed.keySet().removeAll(detaching);
         missed.values().removeIf(since -> since >= readNanos);
         missed.keySet().forEach(id -> unstable.putIfAbsent(id, 0L));
         value.path("ids").forEach(id -> missed.remove(id.asText()));

@@ -101,6 +101,32 @@ class AddressCheckerTest {
     assertThat(SetFullChecker.fates(recorder.history())).isEmpty();
   }
 
+  /** Seed 5127424946 of "random": a host that had been frozen answered both calls at once. */
+  @Test
+  void aDetachingThatIsAskedForBeforeTheAttachingIsAnsweredCounts() {
+    recorder.invoke("early", "detach", json("{'id':'e1'}"));
+    attach("e1", "10.0.0.1", "a");
+    recorder.ok("early", "detach", json("{'id':'e1'}"));
+    shows("a", "");
+    read("a", LEASES);
+    assertThat(new SetFullChecker().check(recorder.history()).violations()).isEmpty();
+
+    read("b", LEASES, endpoint("e1", "10.0.0.1", "a"));
+    assertInvalid("INV-SYN-2", "b shows e1, which was detached");
+  }
+
+  @Test
+  void suchADetachingExcusesNothingIfItIsRefused() {
+    recorder.invoke("early", "detach", json("{'id':'e1'}"));
+    attach("e1", "10.0.0.1", "a");
+    recorder.fail("early", "detach", "no such endpoint");
+    shows("a", "");
+    read("a", LEASES);
+
+    assertThat(new SetFullChecker().check(recorder.history()).violations()).hasSize(1);
+    assertInvalid("INV-SYN-1", "a does not show e1, which was acknowledged, at 10.0.0.1");
+  }
+
   @Test
   void aBlockChangesHandsUnderAHigherFenceWhichOnlyASlowReadMayMiss() {
     recorder.invoke("slow", "leases", null);
