@@ -4,15 +4,20 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.NativeBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Chooses the implementation of AES-GCM: which library is faster depends on version and CPU. */
 public final class CryptoLadder {
-  private static final int PAYLOAD_BYTES = 1438;
+  /** By one call: packet by packet a cold JVM would measure how far its compiler has come. */
+  private static final int ROUND_BYTES = 65_000;
+
   private static final int ROUNDS = 100;
-  private static final int PACKETS_A_ROUND = 32;
+
+  /** A lower rung takes more calls for a packet, which a round does not show (decision 0045). */
+  private static final double LEAD_NEEDED = 1.5;
 
   private CryptoLadder() {}
 
@@ -32,26 +37,26 @@ public final class CryptoLadder {
         libraries.size() < 2 ? all.getFirst() : fastest(libraries, System::nanoTime));
   }
 
-  /** They seal in turn and the best round wins: whatever disturbs a round only makes it longer. */
-  static AeadProvider fastest(List<AeadProvider> rivals, LongSupplier nanos) {
+  /** They seal in turn and best rounds count: whatever disturbs a round only makes it longer. */
+  static AeadProvider fastest(List<AeadProvider> rungs, LongSupplier nanos) {
     List<OutboundSa> sas =
-        rivals.stream().map(r -> new OutboundSa(1, new byte[4], r.create(new byte[32]))).toList();
-    AeadProvider best = rivals.getFirst();
-    long bestNanos = Long.MAX_VALUE;
-    NativeBuffer payload = new NativeBuffer(PAYLOAD_BYTES + Esp.BEHIND_BYTES);
-    NativeBuffer packet = new NativeBuffer(Esp.sealedBytes(PAYLOAD_BYTES));
-    for (int round = 0; round < ROUNDS * rivals.size(); round++) {
-      int rival = round % rivals.size();
+        rungs.stream().map(r -> new OutboundSa(1, new byte[4], r.create(new byte[32]))).toList();
+    NativeBuffer payload = new NativeBuffer(ROUND_BYTES + Esp.BEHIND_BYTES);
+    NativeBuffer packet = new NativeBuffer(Esp.sealedBytes(ROUND_BYTES));
+    long[] bestNanos = new long[rungs.size()];
+    Arrays.fill(bestNanos, Long.MAX_VALUE);
+    for (int round = 0; round < ROUNDS * rungs.size(); round++) {
+      int rung = round % rungs.size();
       long beganNanos = nanos.getAsLong();
-      for (int i = 0; i < PACKETS_A_ROUND; i++) {
-        sas.get(rival).seal(payload, 0, PAYLOAD_BYTES, packet, 0);
-      }
-      long tookNanos = nanos.getAsLong() - beganNanos;
-      if (tookNanos < bestNanos) {
-        bestNanos = tookNanos;
-        best = rivals.get(rival);
+      sas.get(rung).seal(payload, 0, ROUND_BYTES, packet, 0);
+      bestNanos[rung] = Math.min(bestNanos[rung], nanos.getAsLong() - beganNanos);
+    }
+    int best = 0;
+    for (int rung = 1; rung < rungs.size(); rung++) {
+      if (bestNanos[rung] * LEAD_NEEDED < bestNanos[best]) {
+        best = rung;
       }
     }
-    return best;
+    return rungs.get(best);
   }
 }

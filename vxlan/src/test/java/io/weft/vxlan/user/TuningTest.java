@@ -38,4 +38,14 @@ class TuningTest {
       assertThat(CryptoLadder.fastest(rivals, clock::nextLong)).isSameAs(rivals.get(winner));
     }
   }
+
+  /** A host of a busy lab took OpenSSL where that was the slower one. */
+  @Test
+  void aLowerRungDoesNotWinByALittle() {
+    List<AeadProvider> rivals = AeadProvider.available();
+    Assumptions.assumeTrue(rivals.size() > 1, "no library with AES-GCM is installed");
+    PrimitiveIterator.OfLong clock =
+        LongStream.iterate(0, n -> n + 1).map(n -> 10 * n - (n == 3 ? 2 : 0)).iterator();
+    assertThat(CryptoLadder.fastest(rivals, clock::nextLong)).isSameAs(rivals.getFirst());
+  }
 }
