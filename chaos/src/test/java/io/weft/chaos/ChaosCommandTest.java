@@ -113,7 +113,7 @@ class ChaosCommandTest {
             "was begun with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --calm 0s --rounds 9 and another --seed");
   }
 
-  /** A network that was made, acknowledged, and is gone after the heal, in the second part. */
+  /** The others run this build, and not the one that the upgrade begins with. */
   @Test
   void aCombinationWhoseLabDidNotComeUpIsKeptAsAnError() {
     Needs.netns();
@@ -125,14 +125,19 @@ class ChaosCommandTest {
                 "--dir",
                 matrix,
                 "--workload=names",
-                "--nemesis=upgrade:/bin/false"))
+                "--nodes=3",
+                "--rounds=1",
+                "--hold=0s",
+                "--nemesis=none,upgrade:/bin/false"))
         .isEqualTo(5);
+    assertThat(out.toString()).containsPattern("none\\S* +1 of 1 rounds held");
     out.getBuffer().setLength(0);
 
     assertThat(weft("chaos", "report", matrix, "--check")).isEqualTo(5);
     assertThat(out.toString()).contains("upgrade", "not judged: ");
   }
 
+  /** A network that was made, acknowledged, and is gone after the heal, in the second part. */
   @Test
   void aHistoryInWhichAnAcknowledgedNetworkIsLostDoesNotHold() throws IOException {
     Files.writeString(

@@ -69,8 +69,8 @@ final class ContainersChaosTest {
   @CsvSource({
     "names, partition+loss, 1",
     "addresses, kill+bitrot, 1",
-    "names, 'replace,wipe', 1",
     "traffic, partition:leader+renumber:leader, 1",
+    "names, 'replace,wipe', 1", // only now: who joins may have to ask one that was renumbered
     "traffic, 'sabotage,pause', 1"
   })
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)

@@ -67,6 +67,7 @@ final class LabChaosTest {
   @ParameterizedTest
   @CsvSource({
     "rotation, none, 1",
+    "names, starve:leader, 1",
     "names, kill, 1",
     "names, partition, 1",
     "addresses, pause+kill, 1",

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The agents of a cluster, one on each host: made a cluster by {@code init}, {@code token create}
@@ -56,7 +57,7 @@ public final class Agents {
     if (hosts.size() > 1) {
       List<String> joiners = hosts.subList(1, hosts.size());
       String token = token(first, joiners.size());
-      joiners.forEach(host -> join(host, first, token));
+      joiners.forEach(host -> join(host, cluster.address(first), token));
     }
     await("every agent sees every host alive", START_LIMIT_MILLIS, this::allSeeAllAlive);
   }
@@ -68,8 +69,8 @@ public final class Agents {
         .asText();
   }
 
-  private void join(String host, String member, String token) {
-    String seed = cluster.address(member) + ":" + GOSSIP_PORT;
+  private void join(String host, String address, String token) {
+    String seed = address + ":" + GOSSIP_PORT;
     cluster
         .exec(host, "weft", "join", seed, "--token", token, "--config", CONFIG)
         .outputOrThrow("weft join on " + host);
@@ -79,15 +80,16 @@ public final class Agents {
   /**
    * Has a host whose agent has ended, and whose disk is empty, join as a new one.
    *
+   * @param addresses where each host is now
    * @throws ClusterException when a command fails
    */
-  public void joinAnew(String host) {
+  public void joinAnew(String host, UnaryOperator<String> addresses) {
     String member =
         cluster.hosts().stream()
             .filter(other -> !other.equals(host) && "TtXZ".indexOf(state(other)) < 0)
             .findFirst()
             .orElseThrow(() -> new ClusterException("no other agent runs beside " + host));
-    join(host, member, token(member, 1));
+    join(host, addresses.apply(member), token(member, 1));
   }
 
   /**

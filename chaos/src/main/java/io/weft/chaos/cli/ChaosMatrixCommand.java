@@ -150,7 +150,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
     int parts = folder.parts();
     try {
-      stages.now().run(folder, timeLimit.untilNanos(), _ -> {});
+      stages.now(Nemeses.needs(sofar.nemesis())).run(folder, timeLimit.untilNanos(), _ -> {});
       show(folder.summary());
     } catch (RuntimeException | IOException e) {
       if (folder.parts() == parts) {
@@ -169,11 +169,19 @@ final class ChaosMatrixCommand implements Callable<Integer> {
   /** One cluster after the other, each made when it is asked for. */
   private final class Stages implements AutoCloseable {
     private @Nullable Stage stage;
+    private Outfit built = Outfit.PLAIN;
 
-    Stage now() {
+    /**
+     * With no more than is needed: another cell's build or driver is not what this one is about.
+     */
+    Stage now(Outfit needed) {
+      if (!needed.equals(built)) {
+        end();
+        built = needed;
+      }
       Stage present = stage;
       if (present == null) {
-        present = new Stage(backend, hosts, outfit());
+        present = new Stage(backend, hosts, needed);
         stage = present;
       }
       return present;

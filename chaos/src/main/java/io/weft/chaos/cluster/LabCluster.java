@@ -249,6 +249,11 @@ public final class LabCluster implements LiveCluster {
   }
 
   @Override
+  public boolean runAmongProcesses(String host, String command) {
+    return run(host, command);
+  }
+
+  @Override
   public void start(List<String> names) {
     byBuild("start", names);
   }

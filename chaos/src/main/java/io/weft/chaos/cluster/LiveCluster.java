@@ -149,6 +149,9 @@ public interface LiveCluster extends AutoCloseable {
   /** Runs a shell's command in a host's network namespace; whether it ended with 0. */
   boolean run(String host, String command);
 
+  /** The same among a host's processes, where the name of a {@link #process} is its number. */
+  boolean runAmongProcesses(String host, String command);
+
   /**
    * Lets only hosts that share a group reach each other.
    *

@@ -118,7 +118,10 @@ public final class LiveContainers implements LiveCluster {
   /** An engine may well run elsewhere, and then nothing here would reach its containers. */
   private void isSeenFromHere() {
     for (String host : hosts()) {
-      if (!Files.exists(socket(host)) || !run(host, "[ -e /sys/class/net/" + DEVICE + " ]")) {
+      // By its MAC: /sys stays this machine's, whose own device may have the same name, or not.
+      String isItsOwn =
+          "ip -o link show dev %s | grep -q 'ether %s '".formatted(DEVICE, device(host, "address"));
+      if (!Files.exists(socket(host)) || !run(host, isItsOwn)) {
         throw new ClusterException(
             "the containers run, but are not seen from here: the engine must share this machine's"
                 + " processes and files");
@@ -292,7 +295,7 @@ public final class LiveContainers implements LiveCluster {
   public void join(List<String> hosts) {
     told(
         () -> {
-          hosts.forEach(agents::joinAnew);
+          hosts.forEach(host -> agents.joinAnew(host, addresses::of));
           return hosts;
         });
   }
@@ -305,6 +308,11 @@ public final class LiveContainers implements LiveCluster {
   @Override
   public boolean run(String host, String command) {
     return network(host).run(command);
+  }
+
+  @Override
+  public boolean runAmongProcesses(String host, String command) {
+    return told(() -> cluster.exec(host, "sh", "-c", command)).exitCode() == 0;
   }
 
   @Override

@@ -89,9 +89,12 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
 
     /** A dead or frozen agent shows no time; it has this one when it goes on. */
     private void prove(long off) {
+      List<String> running = cluster.in(hosts, Set.of(LiveCluster.State.RUNNING));
       try {
-        expect(off, cluster.in(hosts, Set.of(LiveCluster.State.RUNNING)));
+        expect(off, running);
       } catch (StuckException e) {
+        // Who does not answer at all has hung of the jump, and that is the cluster's failure.
+        StuckException.unlessDone(() -> running.forEach(host -> secondsOff(cluster.client(host))));
         throw new ApiException(ErrorKind.REFUSED, "the fault did not hold: " + e.getMessage(), e);
       }
     }

@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +47,8 @@ enum FileDamage {
       case BITROT -> bytes[at] = (byte) (bytes[at] ^ (1 << random.nextInt(Byte.SIZE)));
       case TRUNCATE -> bytes = Arrays.copyOf(bytes, at);
     }
-    Files.write(file, bytes);
+    // Or a power cut in the same round would undo it.
+    Files.write(file, bytes, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
   }
 
   /** A log ends in zeros that wait for entries: nobody would miss those. */

@@ -19,6 +19,7 @@ public final class Nemeses {
       Stream.concat(
               ProcessNemesis.all().stream(),
               Stream.of(
+                  new StarvationNemesis(),
                   new RollingNemesis(),
                   new UpgradeNemesis("PATH"),
                   new PartitionNemesis(),

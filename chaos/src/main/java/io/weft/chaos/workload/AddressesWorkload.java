@@ -33,13 +33,13 @@ import java.util.random.RandomGenerator;
 /**
  * Clients attach and detach endpoints on all hosts, in a network whose blocks are so small that
  * hosts go on leasing new ones. No address and no block may be given twice, and after the heal all
- * hosts must show all that was acknowledged.
+ * hosts must give addresses again, and show all that was acknowledged.
  */
 final class AddressesWorkload implements Workload {
-  /** Four addresses a block. */
   private static final int HOST_BLOCK = 30;
+  private static final int BLOCK_ADDRESSES = 1 << (32 - HOST_BLOCK);
 
-  /** Endpoints that a host has at most. */
+  /** Endpoints that clients give a host at most. */
   private static final int MOST = 10;
 
   /** Out of so many questions one is a write to the registry that changes nothing. */
@@ -191,11 +191,22 @@ final class AddressesWorkload implements Workload {
     public void settle() {
       cluster.hosts().forEach(host -> calls.catchUp(reader, host));
       try {
+        agree(); // while all is quiet: news would make hosts ask for what they have missed
+        live.forEach(this::attachBeyondABlock);
         agree();
       } finally { // where they do not, the checkers say in what
         cluster.hosts().forEach(this::readAll);
       }
       network.remove();
+    }
+
+    /** Else a host that gives no address any more, or one twice, might never be asked for one. */
+    private void attachBeyondABlock(String host, Queue<String> endpoints) {
+      for (int i = 0; i <= BLOCK_ADDRESSES; i++) {
+        Insistence.until(
+            host + " attaches an endpoint after the heal",
+            () -> attach(reader, host, endpoints) == OperationType.OK);
+      }
     }
 
     private void readAll(String host) {

@@ -7,6 +7,8 @@ import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ public final class Load implements AutoCloseable {
   private final Acknowledged acknowledged = new Acknowledged();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable RuntimeException> broken = new AtomicReference<>();
-  private volatile boolean over;
+  private final CountDownLatch over = new CountDownLatch(1);
 
   private Load(Workload.Round round) {
     this.round = round;
@@ -62,14 +64,13 @@ public final class Load implements AutoCloseable {
 
   private void work(Client client, String host, RandomGenerator random, long pauseMillis) {
     try {
-      while (!over) {
-        Pause.millis(random.nextLong(2 * pauseMillis + 1));
-        if (!over && round.ask(client, host, random) == OperationType.FAIL) {
+      while (!over.await(random.nextLong(2 * pauseMillis + 1), TimeUnit.MILLISECONDS)) {
+        if (round.ask(client, host, random) == OperationType.FAIL) {
           Pause.millis(REFUSED_MILLIS);
         }
       }
-    } catch (ApiException e) {
-      over = true; // interrupted
+    } catch (ApiException | InterruptedException e) {
+      over.countDown(); // interrupted
     } catch (RuntimeException e) {
       broken.compareAndSet(null, e);
     }
@@ -83,7 +84,7 @@ public final class Load implements AutoCloseable {
   /** Nobody asks anything more; returns once all are answered. */
   @Override
   public void close() {
-    over = true;
+    over.countDown();
     for (Thread thread : threads) {
       try {
         thread.join();

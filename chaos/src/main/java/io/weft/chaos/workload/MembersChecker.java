@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Judges the beliefs of one round: while faults hold by the simulator's {@link MembershipChecker},
- * and in the end by {@link HealedChecker}.
+ * Judges the beliefs of one round: while faults hold by the simulator's {@link MembershipChecker}
+ * and as those of {@link Bystanders}, and in the end by {@link HealedChecker}.
  *
- * <p>The former knows crashes and partitions. A frozen agent is told to it as a crashed one, and a
+ * <p>The first knows crashes and partitions. A frozen agent is told to it as a crashed one, and a
  * fault that must change no belief is left out. Under any other, such as loss, either belief can be
  * defended: then only the end is judged.
  */
@@ -27,6 +27,10 @@ final class MembersChecker implements Checker {
   private static final long READ_EVERY_NANOS = 4_000_000_000L;
   private static final Set<String> KNOWN = Set.of("crash", "pause", "partition");
   private static final Map<String, String> AS_CRASH = Map.of("pause", "crash", "resume", "restart");
+
+  /** These leave the network whole. */
+  private static final Set<String> OF_AGENTS =
+      Set.of("crash", "pause", "starve", "bitrot", "truncate", "disk-full", "disk-slow");
 
   /** Alone these leave gossip a way. */
   private static final Set<String> BYPASSED =
@@ -43,7 +47,8 @@ final class MembersChecker implements Checker {
     Verdict healed = new HealedChecker().check(history);
     Set<String> said = new HashSet<>();
     Stream<Verdict.Violation> beliefs =
-        during.violations().stream().filter(v -> said.add(v.detail()));
+        Stream.concat(during.violations().stream(), ofBystanders(history).stream())
+            .filter(v -> said.add(v.detail()));
     return Verdict.of(
         name(),
         Stream.concat(beliefs, healed.violations().stream()).toList(),
@@ -77,6 +82,24 @@ final class MembersChecker implements Checker {
         accurate.judged());
   }
 
+  /** A partition has none: what each side holds of the other is told to all when it heals. */
+  private static List<Verdict.Violation> ofBystanders(List<Operation> history) {
+    List<FaultSpan> faults = FaultSpan.of(history);
+    Set<String> struck = new HashSet<>();
+    for (FaultSpan fault : faults) {
+      if (OF_AGENTS.contains(fault.f())) {
+        struck.addAll(fault.hosts());
+      } else if (!changesNoBelief(fault, faults)) {
+        return List.of();
+      }
+    }
+    return Bystanders.violations(history, struck);
+  }
+
+  private static boolean changesNoBelief(FaultSpan fault, List<FaultSpan> all) {
+    return fault.harmless() || (all.size() == 1 && BYPASSED.contains(fault.f()));
+  }
+
   private static Stream<Verdict.Violation> only(String invariant, Verdict verdict) {
     return verdict.violations().stream().filter(v -> v.invariant().equals(invariant));
   }
@@ -88,7 +111,7 @@ final class MembersChecker implements Checker {
     List<FaultSpan> faults = FaultSpan.of(history);
     Set<Long> leftOut = new HashSet<>();
     for (FaultSpan fault : faults) {
-      if (fault.harmless() || (faults.size() == 1 && BYPASSED.contains(fault.f()))) {
+      if (changesNoBelief(fault, faults)) {
         fault.lines().forEach(line -> leftOut.add(line.index()));
       } else if (!KNOWN.contains(fault.f()) || !fault.proven()) {
         return List.of();

@@ -45,7 +45,8 @@ final class RoundNetwork {
   /** Afterwards all hosts know it. */
   void make(Client client, @Nullable Integer hostBlock) {
     NetworkCalls calls = new NetworkCalls(cluster);
-    String subnet = "10.%d.%d.0/24".formatted(64 + number / 256 % 128, number % 256);
+    int length = hostBlock == null ? 24 : 22; // of small blocks each host takes several
+    String subnet = "10.%d.%d.0/%d".formatted(128 + number / 64 % 64, number % 64 * 4, length);
     String first = cluster.hosts().getFirst();
     Insistence.until(
         "the network of the round is made",

@@ -47,6 +47,24 @@ class MembersCheckerTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "rotate-gossip, alive, failed, INVALID; INV-MEM-2 a holds failed: c",
+    "crash, failed, alive, INVALID; INV-MEM-2 a holds failed: b",
+    "pause, left, alive, INVALID; INV-MEM-2 a holds left: b",
+    "starve, failed, alive, INVALID; INV-MEM-2 a holds failed: b",
+    "crash, suspect, failed, VALID",
+    "loss, failed, failed, VALID"
+  })
+  void bystandersHaveNoTimeToBeWrongIn(String f, String b, String c, String verdict) {
+    read(0, MembersRead.F, "a", "alive", "alive");
+    script.strike(1, f, OF_C);
+    read(8, MembersRead.F, "a", b, c);
+    script.lift(9, "resume", OF_C);
+    read(10, HealedChecker.HEALED, "a", "alive", "alive");
+    assertThat(script.judgedBy(new MembersChecker())).startsWith(verdict);
+  }
+
+  @ParameterizedTest
   @CsvSource({"1, VALID", "20, UNKNOWN"})
   void aHostThatWasNotReadIsAGapOnceThereWasTimeForIt(int beyondTheBound, String verdict) {
     int at = 1 + (int) (MembersChecker.ACCURATE_NANOS / Script.SECOND) + beyondTheBound;

@@ -66,6 +66,7 @@ class TrafficCheckerTest {
       25 | partition      | {'groups':[['a'],['b','c']]} | VALID
       25 | partition      | {'groups':[['a','b'],['c']]} | INVALID
       25 | kill-one       | {'hosts':['b']}              | INVALID
+      25 | starve-all     | {'hosts':['b']}              | INVALID
       25 | partition-tcp  | {'groups':[['a'],['b','c']]} | INVALID
       25 | reorder        | {'hosts':['b']}              | INVALID
       25 | bitrot         | {'hosts':['b']}              | INVALID
@@ -76,6 +77,13 @@ class TrafficCheckerTest {
       int at, String f, String value, String verdict) {
     arrived.set(2 * at, 9L);
     assertThat(under(f, value)).startsWith(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mtu-narrow, 9, VALID", "mtu-narrow, 0, INVALID", "crash, 0, VALID"})
+  void aNarrowWayIsNotShut(String f, long ofTen, String verdict) {
+    Collections.fill(arrived.subList(50, 60), ofTen);
+    assertThat(under(f, OF_B)).startsWith(verdict);
   }
 
   @Test

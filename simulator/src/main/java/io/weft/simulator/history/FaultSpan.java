@@ -53,7 +53,7 @@ public record FaultSpan(List<Operation> lines) {
   /** Kinds that strike agents or their links, and leave alone what carries frames (INV-NET-4). */
   private static final Pattern SPARES_FRAMES =
       Pattern.compile(
-          "(kill|stop|storm|pause|roll|slow|full|enospc|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
+          "(kill|stop|storm|pause|starve|roll|slow|full|enospc|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
 
   private static final int ALL_LINES = 4;
 
@@ -145,6 +145,11 @@ public record FaultSpan(List<Operation> lines) {
   /** Whether it ends no agent and keeps no packet from arriving. */
   public boolean harmless() {
     return HARMLESS.contains(f());
+  }
+
+  /** Whether it loses large packets only. */
+  public boolean sparesSmallPackets() {
+    return f().equals("mtu-narrow");
   }
 
   /** Whether it loses packets for a moment only, which a stream outlasts (decision 0050). */

@@ -159,6 +159,9 @@ class RegressionsTest {
    *       frozen was wanted again before it had looked; it took itself for a voter for ever after,
    *       and the others had two (INV-MEM-5).
    *   <li>restart-alone: the same where all other agents are down (INV-NET-4).
+   *   <li>late-beyond-all-bounds: what the chaos matrix met on a starved machine: two voters with
+   *       damaged logs, and all too late for any join. It must end with the lateness (decision
+   *       0062).
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
    *       (INV-MEM-5).
@@ -202,6 +205,7 @@ class RegressionsTest {
         "seed-630982457232",
         "restart-beside-a-silent-host",
         "restart-alone",
+        "late-beyond-all-bounds",
         "removed-and-wanted-again",
         "disk-lost-in-a-long-partition",
         "wrong-clock-then-leads",

@@ -30,6 +30,9 @@ public final class TrafficChecker implements Checker {
   /** What was sent so long before a fault may still have waited in a queue when that struck. */
   private static final long UNDER_WAY_NANOS = 5_000_000_000L;
 
+  /** Of so many datagrams in a row some are small. */
+  private static final int NOT_ALL_LARGE = 10;
+
   private static final String NET = "INV-NET-1";
 
   @Override
@@ -72,6 +75,7 @@ public final class TrafficChecker implements Checker {
         Way way = new Way(talked, talk, its, violations);
         way.judgeContent(line.timeNanos());
         way.judgeLoss(ofLoss);
+        way.judgeNarrowness();
         way.judgeHealing();
       }
     }
@@ -154,6 +158,25 @@ public final class TrafficChecker implements Checker {
           faults.stream()
               .anyMatch(f -> f.parts(talk.from()) || f.parts(talk.to()) || f.isLeftToTheCluster());
       return broken.fromNanos() - healedNanos(faults) > (lingers ? BOUND_NANOS : 0);
+    }
+
+    /** Nearly all datagrams fit through the narrowest way: it must not be shut to them. */
+    void judgeNarrowness() {
+      List<FaultSpan> between =
+          faults.stream().filter(fault -> fault.comesBetween(talk.from(), talk.to())).toList();
+      if (between.isEmpty() || !between.stream().allMatch(FaultSpan::sparesSmallPackets)) {
+        return;
+      }
+      long lostInARow = 0;
+      for (int slot = 0; slot < talk.sent().size(); slot++) {
+        boolean shut =
+            talk.nanos(slot) >= between.getFirst().fromNanos() && talk.arrived().get(slot) == 0;
+        lostInARow = shut ? lostInARow + talk.lost(slot) : 0;
+        if (lostInARow >= NOT_ALL_LARGE) {
+          violated(NET, talk.nanos(slot), "no datagram passed, where only large ones had no way");
+          return;
+        }
+      }
     }
 
     void judgeHealing() {

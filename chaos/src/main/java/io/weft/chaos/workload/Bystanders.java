@@ -1,0 +1,51 @@
+package io.weft.chaos.workload;
+
+import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.MembersRead;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * INV-MEM-2 between hosts that no fault has touched. Nothing has changed for them, so their beliefs
+ * have nothing to lag behind: once one has held the other alive, each read counts.
+ */
+final class Bystanders {
+  private final Set<String> struck;
+  private final Set<List<String>> met = new HashSet<>();
+  private final List<Verdict.Violation> violations = new ArrayList<>();
+
+  private Bystanders(Set<String> struck) {
+    this.struck = struck;
+  }
+
+  /** Of a round in which the network stayed whole, and only these hosts were struck. */
+  static List<Verdict.Violation> violations(List<Operation> history, Set<String> struck) {
+    Bystanders all = new Bystanders(struck);
+    for (Operation line : history) {
+      if (line.type() == OperationType.OK && line.f().equals(MembersRead.F)) {
+        MembersRead.of(line.value()).ifPresent(read -> all.judge(line.timeNanos(), read));
+      }
+    }
+    return all.violations;
+  }
+
+  private void judge(long nanos, MembersRead read) {
+    read.states()
+        .forEach(
+            (subject, state) -> {
+              List<String> pair = List.of(read.observer(), subject);
+              if (state.equals("alive") && pair.stream().noneMatch(struck::contains)) {
+                met.add(pair);
+              } else if (!state.equals("suspect") && met.contains(pair)) {
+                String detail =
+                    "%s holds %s: %s, though no fault has struck either"
+                        .formatted(read.observer(), state, subject);
+                violations.add(new Verdict.Violation("INV-MEM-2", nanos, detail));
+              }
+            });
+  }
+}
