@@ -119,6 +119,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     MatrixView before = MatrixView.of(folders, List.of());
     if (output.format() == OutputFormat.table) {
       output.out().printf("%d combinations, %d rounds left%n", cells.size(), before.left());
+      output.out().printf("report: %s%n", directory.resolve("index.html"));
       output.out().flush();
     }
     List<String> errors = new ArrayList<>();
