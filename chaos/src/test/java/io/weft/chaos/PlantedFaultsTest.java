@@ -155,8 +155,8 @@ final class PlantedFaultsTest {
                 new DoesNothing(OVERLAY + "agent.EndpointDesk", "addTaken"),
                 new DoesNothing(OVERLAY + "agent.AddressDesk", "lastGiven")),
             "addresses",
-            "kill:all",
-            "--rounds 1 --rate 30 --hold 1s",
+            "kill:one",
+            busy,
             "INV-IPAM-1"),
         new Plant(
             "encryption",
