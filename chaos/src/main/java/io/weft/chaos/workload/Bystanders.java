@@ -5,7 +5,7 @@ import io.weft.simulator.history.MembersRead;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -15,7 +15,7 @@ import java.util.Set;
  */
 final class Bystanders {
   private final Set<String> struck;
-  private final Set<List<String>> met = new HashSet<>();
+  private final Set<List<String>> met = new LinkedHashSet<>();
   private final List<Verdict.Violation> violations = new ArrayList<>();
 
   private Bystanders(Set<String> struck) {
@@ -34,6 +34,11 @@ final class Bystanders {
   }
 
   private void judge(long nanos, MembersRead read) {
+    for (List<String> pair : met) {
+      if (pair.getFirst().equals(read.observer()) && !read.states().containsKey(pair.getLast())) {
+        violated(nanos, read.observer() + " has forgotten " + pair.getLast());
+      }
+    }
     read.states()
         .forEach(
             (subject, state) -> {
@@ -41,11 +46,13 @@ final class Bystanders {
               if (state.equals("alive") && pair.stream().noneMatch(struck::contains)) {
                 met.add(pair);
               } else if (!state.equals("suspect") && met.contains(pair)) {
-                String detail =
-                    "%s holds %s: %s, though no fault has struck either"
-                        .formatted(read.observer(), state, subject);
-                violations.add(new Verdict.Violation("INV-MEM-2", nanos, detail));
+                violated(nanos, "%s holds %s: %s".formatted(read.observer(), state, subject));
               }
             });
+  }
+
+  private void violated(long nanos, String what) {
+    violations.add(
+        new Verdict.Violation("INV-MEM-2", nanos, what + ", though no fault has struck either"));
   }
 }

@@ -30,7 +30,17 @@ final class MembersChecker implements Checker {
 
   /** These leave the network whole. */
   private static final Set<String> OF_AGENTS =
-      Set.of("crash", "pause", "starve", "bitrot", "truncate", "disk-full", "disk-slow");
+      Set.of(
+          "crash",
+          "pause",
+          "starve",
+          "bitrot",
+          "truncate",
+          "disk-full",
+          "disk-slow",
+          "replace",
+          "wipe",
+          "evict");
 
   /** Alone these leave gossip a way. */
   private static final Set<String> BYPASSED =

@@ -52,6 +52,10 @@ class MembersCheckerTest {
     "crash, failed, alive, INVALID; INV-MEM-2 a holds failed: b",
     "pause, left, alive, INVALID; INV-MEM-2 a holds left: b",
     "starve, failed, alive, INVALID; INV-MEM-2 a holds failed: b",
+    "wipe, failed, failed, INVALID; INV-MEM-2 a holds failed: b",
+    "replace, failed, left, INVALID; INV-MEM-2 a holds failed: b",
+    "evict, failed, failed, INVALID; INV-MEM-2 a holds failed: b",
+    "replace, alive, left, VALID",
     "crash, suspect, failed, VALID",
     "loss, failed, failed, VALID"
   })
@@ -60,6 +64,20 @@ class MembersCheckerTest {
     script.strike(1, f, OF_C);
     read(8, MembersRead.F, "a", b, c);
     script.lift(9, "resume", OF_C);
+    read(10, HealedChecker.HEALED, "a", "alive", "alive");
+    assertThat(script.judgedBy(new MembersChecker())).startsWith(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, VALID", "c, INVALID; INV-MEM-2 a has forgotten b"})
+  void aBystanderMustNotVanishFromAView(String stillKnown, String verdict) {
+    read(0, MembersRead.F, "a", "alive", "alive");
+    script.strike(1, "wipe", OF_C);
+    script.told(
+        8,
+        MembersRead.F,
+        Script.json("{'observer':'a','members':{'a':'alive','%s':'alive'}}".formatted(stillKnown)));
+    script.lift(9, "replaced", OF_C);
     read(10, HealedChecker.HEALED, "a", "alive", "alive");
     assertThat(script.judgedBy(new MembersChecker())).startsWith(verdict);
   }
