@@ -71,7 +71,8 @@ final class ContainersChaosTest {
     "addresses, kill+bitrot, 1",
     "traffic, partition:leader+renumber:leader, 1",
     "names, 'replace,wipe', 1", // only now: who joins may have to ask one that was renumbered
-    "traffic, 'sabotage,pause', 1"
+    "traffic, 'sabotage,pause', 1",
+    "names, starve:one, 1"
   })
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)
       throws IOException {

@@ -2,10 +2,10 @@ package io.weft.chaos.nemesis;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -47,8 +47,10 @@ enum FileDamage {
       case BITROT -> bytes[at] = (byte) (bytes[at] ^ (1 << random.nextInt(Byte.SIZE)));
       case TRUNCATE -> bytes = Arrays.copyOf(bytes, at);
     }
-    // Or a power cut in the same round would undo it.
-    Files.write(file, bytes, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+    try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+      out.write(bytes);
+      out.getFD().sync(); // or a power cut in the same round would undo it
+    }
   }
 
   /** A log ends in zeros that wait for entries: nobody would miss those. */

@@ -54,7 +54,9 @@ public interface Nemesis {
     ORDERS,
     /** As the command line has them. */
     ANY,
-    /** What must be lifted before any other can be. */
+    /** It takes the room that others need to strike, and to be lifted. */
+    ROOM,
+    /** It must be lifted before any other can see what became of an agent. */
     LAST
   }
 

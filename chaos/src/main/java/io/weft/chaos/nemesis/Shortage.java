@@ -43,7 +43,7 @@ enum Shortage {
    * outlives the agent, so it is lifted first: no other fault could start one on that disk.
    */
   BALLAST(
-      "enospc", "no free block (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS), Turn.LAST) {
+      "enospc", "no free block (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS), Turn.ROOM) {
     @Override
     void set(LiveCluster cluster, String host, boolean full) {
       new Ballast(cluster.data(host)).set(full);

@@ -29,6 +29,14 @@ final class NemesesTest {
         .containsExactly("full", "kill", "enospc");
   }
 
+  /** Or an agent that is slow to end of its full disk would not be started again. */
+  @Test
+  void starvationIsLiftedBeforeABallast() {
+    assertThat(Nemeses.named("starve+enospc").getFirst())
+        .extracting(Aim::name)
+        .containsExactly("enospc", "starve");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"bitrot:one+truncate:one", "bitrot+bitrot", "evict+truncate"})
   void twoMinoritiesMayBeAMajoritySoOnlyOneFaultAtATimeLosesLogs(String entry) {
