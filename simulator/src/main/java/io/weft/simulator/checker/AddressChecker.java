@@ -89,12 +89,11 @@ public final class AddressChecker implements Checker {
     void attached(Operation operation, JsonNode endpoint) {
       judged++;
       String id = text(endpoint, "id");
-      String other = idsByAddress.get(address(endpoint));
-      // Who saw it in a list may have asked for its end before this answer came.
-      if (!gone.containsKey(id)) {
-        live.put(id, endpoint);
-        idsByAddress.put(address(endpoint), id);
+      if (gone.containsKey(id)) {
+        return; // somebody saw it in a list, and asked for its end before this answer came
       }
+      live.put(id, endpoint);
+      String other = idsByAddress.put(address(endpoint), id);
       if (other != null) {
         violated(
             "INV-IPAM-1",

@@ -116,6 +116,18 @@ class AddressCheckerTest {
   }
 
   @Test
+  void anAnswerThatComesAfterTheDetachingTakesTheAddressFromNobody() {
+    recorder.invoke("early", "detach", json("{'id':'e1'}"));
+    recorder.ok("early", "detach", json("{'id':'e1'}"));
+    attach("e2", "10.0.0.1", "a");
+    attach("e1", "10.0.0.1", "a");
+    assertThat(new AddressChecker().check(recorder.history()).violations()).isEmpty();
+
+    attach("e3", "10.0.0.1", "a");
+    assertThat(new AddressChecker().check(recorder.history()).violations()).hasSize(1);
+  }
+
+  @Test
   void suchADetachingExcusesNothingIfItIsRefused() {
     recorder.invoke("early", "detach", json("{'id':'e1'}"));
     attach("e1", "10.0.0.1", "a");
