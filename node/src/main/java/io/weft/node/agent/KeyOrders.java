@@ -3,11 +3,10 @@ package io.weft.node.agent;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.TunnelRotation;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.security.keyring.GossipKeys;
-import io.weft.security.tunnel.TunnelKeyStatus;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What the API's commands that rotate gossip and tunnel keys do. */
@@ -29,12 +28,13 @@ final class KeyOrders {
 
   CompletableFuture<TunnelRotationView> rotateTunnelKeys() {
     return calls
-        .<List<TunnelKeyStatus>>ask(HostInput.RotateTunnelKeys::new)
+        .<TunnelRotation>ask(HostInput.RotateTunnelKeys::new)
         .thenApply(before -> calls.look(core -> KeyViews.rotation(core, before)));
   }
 
   CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
-    TunnelRotationView before = calls.look(core -> KeyViews.rotation(core, core.tunnelKeys()));
+    TunnelRotationView before =
+        calls.look(core -> KeyViews.rotation(core, core.nextTunnelRotation()));
     return calls.submit(new RegistryCommand.BeginTunnelEpoch()).thenApply(done -> before);
   }
 }

@@ -6,6 +6,7 @@ import io.weft.node.api.view.KeysView;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.TunnelRotation;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tunnel.TunnelKeyStatus;
@@ -43,14 +44,11 @@ final class KeyViews {
         core.rotationWaitsFor().stream().map(id -> HostNames.name(core.registry(), id)).toList());
   }
 
-  /** What a rotation replaces, from how it stood with each peer when it began. */
-  static TunnelRotationView rotation(HostCore core, List<TunnelKeyStatus> before) {
+  static TunnelRotationView rotation(HostCore core, TunnelRotation rotation) {
     return new TunnelRotationView(
-        tunnels(before.stream().filter(TunnelKeyStatus::linked).toList()),
-        before.stream()
-            .filter(k -> !k.linked())
-            .map(k -> HostNames.name(core.registry(), k.peer()))
-            .toList());
+        rotation.number(),
+        tunnels(rotation.replaced()),
+        rotation.unlinked().stream().map(peer -> HostNames.name(core.registry(), peer)).toList());
   }
 
   private static List<TunnelKeyView> tunnels(List<TunnelKeyStatus> statuses) {
@@ -60,6 +58,10 @@ final class KeyViews {
   private static TunnelKeyView view(TunnelKeyStatus keys) {
     long age = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - keys.keyedAtNanos());
     return new TunnelKeyView(
-        keys.peer().hex(), Integer.toUnsignedLong(keys.spiOut()), age, keys.packets());
+        keys.peer().hex(),
+        Integer.toUnsignedLong(keys.spiOut()),
+        age,
+        keys.packets(),
+        keys.rotation());
   }
 }

@@ -109,10 +109,10 @@ final class KeysRotateCommand implements Callable<Integer> {
   private String rotateTunnels(ApiClient client) throws InterruptedException {
     TunnelRotationView begun = allHosts ? client.beginTunnelEpoch() : client.rotateTunnelKeys();
     if (!wait.isOff()) {
-      List<TunnelKeyView> old = stillUsed(begun.replaced(), client.keys().tunnels());
+      List<TunnelKeyView> old = unfinished(begun, client.keys().tunnels());
       while (!old.isEmpty()) {
         wait.pause("no new keys yet with " + peers(old));
-        old = stillUsed(old, client.keys().tunnels());
+        old = unfinished(begun, client.keys().tunnels());
       }
     }
     String done =
@@ -125,11 +125,18 @@ final class KeysRotateCommand implements Callable<Integer> {
                 .formatted(String.join(", ", begun.unlinked()));
   }
 
-  private static List<TunnelKeyView> stillUsed(List<TunnelKeyView> old, List<TunnelKeyView> now) {
-    return old.stream()
-        .filter(
-            key -> now.stream().anyMatch(k -> k.peer().equals(key.peer()) && k.spi() == key.spi()))
+  private static List<TunnelKeyView> unfinished(TunnelRotationView begun, List<TunnelKeyView> now) {
+    return begun.replaced().stream()
+        .filter(old -> now.stream().anyMatch(key -> isOwed(begun.number(), old, key)))
         .toList();
+  }
+
+  /**
+   * Another SPI is not enough: it may come of an exchange that began before the command. It is all
+   * that an older agent shows, whose numbers are all 0.
+   */
+  private static boolean isOwed(long rotation, TunnelKeyView old, TunnelKeyView now) {
+    return now.peer().equals(old.peer()) && (now.spi() == old.spi() || now.rotation() < rotation);
   }
 
   private static String peers(List<TunnelKeyView> keys) {

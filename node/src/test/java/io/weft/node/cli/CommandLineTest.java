@@ -202,15 +202,14 @@ final class CommandLineTest {
 
   @Test
   void tunnelKeysAreRotatedOnceEachPeerHasAgreedToOthers() throws Exception {
-    long before = json("keys").at("/tunnels/0/spi").asLong();
     assertThat(weft("keys", "rotate", "--tunnels", "--no-wait")).isZero();
     assertThat(out).startsWith("tunnel keys that are being replaced: 1\n");
-    assertThat(json("keys").at("/tunnels/0/spi").asLong()).isEqualTo(before + 1);
+    assertThat(json("keys").at("/tunnels/0/rotation").asLong()).isZero();
     assertThat(weft("keys", "rotate", "--tunnels")).isZero();
     assertThat(out)
         .isEqualTo(
             "tunnel keys that are new: 1\nno link to n3: new keys follow as soon as there is one\n");
-    assertThat(json("keys").at("/tunnels/0/spi").asLong()).isEqualTo(before + 2);
+    assertThat(json("keys").at("/tunnels/0/rotation").asLong()).isEqualTo(2);
     assertThat(json("keys", "rotate", "--tunnels", "--all-hosts").path("tunnelEpoch").asInt())
         .isEqualTo(1);
     assertThat(weft("keys", "rotate", "--gossip", "--all-hosts")).isEqualTo(2);

@@ -77,6 +77,8 @@ public final class ListedAgent implements AgentService {
   private long tunnelSpi = 0x5678;
   private long tunnelEpoch;
   private int looksUntilAgreed;
+  private long rotationsAsked;
+  private long rotationsDone;
   private boolean left;
 
   public int followers() {
@@ -187,8 +189,9 @@ public final class ListedAgent implements AgentService {
   public synchronized KeysView keys() {
     // A rotation goes on by one step each time somebody looks.
     String phase = rotation.isEmpty() ? GossipKeysView.STEADY : rotation.removeFirst();
-    if (looksUntilAgreed > 0 && --looksUntilAgreed == 0) {
-      tunnelSpi++;
+    if (looksUntilAgreed > 0) {
+      tunnelSpi++; // at first by an exchange that was under way
+      rotationsDone = --looksUntilAgreed == 0 ? rotationsAsked : rotationsDone;
     }
     return new KeysView(
         switch (phase) {
@@ -199,7 +202,7 @@ public final class ListedAgent implements AgentService {
                   gossipEpoch, List.of(gossipEpoch - 1, gossipEpoch), phase, List.of());
           default -> new GossipKeysView(gossipEpoch, List.of(gossipEpoch), phase, List.of());
         },
-        List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7)),
+        List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7, rotationsDone)),
         tunnelEpoch,
         new CaView("ef".repeat(32), "2036-01-01T00:00:00Z", List.of()));
   }
@@ -217,10 +220,12 @@ public final class ListedAgent implements AgentService {
 
   @Override
   public synchronized CompletableFuture<TunnelRotationView> rotateTunnelKeys() {
-    looksUntilAgreed = 2;
+    looksUntilAgreed = 4;
     return CompletableFuture.completedFuture(
         new TunnelRotationView(
-            List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7)), List.of("n3")));
+            ++rotationsAsked,
+            List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7, rotationsDone)),
+            List.of("n3")));
   }
 
   @Override

@@ -249,7 +249,7 @@ public final class HostCore {
       case HostInput.Confirm c ->
           registrar.probe(() -> c.reply().done(mirror.index()), c.reply()::refused);
       case HostInput.RotateGossipKey r -> keyringDesk.rotate(r.secret(), r.reply());
-      case HostInput.RotateTunnelKeys r -> tunnels.rotate(r.reply());
+      case HostInput.RotateTunnelKeys r -> tunnels.rotate(registry(), r.reply());
       case HostInput.FireEvent e -> users.fire(e);
       case HostInput.ChangeLabels c -> users.changeLabels(c, gossip.self().labels());
       case HostInput.Ask a -> users.ask(a);
@@ -505,6 +505,11 @@ public final class HostCore {
   /** How it stands with the tunnel keys of each peer. */
   public List<TunnelKeyStatus> tunnelKeys() {
     return tunnels.statuses();
+  }
+
+  /** What a rotation of the tunnel keys would have to do, if it began now. */
+  public TunnelRotation nextTunnelRotation() {
+    return tunnels.nextRotation(registry());
   }
 
   /** The peers that this host has tunnels to, by address. */

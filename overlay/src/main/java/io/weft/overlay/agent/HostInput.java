@@ -10,7 +10,6 @@ import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
-import io.weft.security.tunnel.TunnelKeyStatus;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
@@ -123,10 +122,10 @@ public sealed interface HostInput {
   record RotateGossipKey(byte[] secret, Reply<Integer> reply) implements HostInput {}
 
   /**
-   * Agree on fresh tunnel keys with every peer; answered with how it stood before. A peer without a
+   * Agree on fresh tunnel keys with every peer; answered with what that has to do. A peer without a
    * link gets fresh ones in any case once there is one.
    */
-  record RotateTunnelKeys(Reply<List<TunnelKeyStatus>> reply) implements HostInput {}
+  record RotateTunnelKeys(Reply<TunnelRotation> reply) implements HostInput {}
 
   /** Delete some of this host's labels, then set some, until its next start; answered with all. */
   record ChangeLabels(

@@ -7,6 +7,9 @@ import io.weft.overlay.planner.Finding;
 import io.weft.overlay.planner.PeerKeys;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import io.weft.security.tunnel.KeyExchange;
 import io.weft.security.tunnel.SaKeys;
@@ -210,10 +213,24 @@ final class TunnelDesk implements TunnelKeyEffects {
     }
   }
 
-  void rotate(Reply<List<TunnelKeyStatus>> reply) {
-    List<TunnelKeyStatus> before = core.statuses();
+  void rotate(RegistryView registry, Reply<TunnelRotation> reply) {
+    TunnelRotation rotation = nextRotation(registry);
     step(new TunnelKeyInput.Rotate());
-    reply.done(before);
+    reply.done(rotation);
+  }
+
+  /** The registry knows peers of whom gossip has not told since a restart. */
+  TunnelRotation nextRotation(RegistryView registry) {
+    List<TunnelKeyStatus> replaced =
+        core.statuses().stream().filter(keys -> keys.linked() && keys.spiOut() != 0).toList();
+    TreeSet<NodeId> unlinked = new TreeSet<>(tunnels.keySet());
+    registry.hosts().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .map(Host::id)
+        .filter(id -> !id.equals(context.self) && !isClear(directory.host(id)))
+        .forEach(unlinked::add);
+    replaced.forEach(keys -> unlinked.remove(keys.peer()));
+    return new TunnelRotation(core.rotations() + 1, replaced, List.copyOf(unlinked));
   }
 
   /** No key outlives the epoch of the registry in which it was agreed on. */

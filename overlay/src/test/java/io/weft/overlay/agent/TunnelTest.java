@@ -90,6 +90,25 @@ class TunnelTest {
   }
 
   @Test
+  void aRotationNamesAPeerThatARestartedHostHasHadNoLinkTo() {
+    world.founded().joined(2, 1);
+    bothKeyed();
+    SimHost one = world.get(1);
+    assertThat(one.core().nextTunnelRotation().unlinked()).isEmpty();
+    one.crash();
+    world.network.cut(2);
+    one.restart();
+    world.run(10_000);
+
+    Answer<TunnelRotation> rotation = new Answer<>();
+    one.put(new HostInput.RotateTunnelKeys(rotation));
+    world.until("it is answered", rotation::isThere);
+
+    assertThat(rotation.granted().replaced()).isEmpty();
+    assertThat(rotation.granted().unlinked()).containsExactly(world.get(2).id);
+  }
+
+  @Test
   void associationsAreKeptWhileTheLinkAndThePeerAreLost() {
     world.founded().joined(2, 1);
     bothKeyed();

@@ -65,17 +65,24 @@ final class PeerKeys {
 
   private int outboundSpi;
   private long keyedAtNanos;
+  private long rotation;
   private long packets;
   private long bytes;
   private long malformed;
 
-  private record Offering(ExchangeId exchange, int spi, KeyExchange.Offer secret, Retry retry) {}
+  private record Offering(
+      ExchangeId exchange, long rotation, int spi, KeyExchange.Offer secret, Retry retry) {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Answering(
-      ExchangeId exchange, int inboundSpi, SaKeys outbound, byte[] answer, long giveUpAtNanos) {}
+      ExchangeId exchange,
+      long rotation,
+      int inboundSpi,
+      SaKeys outbound,
+      byte[] answer,
+      long giveUpAtNanos) {}
 
-  private record Confirming(ExchangeId exchange, int inboundSpi, Retry retry) {}
+  private record Confirming(ExchangeId exchange, long rotation, int inboundSpi, Retry retry) {}
 
   /** A message that is sent until something comes back. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -189,6 +196,7 @@ final class PeerKeys {
     answering =
         new Answering(
             offer.exchange(),
+            shared.rotations(),
             spi,
             direction(offer.spi(), made.secrets().toOfferer(), processors),
             message,
@@ -219,7 +227,8 @@ final class PeerKeys {
     sendOn(nowNanos, direction(answer.spi(), secrets.toAnswerer(), processors), out);
     byte[] message = new Ready(ours.exchange, answer.spi()).encode();
     confirming =
-        new Confirming(ours.exchange, ours.spi, new Retry(message, 1, retryAt(nowNanos, 1)));
+        new Confirming(
+            ours.exchange, ours.rotation, ours.spi, new Retry(message, 1, retryAt(nowNanos, 1)));
     out.send(peer, message);
   }
 
@@ -233,7 +242,7 @@ final class PeerKeys {
       confirming = null; // of an older exchange, or this one's offer would have been dropped for it
       lastReady = ready;
       sendOn(nowNanos, theirs.outbound, out);
-      complete(nowNanos, theirs.inboundSpi);
+      complete(nowNanos, theirs.rotation, theirs.inboundSpi);
     }
     if (ready.equals(lastReady)) {
       out.send(peer, new Done(ready.exchange()).encode());
@@ -244,12 +253,13 @@ final class PeerKeys {
     Confirming ours = confirming;
     if (ours != null && ours.exchange.equals(exchange)) {
       confirming = null;
-      complete(nowNanos, ours.inboundSpi);
+      complete(nowNanos, ours.rotation, ours.inboundSpi);
     }
   }
 
   /** The peer is known to send on this association of ours. */
-  private void complete(long nowNanos, int spi) {
+  private void complete(long nowNanos, long begunInRotation, int spi) {
+    rotation = begunInRotation;
     failures = 0;
     inbound.confirm(spi, drainedAt(nowNanos));
     if (isExchanging()) {
@@ -288,7 +298,10 @@ final class PeerKeys {
     if (confirming != null && confirming.retry.atNanos <= nowNanos) {
       Retry next = again(nowNanos, confirming.retry, out);
       confirming =
-          next == null ? null : new Confirming(confirming.exchange, confirming.inboundSpi, next);
+          next == null
+              ? null
+              : new Confirming(
+                  confirming.exchange, confirming.rotation, confirming.inboundSpi, next);
       if (next == null) {
         offerAtNanos = nowNanos;
       }
@@ -299,7 +312,8 @@ final class PeerKeys {
         dropOffering();
         offerAtNanos = nowNanos;
       } else {
-        offering = new Offering(offering.exchange, offering.spi, offering.secret, next);
+        offering =
+            new Offering(offering.exchange, offering.rotation, offering.spi, offering.secret, next);
       }
     }
     if (offerAtNanos <= nowNanos) {
@@ -329,6 +343,7 @@ final class PeerKeys {
         outboundSpi,
         isExchanging(),
         keyedAtNanos,
+        rotation,
         packets,
         bytes,
         malformed);
@@ -347,7 +362,12 @@ final class PeerKeys {
     byte[] message = new Offer(exchange, spi, outboundSpi, processors, secret.share()).encode();
     failures++;
     offering =
-        new Offering(exchange, spi, secret, new Retry(message, 1, retryAt(nowNanos, failures)));
+        new Offering(
+            exchange,
+            shared.rotations(),
+            spi,
+            secret,
+            new Retry(message, 1, retryAt(nowNanos, failures)));
     out.send(peer, message);
   }
 

@@ -26,6 +26,7 @@ public final class TunnelKeyCore {
     private final SpiPool spis;
     private final long instance;
     private long offers;
+    private long rotations;
 
     Shared(NodeId self, TunnelKeyConfig config, KeyExchange exchange, RandomGenerator random) {
       this.self = self;
@@ -54,6 +55,10 @@ public final class TunnelKeyCore {
 
     SpiPool spis() {
       return spis;
+    }
+
+    long rotations() {
+      return rotations;
     }
 
     ExchangeId nextExchange() {
@@ -107,14 +112,20 @@ public final class TunnelKeyCore {
           known.received(nowNanos, message.payload(), out);
         }
       }
-      case TunnelKeyInput.Rekey rekey ->
-          peers.forEach(
-              (id, known) -> {
-                if (rekey.peer() == null || rekey.peer().equals(id)) {
-                  known.renew(nowNanos, out);
-                }
-              });
-      case TunnelKeyInput.Rotate() -> peers.values().forEach(known -> known.rotate(nowNanos, out));
+      case TunnelKeyInput.Rekey rekey when rekey.peer() == null -> {
+        shared.rotations++;
+        peers.values().forEach(known -> known.renew(nowNanos, out));
+      }
+      case TunnelKeyInput.Rekey rekey -> {
+        PeerKeys known = peers.get(rekey.peer());
+        if (known != null) {
+          known.renew(nowNanos, out);
+        }
+      }
+      case TunnelKeyInput.Rotate() -> {
+        shared.rotations++;
+        peers.values().forEach(known -> known.rotate(nowNanos, out));
+      }
       case TunnelKeyInput.Sent sent -> {
         PeerKeys known = peers.get(sent.peer());
         if (known != null) {
@@ -135,6 +146,14 @@ public final class TunnelKeyCore {
       next = Math.min(next, known.nextDeadlineNanos());
     }
     return next;
+  }
+
+  /**
+   * How often new keys with all peers were asked for. The last such wish is fulfilled with a peer
+   * once its {@link TunnelKeyStatus#rotation} is no less.
+   */
+  public long rotations() {
+    return shared.rotations;
   }
 
   /** How things stand with each peer, in the order of their ids. */

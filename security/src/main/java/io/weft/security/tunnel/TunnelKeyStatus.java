@@ -12,6 +12,8 @@ import io.weft.security.identity.NodeId;
  * @param exchanging whether an exchange is under way
  * @param keyedAtNanos when the outbound association came into use, on the core's clock; meaningless
  *     when spiOut is 0
+ * @param rotation {@link TunnelKeyCore#rotations} when this host made its share of the newest keys
+ *     that both ends send with
  * @param packets sent under it
  * @param bytes sent under it
  * @param malformed messages of the peer that were dropped because they made no sense
@@ -23,6 +25,7 @@ public record TunnelKeyStatus(
     int spiOut,
     boolean exchanging,
     long keyedAtNanos,
+    long rotation,
     long packets,
     long bytes,
     long malformed) {}

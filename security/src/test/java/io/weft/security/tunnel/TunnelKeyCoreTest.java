@@ -82,6 +82,36 @@ class TunnelKeyCoreTest {
   }
 
   @Test
+  void anExchangeThatWasUnderWayFulfilsNoRotationAtEitherEnd() {
+    settled();
+    hosts.low.step(new TunnelKeyInput.Rotate());
+    hosts.deliver(hosts.wire.removeFirst());
+    hosts.low.step(new TunnelKeyInput.Rotate());
+    hosts.high.step(new TunnelKeyInput.Rotate());
+    int before = hosts.low.status().spiOut();
+
+    hosts.deliverAll();
+    assertThat(hosts.low.status().spiOut()).isNotEqualTo(before);
+    assertThat(hosts.low.status().rotation()).isEqualTo(hosts.low.core.rotations() - 1);
+    assertThat(hosts.high.status().rotation()).isEqualTo(hosts.high.core.rotations() - 1);
+
+    hosts.run(MINUTE);
+    assertThat(hosts.low.status().rotation()).isEqualTo(hosts.low.core.rotations());
+    assertThat(hosts.high.status().rotation()).isEqualTo(hosts.high.core.rotations());
+  }
+
+  @Test
+  void aRotationIsNotFulfilledWhileThePeerSendsWithOldKeys() {
+    settled();
+    hosts.low.step(new TunnelKeyInput.Rekey(null));
+    hosts.deliver(hosts.wire.removeFirst());
+    hosts.deliver(hosts.wire.removeFirst());
+    assertThat(hosts.low.status().rotation()).isLessThan(hosts.low.core.rotations());
+    hosts.deliverAll();
+    assertThat(hosts.low.status().rotation()).isEqualTo(hosts.low.core.rotations());
+  }
+
+  @Test
   void keysThatMustGoWaitForNoRest() {
     int before = installsWhenARestBegins();
     hosts.low.step(new TunnelKeyInput.Rekey(null));
