@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It is one rule for each family, about frames from one port of a bridge to another: nothing
  * that is routed passes by it. It is only there where iptables has rules at all, and stays when the
  * agent ends, as the networks do. It is set by iptables itself, which knows where this host keeps
- * its rules; who changes them is noticed by what the kernel tells, or else within half a minute.
+ * its rules; who changes them is noticed by what the kernel tells or by a {@link LegacyFilter}, or
+ * else within half a minute.
  */
 public final class BridgeFirewall implements AutoCloseable {
   private static final String MARK = "weft-bridged";
@@ -70,6 +71,8 @@ public final class BridgeFirewall implements AutoCloseable {
 
   private final NetworkNamespace host = NetworkNamespace.current();
   private final @Nullable NetlinkWatch rules;
+  private final String variant;
+  private String legacy = "";
   private List<ApplyFailure> failures = List.of();
   private volatile boolean changed = true;
   private boolean wanted;
@@ -94,6 +97,12 @@ public final class BridgeFirewall implements AutoCloseable {
 
   /** For the calling thread's network namespace. */
   BridgeFirewall() {
+    this("");
+  }
+
+  /** With other programs than the host's own, whose names end so: "-legacy". */
+  BridgeFirewall(String variant) {
+    this.variant = variant;
     rules = watch();
   }
 
@@ -113,7 +122,12 @@ public final class BridgeFirewall implements AutoCloseable {
    */
   ApplyReport apply(boolean networks) {
     long now = System.nanoTime();
-    if (!changed && networks == wanted && now - lookedNanos < LOOK_AGAIN_NANOS) {
+    String legacyBefore = legacy;
+    legacy = networks ? host.call(LegacyFilter::outlines) : "";
+    if (!changed
+        && legacy.equals(legacyBefore)
+        && networks == wanted
+        && now - lookedNanos < LOOK_AGAIN_NANOS) {
       return new ApplyReport(List.of(), failures);
     }
     changed = false;
@@ -135,12 +149,15 @@ public final class BridgeFirewall implements AutoCloseable {
             }
           }
         });
+    if (!found.isEmpty()) {
+      changed = true; // a second flush would bring back the outline of before the mend
+    }
     failures = networks ? failed : List.of(); // a rule that is left over opens nothing
     return new ApplyReport(found, wantedBefore ? found : List.of(), failures);
   }
 
-  private static void see(Family family, boolean networks, List<String> found) throws IOException {
-    Optional<String> program = find(family.program);
+  private void see(Family family, boolean networks, List<String> found) throws IOException {
+    Optional<String> program = find(family.program + variant);
     if (program.isEmpty() || !isAsked(family)) {
       return;
     }

@@ -1,0 +1,67 @@
+package io.weft.vxlan.driver;
+
+import io.weft.vxlan.ffi.Descriptors;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ffi.Sockets;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+/**
+ * The table {@code filter} of iptables-legacy, of whose changes the kernel tells nobody. Asking for
+ * its outline takes neither a process nor the lock that all who change rules wait for.
+ */
+enum LegacyFilter {
+  IPV4("ip_tables_names", Sockets.AF_INET, 0),
+  IPV6("ip6_tables_names", Sockets.AF_INET6, 41);
+
+  private static final String TABLE = "filter";
+
+  /** IPT_SO_GET_INFO and {@code struct ipt_getinfo} (ip_tables.h); ip6_tables.h has the same. */
+  private static final int GET_INFO = 64;
+
+  private static final int INFO_BYTES = 84;
+
+  private final Path names;
+  private final int family;
+  private final int level;
+
+  LegacyFilter(String names, int family, int level) {
+    this.names = Path.of("/proc/thread-self/net", names);
+    this.family = family;
+    this.level = level;
+  }
+
+  /**
+   * Of the calling thread's network namespace: where chains begin and end, and how many rules of
+   * how many bytes there are. A chain's policy is not in it.
+   */
+  static String outlines() {
+    return IPV4.outline() + "/" + IPV6.outline();
+  }
+
+  private String outline() {
+    try {
+      // To ask for a table that is not there would make it.
+      return Files.readAllLines(names).contains(TABLE) ? info() : "";
+    } catch (IOException | LibcException e) {
+      return ""; // a kernel without such tables
+    }
+  }
+
+  private String info() {
+    int socket = Sockets.socket(family, Sockets.SOCK_DGRAM | Sockets.SOCK_CLOEXEC, 0);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment info = arena.allocate(INFO_BYTES, Integer.BYTES);
+      info.setString(0, TABLE);
+      Sockets.getsockopt(socket, level, GET_INFO, info);
+      return HexFormat.of().formatHex(info.toArray(ValueLayout.JAVA_BYTE));
+    } finally {
+      Descriptors.close(socket);
+    }
+  }
+}
