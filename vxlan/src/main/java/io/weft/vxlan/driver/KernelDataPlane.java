@@ -52,7 +52,7 @@ final class KernelDataPlane implements DataPlane {
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
 
-  /** What was put back since the last apply. */
+  /** What was put back, and has not been reported yet. */
   private final List<String> guarded = new ArrayList<>();
 
   private @Nullable DesiredState last;
@@ -169,17 +169,17 @@ final class KernelDataPlane implements DataPlane {
   @Override
   public synchronized ApplyReport apply(DesiredState planned) {
     DesiredState desired = Setting.local(config, planned);
-    mtu = innerMtu(networks.underlayMtu(config.local()));
     boolean wasGuarded = last != null && !isNothing(last);
     last = desired;
     if (isNothing(desired)) {
       return removeAll(desired);
     }
     // An exception here leaves no device up that was not guarded before.
+    guarded.addAll(associations.guard());
+    guarded.addAll(table.guard());
+    mtu = innerMtu(networks.underlayMtu(config.local())); // throws while the address is gone
     List<String> found = new ArrayList<>(guarded);
     guarded.clear();
-    found.addAll(associations.guard());
-    found.addAll(table.guard());
     List<String> damage = new ArrayList<>(wasGuarded ? found : List.of());
     remember();
     // Devices before keys: what a key opens for a port without a socket, the kernel sends back in

@@ -83,6 +83,17 @@ class KernelGuardTest {
     }
   }
 
+  @Test
+  void theTableIsPutBackWhileTheHostHasLostItsAddress_INV_SEC_1() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      TwoHosts.Host host = start(hosts);
+      sh(host.namespace, "ip address flush dev " + TwoHosts.CABLE + "; nft flush ruleset");
+      assertThatThrownBy(() -> host.plane().apply(keyless(hosts)))
+          .hasMessageContaining("no link of this host has the address");
+      assertThat(sh(host.namespace, "nft list tables")).contains("weft-guard");
+    }
+  }
+
   /** The kernel asks no policy about what comes over loopback, and anybody may send there. */
   @Test
   void aProgramOnTheHostCannotForgeAFrame_INV_SEC_1() throws Exception {
