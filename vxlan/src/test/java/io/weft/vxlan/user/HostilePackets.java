@@ -14,11 +14,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What a fuzzer gives the encryptor to carry: frames of containers, datagrams of strangers, and
@@ -26,6 +28,7 @@ import java.util.Map;
  * without it nothing leaves or enters the host. {@code bench/fuzz} runs it.
  *
  * <p>An input is a row of packets, each behind a byte that says from whom, and two for its length.
+ * The fuzzer gives each input to a loop of each family and each setting of the offloads.
  */
 final class HostilePackets implements AutoCloseable {
   static final int HEADER_BYTES = 3;
@@ -36,6 +39,10 @@ final class HostilePackets implements AutoCloseable {
   private static final int MOST_PACKETS = 40;
   private static final int BUFFER_BYTES = 70_000;
   private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
+
+  /** Only in frames' headers: the sockets are IPv4's in any case. */
+  private static final InetAddress LOCAL6 = InetAddress.ofLiteral("fd00::1");
+
   private static final int SPI = 0x1234;
 
   private final Arena arena = Arena.ofShared();
@@ -50,27 +57,23 @@ final class HostilePackets implements AutoCloseable {
   private final EncryptorLoop loop;
 
   /** A TAP and a socket of which the test has the other ends. */
-  HostilePackets() {
+  HostilePackets(boolean six, Offloads offloads) {
+    InetAddress vtep = six ? LOCAL6 : LOCAL;
     Sockets.connect(containers, addressOf(tap));
     Sockets.connect(tap, addressOf(containers));
     Sockets.connect(peer, addressOf(socket));
-    loop = new EncryptorLoop(tap, Offloads.ALL, socket, strays, List.of(), LOCAL, Inner.VXLAN_PORT);
+    loop = new EncryptorLoop(tap, offloads, socket, strays, List.of(), vtep, Inner.VXLAN_PORT);
     PeerCounters counters = new PeerCounters();
     Whereabouts where = new Whereabouts(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
     OutboundSa ours = new OutboundSa(SPI + 1, new byte[4], crypto());
     InboundSa in = new InboundSa(SPI, new byte[4], crypto());
     loop.publish(
         TunnelTable.of(
-            Map.of(LOCAL, new TunnelTable.Path(counters, where, ours)),
+            Map.of(vtep, new TunnelTable.Path(counters, where, ours)),
             Map.of(
                 SPI,
                 new TunnelTable.Entrance(
-                    counters,
-                    where,
-                    AddressTable.high(LOCAL),
-                    AddressTable.low(LOCAL),
-                    in,
-                    null))));
+                    counters, where, AddressTable.high(vtep), AddressTable.low(vtep), in, null))));
   }
 
   private static io.weft.vxlan.esp.Aead crypto() {
@@ -133,24 +136,29 @@ final class HostilePackets implements AutoCloseable {
   }
 
   private static final class Fuzzed {
-    static final HostilePackets ONE = new HostilePackets();
+    static final List<HostilePackets> ALL =
+        Stream.of(Offloads.values())
+            .flatMap(o -> Stream.of(new HostilePackets(false, o), new HostilePackets(true, o)))
+            .toList();
   }
 
   /** Jazzer's entry. */
   public static void fuzzerTestOneInput(byte[] data) {
-    Fuzzed.ONE.carry(data);
+    Fuzzed.ALL.forEach(packets -> packets.carry(data));
   }
 
   /** Writes a corpus to begin with. */
   public static void main(String[] arguments) throws IOException {
     int n = 0;
-    for (byte[] input : corpus()) {
-      Files.write(Path.of(arguments[0], "packets-" + n++), input);
+    for (boolean outerSix : new boolean[] {false, true}) {
+      for (byte[] input : corpus(outerSix)) {
+        Files.write(Path.of(arguments[0], "packets-" + n++), input);
+      }
     }
     // Mutations would hardly grow a frame to the size at which batches and buffers are full.
     Inner full = new Inner(false, true, 1, 7, 7, Inner.ACK, new byte[65_000]);
     Files.write(
-        Path.of(arguments[0], "full-frame"), from(CONTAINER, framed(full.superFrame(1356))));
+        Path.of(arguments[0], "full-frame"), from(CONTAINER, framed(full.superFrame(1356), false)));
     Files.write(
         Path.of(arguments[0], "full-train"),
         from(PEER, full.cut(1700).stream().map(Inner::bytes).toArray(byte[][]::new)));
@@ -169,13 +177,13 @@ final class HostilePackets implements AutoCloseable {
   }
 
   /** What is carried every day: single packets and several as one, of each kind. */
-  static List<byte[]> corpus() {
+  static List<byte[]> corpus(boolean outerSix) {
     List<byte[]> corpus = new ArrayList<>();
     for (boolean six : new boolean[] {false, true}) {
       for (boolean tcp : new boolean[] {false, true}) {
         Inner whole = new Inner(six, tcp, 1, 7, 7, Inner.ACK, new byte[600]);
-        corpus.add(from(CONTAINER, framed(whole.superFrame(200))));
-        byte[] single = framed(whole.superFrame(200));
+        corpus.add(from(CONTAINER, framed(whole.superFrame(200), outerSix)));
+        byte[] single = framed(whole.superFrame(200), outerSix);
         single[1] = VnetHeader.NO_SEGMENTS;
         corpus.add(from(CONTAINER, single));
         corpus.add(from(PEER, whole.cut(200).stream().map(Inner::bytes).toArray(byte[][]::new)));
@@ -185,10 +193,29 @@ final class HostilePackets implements AutoCloseable {
     return corpus;
   }
 
-  /** With the outer Ethernet and IPv4 headers that the kernel gives a frame for the peer. */
-  private static byte[] framed(byte[] frame) {
-    ByteBuffer b = ByteBuffer.wrap(frame);
+  /** With the outer Ethernet and IP headers that the kernel gives a frame for the peer. */
+  private static byte[] framed(byte[] frame, boolean six) {
     int ip = VnetHeader.BYTES + Packets.ETHERNET_BYTES;
+    return six ? inIpv6(frame, ip) : inIpv4(frame, ip);
+  }
+
+  /** The frame has room for IPv4's header only: all behind it moves. */
+  private static byte[] inIpv6(byte[] frame, int ip) {
+    int more = Packets.IPV6_BYTES - Packets.IPV4_BYTES;
+    ByteBuffer b = ByteBuffer.allocate(frame.length + more);
+    b.put(frame, 0, ip).put(ip + more, frame, ip, frame.length - ip);
+    b.putShort(ip - 2, (short) Packets.ETHERTYPE_IPV6);
+    b.put(ip, (byte) 0x60).put(ip + 6, (byte) Packets.UDP).put(ip + 24, LOCAL6.getAddress());
+    b.order(ByteOrder.nativeOrder());
+    b.put(1, (byte) (b.get(1) ^ VnetHeader.TUNNEL4 ^ VnetHeader.TUNNEL6));
+    for (int offset : new int[] {6, 20, 22}) { // csum_start, outer_th_offset, inner_nh_offset
+      b.putShort(offset, (short) (b.getShort(offset) + more));
+    }
+    return b.array();
+  }
+
+  private static byte[] inIpv4(byte[] frame, int ip) {
+    ByteBuffer b = ByteBuffer.wrap(frame);
     b.putShort(ip - 2, (short) Packets.ETHERTYPE_IPV4);
     b.put(ip, (byte) 0x45).putShort(ip + 2, (short) (frame.length - ip));
     b.put(ip + 9, (byte) Packets.UDP).put(ip + 16, LOCAL.getAddress());

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever containers and peers send, the encryptor goes on. */
 class HostilePacketsTest {
   private static final int ROUNDS = 30_000;
 
-  @Test
-  void whatIsCarriedEveryDayGetsThrough() {
-    for (byte[] input : HostilePackets.corpus()) {
-      try (HostilePackets packets = new HostilePackets()) {
+  @ParameterizedTest
+  @CsvSource({"false, ALL", "true, ALL", "false, NONE", "true, UDP"})
+  void whatIsCarriedEveryDayGetsThrough(boolean six, Offloads offloads) {
+    for (byte[] input : HostilePackets.corpus(six)) {
+      try (HostilePackets packets = new HostilePackets(six, offloads)) {
         packets.carry(input);
         for (DropCause cause : DropCause.values()) {
           boolean stranger = cause == DropCause.UNKNOWN_SPI && input[0] == 1;
@@ -23,17 +25,18 @@ class HostilePacketsTest {
     }
   }
 
-  @Test
-  void changedBytesAndLengthsStopNothing() {
-    List<byte[]> corpus = HostilePackets.corpus();
+  @ParameterizedTest
+  @CsvSource({"false, ALL", "true, ALL", "false, NONE", "true, UDP"})
+  void changedBytesAndLengthsStopNothing(boolean six, Offloads offloads) {
+    List<byte[]> corpus = HostilePackets.corpus(six);
     Random random = new Random(7);
-    try (HostilePackets packets = new HostilePackets()) {
+    try (HostilePackets packets = new HostilePackets(six, offloads)) {
       for (int round = 0; round < ROUNDS; round++) {
         byte[] input = corpus.get(random.nextInt(corpus.size())).clone();
         int changes = 1 + random.nextInt(4);
         for (int i = 0; i < changes; i++) {
           // Mostly in the headers, where it matters, and mostly to what is just too much.
-          int at = random.nextInt(random.nextInt(8) == 0 ? input.length : 140);
+          int at = random.nextInt(random.nextInt(8) == 0 ? input.length : 160);
           input[at] = (byte) (random.nextBoolean() ? random.nextInt() : -1 >>> random.nextInt(8));
         }
         packets.carry(input);
