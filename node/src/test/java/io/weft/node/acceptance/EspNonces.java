@@ -14,6 +14,7 @@ final class EspNonces implements Consumer<FrameTap.Frame> {
   private static final int ETHERNET_AND_IPV4 = 34;
   private static final int UDP_HEADER = 8;
   private static final int SHORTEST_PACKET = 32;
+  private static final int NEAR = 1 << 16;
 
   private final TreeMap<Integer, BitSet> seen = new TreeMap<>();
   private long packets;
@@ -31,18 +32,22 @@ final class EspNonces implements Consumer<FrameTap.Frame> {
       return; // keeps a NAT's mapping open
     }
     // Between two namespaces many packets travel as one, and are cut only for a real wire: they are
-    // equally long but for the last, and of one association in order.
+    // equally long but for the last, and of one association.
     int spi = payload.getInt(0);
-    int sequence = payload.getInt(4);
-    int length = length(payload, spi, sequence);
-    for (int start = 0; start < payload.limit(); start += length) {
-      note(spi, sequence++);
+    int length = length(payload, spi);
+    for (int start = 0; start + Long.BYTES <= payload.limit(); start += length) {
+      note(payload.getInt(start), payload.getInt(start + Integer.BYTES));
     }
   }
 
-  private static int length(ByteBuffer payload, int spi, int sequence) {
-    for (int at = SHORTEST_PACKET; at + 8 <= payload.limit(); at++) {
-      if (payload.getInt(at) == spi && payload.getInt(at + 4) == sequence + 1) {
+  /**
+   * Up to the next header: the SPI, and a number that is near, lest ciphertext be taken for one.
+   */
+  private static int length(ByteBuffer payload, int spi) {
+    int sequence = payload.getInt(Integer.BYTES);
+    for (int at = SHORTEST_PACKET; at + Long.BYTES <= payload.limit(); at += Integer.BYTES) {
+      if (payload.getInt(at) == spi
+          && Math.abs(payload.getInt(at + Integer.BYTES) - (long) sequence) < NEAR) {
         return at;
       }
     }
