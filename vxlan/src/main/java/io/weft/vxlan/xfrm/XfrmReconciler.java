@@ -330,8 +330,9 @@ public final class XfrmReconciler {
         return true;
       }
       if (there != null || added.contains(id)) {
-        failures.add(
-            id.words() + " was removed or changed by somebody else: new keys must be agreed");
+        String what =
+            there == null ? " was removed by somebody else" : " is not as the tunnel needs it now";
+        failures.add(id.words() + what + ": new keys must be agreed");
         InetAddress peer = spec.source().equals(local) ? spec.destination() : spec.source();
         lost.computeIfAbsent(peer, p -> new TreeSet<>()).add(agreedSpi);
         return false;
