@@ -111,6 +111,18 @@ final class KernelAgentCases extends KernelAgents {
 
   @Test
   @Order(5)
+  void associationsThatSomebodyFlushesAreAgreedOnAnew() throws Exception {
+    long old = tunnel(1).spiOut();
+    try (NetworkNamespace host = lab.hostNamespace(1)) {
+      Process flush = host.call(() -> new ProcessBuilder("ip", "xfrm", "state", "flush").start());
+      assertThat(flush.waitFor()).isZero();
+    }
+    AcceptanceLab.until("it sends under a new key", () -> tunnel(1).spiOut() != old);
+    lab.untilAllPing(List.of(first, second));
+  }
+
+  @Test
+  @Order(6)
   void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOtherThroughRotations()
       throws Exception {
     lab.lab().kill(2);

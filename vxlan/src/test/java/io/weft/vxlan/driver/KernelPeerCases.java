@@ -11,6 +11,8 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.user.Offloads;
+import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -167,20 +169,29 @@ class KernelPeerCases {
 
   /**
    * One case of the matrix; an MTU of 1,280 is the network's, as none has less, others are the
-   * cable's.
+   * cable's. Without offloads neither the cable nor a {@code user} driver has any.
    */
-  record Way(DriverChoice sender, DriverChoice receiver, boolean ipv6Underlay, int mtu) {}
+  record Way(
+      DriverChoice sender,
+      DriverChoice receiver,
+      boolean ipv6Underlay,
+      int mtu,
+      boolean offloads) {}
 
   static List<Way> ways() {
     if (!KernelHosts.MATRIX) {
-      return List.of(new Way(DriverChoice.USER, DriverChoice.KERNEL, true, 9000));
+      return List.of(
+          new Way(DriverChoice.USER, DriverChoice.KERNEL, true, 9000, false),
+          new Way(DriverChoice.KERNEL, DriverChoice.KERNEL, false, 1500, true));
     }
     List<Way> ways = new ArrayList<>();
     for (boolean six : List.of(false, true)) {
       for (int mtu : List.of(1280, 1500, 9000)) {
-        ways.add(new Way(DriverChoice.KERNEL, DriverChoice.KERNEL, six, mtu));
-        ways.add(new Way(DriverChoice.KERNEL, DriverChoice.USER, six, mtu));
-        ways.add(new Way(DriverChoice.USER, DriverChoice.KERNEL, six, mtu));
+        for (boolean offloads : List.of(false, true)) {
+          ways.add(new Way(DriverChoice.KERNEL, DriverChoice.KERNEL, six, mtu, offloads));
+          ways.add(new Way(DriverChoice.KERNEL, DriverChoice.USER, six, mtu, offloads));
+          ways.add(new Way(DriverChoice.USER, DriverChoice.KERNEL, six, mtu, offloads));
+        }
       }
     }
     return ways;
@@ -194,11 +205,15 @@ class KernelPeerCases {
           way.mtu() == 1280
               ? EspOverhead.outerBytes(1280, hosts.one.vtep(), Encapsulation.ESP_IN_UDP)
               : way.mtu();
+      List<TwoHosts.Host> both = List.of(hosts.one, hosts.two);
+      if (!way.offloads()) {
+        both.forEach(host -> host.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 0));
+        hosts.cutSuperFramesBeforeTheCable();
+      }
       int mtu = hosts.one.open(way.sender()).innerMtu(cable);
       hosts.two.open(way.receiver());
-      List<TwoHosts.Host> both = List.of(hosts.one, hosts.two);
       for (TwoHosts.Host host : both) {
-        Namespaces.ip(host.namespace, "link set eth0 gso_max_segs 1 mtu " + cable);
+        Namespaces.ip(host.namespace, "link set eth0 mtu " + cable);
         host.attach(mtu);
       }
       KernelHosts.rekey(
