@@ -47,7 +47,7 @@ public final class AddressChecker implements Checker {
       JsonNode value = operation.value();
       if (operation.type() == OperationType.OK && value != null && invoked != null) {
         switch (operation.f()) {
-          case AddressCalls.ATTACH -> judgement.attached(operation, value);
+          case AddressCalls.ATTACH -> judgement.attached(invoked, operation, value);
           case AddressCalls.DETACH -> judgement.detached(value);
           case AddressCalls.READ -> judgement.read(operation, value);
           default -> {}
@@ -72,6 +72,9 @@ public final class AddressChecker implements Checker {
     /** The same, by network and address. */
     private final Map<String, String> idsByAddress = new TreeMap<>();
 
+    /** Where in the history each was acknowledged; by id. */
+    private final Map<String, Long> acknowledgedAt = new TreeMap<>();
+
     /** Somebody asked for its end; true once that was acknowledged. By id. */
     private final Map<String, Boolean> gone = new TreeMap<>();
 
@@ -86,15 +89,19 @@ public final class AddressChecker implements Checker {
       return text(endpoint, "network") + " " + text(endpoint, "ip");
     }
 
-    void attached(Operation operation, JsonNode endpoint) {
+    void attached(Operation invoked, Operation operation, JsonNode endpoint) {
       judged++;
       String id = text(endpoint, "id");
-      if (gone.containsKey(id)) {
-        return; // somebody saw it in a list, and asked for its end before this answer came
+      String other = idsByAddress.get(address(endpoint));
+      // Who saw it in a list may have asked for its end before this answer came: then only one
+      // that had the address throughout the call is sure to have had it at the same time.
+      boolean ended = gone.containsKey(id);
+      if (!ended) {
+        live.put(id, endpoint);
+        idsByAddress.put(address(endpoint), id);
+        acknowledgedAt.put(id, operation.index());
       }
-      live.put(id, endpoint);
-      String other = idsByAddress.put(address(endpoint), id);
-      if (other != null) {
+      if (other != null && (!ended || acknowledgedAt.getOrDefault(other, 0L) < invoked.index())) {
         violated(
             "INV-IPAM-1",
             operation,

@@ -117,14 +117,23 @@ class AddressCheckerTest {
 
   @Test
   void anAnswerThatComesAfterTheDetachingTakesTheAddressFromNobody() {
-    recorder.invoke("early", "detach", json("{'id':'e1'}"));
-    recorder.ok("early", "detach", json("{'id':'e1'}"));
+    recorder.invoke("late", "attach", json("{'network':'n'}"));
+    detach("e1");
     attach("e2", "10.0.0.1", "a");
-    attach("e1", "10.0.0.1", "a");
+    recorder.ok("late", "attach", json(endpoint("e1", "10.0.0.1", "a")));
     assertThat(new AddressChecker().check(recorder.history()).violations()).isEmpty();
 
     attach("e3", "10.0.0.1", "a");
     assertThat(new AddressChecker().check(recorder.history()).violations()).hasSize(1);
+  }
+
+  @Test
+  void suchAnAnswerMustNotHaveAnAddressThatAnotherHadAllTheWhile_INV_IPAM_1() {
+    attach("e2", "10.0.0.1", "a");
+    recorder.invoke("late", "attach", json("{'network':'n'}"));
+    detach("e1");
+    recorder.ok("late", "attach", json(endpoint("e1", "10.0.0.1", "a")));
+    assertInvalid("INV-IPAM-1", "n 10.0.0.1 was given to e1 while e2 had it");
   }
 
   @Test
