@@ -170,14 +170,17 @@ final class KernelDataPlane implements DataPlane {
   public synchronized ApplyReport apply(DesiredState planned) {
     DesiredState desired = Setting.local(config, planned);
     boolean wasGuarded = last != null && !isNothing(last);
+    if (wasGuarded && !isNothing(desired)) {
+      guard(); // first, as the next line throws while the host has lost its address
+    }
+    mtu = innerMtu(networks.underlayMtu(config.local()));
     last = desired;
     if (isNothing(desired)) {
       return removeAll(desired);
     }
-    // An exception here leaves no device up that was not guarded before.
-    guarded.addAll(associations.guard());
-    guarded.addAll(table.guard());
-    mtu = innerMtu(networks.underlayMtu(config.local())); // throws while the address is gone
+    if (!wasGuarded) {
+      guard(); // an exception here leaves no device up that was not guarded before
+    }
     List<String> found = new ArrayList<>(guarded);
     guarded.clear();
     List<String> damage = new ArrayList<>(wasGuarded ? found : List.of());
@@ -205,6 +208,11 @@ final class KernelDataPlane implements DataPlane {
     damage.addAll(devices.damage());
     damage.addAll(followed.damage());
     return new ApplyReport(found, damage, failures, keys.lost(), keys.refused());
+  }
+
+  private void guard() {
+    guarded.addAll(associations.guard());
+    guarded.addAll(table.guard());
   }
 
   /** After the keys, as it has to know the new ones before the peer is told to use them. */

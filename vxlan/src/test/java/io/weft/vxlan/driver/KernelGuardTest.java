@@ -94,6 +94,21 @@ class KernelGuardTest {
     }
   }
 
+  @Test
+  void aFirstPlanThatFindsNoAddressIsNotTakenForDamageLater() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      TwoHosts.Host host = hosts.two;
+      open(host, 7942);
+      sh(host.namespace, "ip address flush dev " + TwoHosts.CABLE);
+      assertThatThrownBy(() -> host.plane().apply(keyless(hosts)))
+          .hasMessageContaining("no link of this host has the address");
+      sh(
+          host.namespace,
+          "ip address add %s/24 dev %s".formatted(host.vtep().getHostAddress(), TwoHosts.CABLE));
+      assertThat(host.plane().apply(keyless(hosts)).damage()).isEmpty();
+    }
+  }
+
   /** The kernel asks no policy about what comes over loopback, and anybody may send there. */
   @Test
   void aProgramOnTheHostCannotForgeAFrame_INV_SEC_1() throws Exception {
