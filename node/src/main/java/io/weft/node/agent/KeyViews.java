@@ -23,6 +23,7 @@ final class KeyViews {
         gossip(core),
         tunnels(core.tunnelKeys()),
         core.registry().tunnelEpoch(),
+        core.nextTunnelRotation().number() - 1,
         new CaView(
             identity.caFingerprint(),
             identity.caCertificate().getNotAfter().toInstant().toString(),

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
     description = {
       "Show the keys at work, never a key itself.",
       "Of gossip: the epoch that this node seals with, those it accepts, where a rotation stands.",
-      "Of each tunnel: how old its key is, and how many packets were sent under it."
+      "Of each tunnel: how old its key is, how many packets it sealed, whether it is rotating."
     },
     subcommands = {KeysRotateCommand.class},
     footer = {"", "Example:", "  weft keys", "  weft keys rotate --gossip --tunnels"})
@@ -31,7 +31,8 @@ final class KeysCommand extends AgentCall<KeysView> {
     table.row("gossip", gossip.epoch(), numbers(gossip.accepted()), null, null, state(gossip));
     for (TunnelKeyView t : keys.tunnels()) {
       String peer = "tunnel " + host(t.peer());
-      table.row(peer, keys.tunnelEpoch(), null, t.ageSeconds() + " s", t.packets(), null);
+      String state = t.rotation() < keys.tunnelRotation() ? "rotating" : null;
+      table.row(peer, keys.tunnelEpoch(), null, t.ageSeconds() + " s", t.packets(), state);
     }
     return table.format()
         + "CA "

@@ -121,7 +121,7 @@ final class KeysRotateCommand implements Callable<Integer> {
     return begun.unlinked().isEmpty()
         ? done
         : done
-            + "no link to %s: new keys follow as soon as there is one%n"
+            + "not waited for, as there is no link or it has brought no keys yet: %s; new keys follow%n"
                 .formatted(String.join(", ", begun.unlinked()));
   }
 

@@ -101,7 +101,8 @@ final class CommandLineTest {
         .contains("id", "name", "network", "ip", "mac", "host", "labels");
     assertThat(keys(json("leases").at("/leases/0")))
         .contains("network", "block", "holder", "fence", "state");
-    assertThat(keys(json("keys"))).containsExactly("gossip", "tunnels", "tunnelEpoch", "ca");
+    assertThat(keys(json("keys")))
+        .containsExactly("gossip", "tunnels", "tunnelEpoch", "tunnelRotation", "ca");
     assertThat(keys(json("keys").at("/gossip"))).contains("epoch", "accepted");
     assertThat(keys(json("keys").at("/tunnels/0"))).contains("peer", "ageSeconds", "packets");
     assertThat(keys(json("keys").at("/ca"))).contains("fingerprint", "expires");
@@ -204,12 +205,15 @@ final class CommandLineTest {
   void tunnelKeysAreRotatedOnceEachPeerHasAgreedToOthers() throws Exception {
     assertThat(weft("keys", "rotate", "--tunnels", "--no-wait")).isZero();
     assertThat(out).startsWith("tunnel keys that are being replaced: 1\n");
-    assertThat(json("keys").at("/tunnels/0/rotation").asLong()).isZero();
+    assertThat(weft("keys")).isZero();
+    assertThat(out).containsPattern("tunnel .* rotating");
     assertThat(weft("keys", "rotate", "--tunnels")).isZero();
     assertThat(out)
-        .isEqualTo(
-            "tunnel keys that are new: 1\nno link to n3: new keys follow as soon as there is one\n");
+        .startsWith("tunnel keys that are new: 1\nnot waited for, as there is no link")
+        .endsWith(": n3; new keys follow\n");
     assertThat(json("keys").at("/tunnels/0/rotation").asLong()).isEqualTo(2);
+    assertThat(weft("keys")).isZero();
+    assertThat(out).doesNotContain("rotating");
     assertThat(json("keys", "rotate", "--tunnels", "--all-hosts").path("tunnelEpoch").asInt())
         .isEqualTo(1);
     assertThat(weft("keys", "rotate", "--gossip", "--all-hosts")).isEqualTo(2);

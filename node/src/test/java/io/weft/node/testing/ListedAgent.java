@@ -204,6 +204,7 @@ public final class ListedAgent implements AgentService {
         },
         List.of(new TunnelKeyView("cd".repeat(32), tunnelSpi, 61, 7, rotationsDone)),
         tunnelEpoch,
+        rotationsAsked,
         new CaView("ef".repeat(32), "2036-01-01T00:00:00Z", List.of()));
   }
 
