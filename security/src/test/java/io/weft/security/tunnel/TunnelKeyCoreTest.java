@@ -10,6 +10,7 @@ import io.weft.security.tunnel.TwoHosts.Letter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -346,6 +347,7 @@ class TunnelKeyCoreTest {
 
   @Property(tries = 100)
   void malformedMessagesAreCountedAndChangeNothingINV_SEC_4(@ForAll byte[] garbage) {
+    Assume.that(TunnelMessage.decode(garbage).isEmpty()); // chance may make a proper one
     TwoHosts pair = hosts();
     pair.bothUp();
     pair.wire.clear();
@@ -353,6 +355,18 @@ class TunnelKeyCoreTest {
     assertThat(pair.high.status().malformed()).isEqualTo(1);
     pair.run(MINUTE);
     pair.assertSettled();
+  }
+
+  @Test
+  void anAnswerToNoOfferChangesNothingINV_SEC_4() {
+    hosts.bothUp();
+    hosts.wire.clear();
+    var stray =
+        new TunnelMessage.Answer(new TunnelMessage.ExchangeId(0, 0), 256, 0, 0, new byte[0]);
+    hosts.deliver(new Letter(LOW, HIGH, stray.encode()));
+    assertThat(hosts.high.status().malformed()).as("its share is not looked at").isZero();
+    hosts.run(MINUTE);
+    hosts.assertSettled();
   }
 
   @Test
