@@ -216,6 +216,19 @@ final class AcceptanceLab implements AutoCloseable {
     }
   }
 
+  /** Voters join one after the other, some time after their hosts are alive. */
+  void untilVoters(int count) throws Exception {
+    for (int host = 1; host <= hosts; host++) {
+      ApiClient asked = client(host);
+      until(
+          "host " + host + " knows of " + count + " voters and their leader",
+          () -> {
+            var voters = asked.voters();
+            return voters.voters().size() == count && voters.leader() != null;
+          });
+    }
+  }
+
   void untilState(int observer, int host, String state) throws Exception {
     until(
         "host " + observer + " holds host " + host + " " + state,

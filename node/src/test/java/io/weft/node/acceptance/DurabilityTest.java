@@ -109,9 +109,11 @@ final class DurabilityTest {
   @Test
   @Order(2)
   void noAcknowledgedNetworkIsLostWhenTheLeaderIsKilledMeanwhile() throws Exception {
+    lab.untilVoters(HOSTS); // of two voters neither can be spared
     int leader = leader();
     int client = leader % HOSTS + 1;
     ConcurrentLinkedQueue<NetworkView> acknowledged = new ConcurrentLinkedQueue<>();
+    ConcurrentLinkedQueue<String> refusals = new ConcurrentLinkedQueue<>();
     AtomicBoolean going = new AtomicBoolean(true);
     Thread creator =
         Thread.ofPlatform()
@@ -132,7 +134,7 @@ final class DurabilityTest {
                                       null,
                                       null)));
                     } catch (ApiException e) {
-                      // Not acknowledged: it may or may not be there.
+                      refusals.add(String.valueOf(e.getMessage())); // it may or may not be there
                     }
                   }
                 });
@@ -143,7 +145,7 @@ final class DurabilityTest {
         "the other two go on", () -> acknowledged.size() > before + 5 || !creator.isAlive());
     going.set(false);
     creator.join();
-    assertThat(acknowledged.size()).isGreaterThan(before);
+    assertThat(acknowledged.size()).as("first refusal: %s", refusals.peek()).isGreaterThan(before);
     lab.lab().start(leader);
     for (int host = 1; host <= HOSTS; host++) {
       int current = host;

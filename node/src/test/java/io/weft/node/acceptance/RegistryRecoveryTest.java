@@ -31,7 +31,7 @@ final class RegistryRecoveryTest {
   @BeforeAll
   static void build() throws Exception {
     lab = AcceptanceLab.up(3);
-    untilVoters(3);
+    lab.untilVoters(3);
     lab.createNetwork(1, "blue", "10.32.0.0/16");
     lab.attach(1, "blue", "lost");
     kept = lab.attach(3, "blue", "kept");
@@ -41,18 +41,6 @@ final class RegistryRecoveryTest {
   static void remove() throws Exception {
     if (lab != null) {
       lab.close();
-    }
-  }
-
-  private static void untilVoters(int count) throws Exception {
-    for (int host = 1; host <= 3; host++) {
-      int asked = host;
-      AcceptanceLab.until(
-          "host " + host + " sees " + count + " voters and a leader",
-          () -> {
-            var voters = lab.client(asked).voters();
-            return voters.voters().size() == count && voters.leader() != null;
-          });
     }
   }
 
@@ -163,7 +151,7 @@ final class RegistryRecoveryTest {
       }
       lab.lab().start(host);
     }
-    untilVoters(3);
+    lab.untilVoters(3);
     assertThat(networks(1)).containsExactly("blue", "red");
     Outcome early =
         lab.weft(1, "attach", "red", "--netns", lab.lab().newEndpointNamespace().toString());

@@ -24,15 +24,7 @@ final class RejoinTest {
   static void build() throws Exception {
     lab = AcceptanceLab.up(3);
     lab.untilAllAlive();
-    for (int host = 1; host <= 3; host++) { // so that two are a majority
-      int asked = host;
-      AcceptanceLab.until(
-          "host " + host + " sees three voters and a leader",
-          () -> {
-            var voters = lab.client(asked).voters();
-            return voters.voters().size() == 3 && voters.leader() != null;
-          });
-    }
+    lab.untilVoters(3); // so that two are a majority
     String first =
         lab.client(3).members().members().stream()
             .filter(member -> member.name().equals("host1"))
