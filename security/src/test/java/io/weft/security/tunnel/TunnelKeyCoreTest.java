@@ -347,7 +347,13 @@ class TunnelKeyCoreTest {
 
   @Property(tries = 100)
   void malformedMessagesAreCountedAndChangeNothingINV_SEC_4(@ForAll byte[] garbage) {
-    Assume.that(TunnelMessage.decode(garbage).isEmpty()); // chance may make a proper one
+    boolean properHead =
+        garbage.length >= TunnelMessage.HEAD_BYTES
+            && garbage[0] == TunnelMessage.VERSION
+            && garbage[1] >= 1
+            && garbage[1] <= 6;
+    // Chance may make a proper message; without such a head the decoder's word is not taken for it.
+    Assume.that(!properHead || TunnelMessage.decode(garbage).isEmpty());
     TwoHosts pair = hosts();
     pair.bothUp();
     pair.wire.clear();
