@@ -104,6 +104,7 @@ public final class ChaosRun {
         if (!result.holds()) {
           return;
         }
+        System.gc(); // gives back what the round held, now that no call is being timed
       }
     } catch (RuntimeException e) {
       if (!abandoned) {

@@ -20,8 +20,15 @@ final class OldGeneration {
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
   private static final long LEAST_GROWTH_BYTES = 16L << 20;
 
+  /** So little is collected in a small part of a heartbeat's time. */
+  private static final long SMALL_BYTES = 64L << 20;
+
+  /** Five minutes: what a small one gathers meanwhile is hardly seen. */
+  private static final int MOST_LOOKS_WHILE_SMALL = 30;
+
   private final MemoryPoolMXBean pool;
   private long keptBytes;
+  private long looksSinceCollection;
 
   private OldGeneration(MemoryPoolMXBean pool) {
     this.pool = pool;
@@ -54,10 +61,17 @@ final class OldGeneration {
     }
   }
 
-  /** Collects when it has grown by half: the longer a collection takes, the rarer it is. */
+  /**
+   * Collects when it has grown by half: the longer a collection takes, the rarer it is. A small one
+   * is also collected by the clock, as only then does Java drop the code that it no longer runs.
+   */
   void look() {
-    if (usedBytes() - keptBytes > Math.max(LEAST_GROWTH_BYTES, keptBytes / 2)) {
+    looksSinceCollection++;
+    boolean grown = usedBytes() - keptBytes > Math.max(LEAST_GROWTH_BYTES, keptBytes / 2);
+    boolean due = keptBytes < SMALL_BYTES && looksSinceCollection >= MOST_LOOKS_WHILE_SMALL;
+    if (grown || due) {
       System.gc();
+      looksSinceCollection = 0;
       keptBytes = usedBytes();
     }
     keptBytes = Math.min(keptBytes, usedBytes()); // the collector may have come by itself
