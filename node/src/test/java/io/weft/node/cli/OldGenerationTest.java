@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -25,7 +26,8 @@ class OldGenerationTest {
         if (kept.size() > 128) {
           kept.remove();
         }
-        if (Boolean.parseBoolean(tended[0])) {
+        // So rarely that collections by the clock alone would come too late.
+        if (Boolean.parseBoolean(tended[0]) && i % 64 == 0) {
           old.look();
         }
         most = Math.max(most, Runtime.getRuntime().totalMemory());
@@ -34,7 +36,30 @@ class OldGenerationTest {
     }
   }
 
+  /** Drops 4 MiB that have grown old, too few to count as growth; prints the looks they outlast. */
+  static final class Trickling {
+    private static final Deque<byte[]> KEPT = new ArrayDeque<>();
+
+    private Trickling() {}
+
+    public static void main(String[] none) {
+      OldGeneration old = OldGeneration.ofThisProcess().orElseThrow();
+      KEPT.add(new byte[4 << 20]);
+      System.gc();
+      WeakReference<byte[]> garbage = new WeakReference<>(KEPT.remove());
+      int looks = 0;
+      for (; !garbage.refersTo(null) && looks < 1_000; looks++) {
+        old.look();
+      }
+      System.out.print(looks);
+    }
+  }
+
   private static int mostMebibytes(boolean tended) throws IOException {
+    return printedBy(Ageing.class, Boolean.toString(tended));
+  }
+
+  private static int printedBy(Class<?> program, String argument) throws IOException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -44,8 +69,8 @@ class OldGenerationTest {
                 "-Xmx1g",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Ageing.class.getName(),
-                Boolean.toString(tended))
+                program.getName(),
+                argument)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     return Integer.parseInt(
@@ -55,6 +80,11 @@ class OldGenerationTest {
   @Test
   void theHeapStaysInProportionToWhatIsKept() throws IOException {
     assertThat(mostMebibytes(true)).isLessThan(80);
+  }
+
+  @Test
+  void aTrickleOfGarbageIsCollectedAfterFiveMinutesOfLooks() throws IOException {
+    assertThat(printedBy(Trickling.class, "")).isEqualTo(30);
   }
 
   @Test
