@@ -20,8 +20,8 @@ final class OldGeneration {
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
   private static final long LEAST_GROWTH_BYTES = 16L << 20;
 
-  /** So little is collected in a small part of a heartbeat's time. */
-  private static final long SMALL_BYTES = 64L << 20;
+  /** The pause grows with what is kept, and must stay well below the usual election timeout. */
+  private static final long SMALL_BYTES = 40L << 20;
 
   /** Five minutes: what a small one gathers meanwhile is hardly seen. */
   private static final int MOST_LOOKS_WHILE_SMALL = 30;

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.condition.EnabledOnJre;
 
 /** Found by the soak: an agent grew, hour by hour, though it kept nothing more. */
 class OldGenerationTest {
+  private static final int NEVER = 1_000;
+
   /** Keeps 8 MiB at a time, each piece long enough to grow old; prints its largest heap in MiB. */
   static final class Ageing {
     private Ageing() {}
@@ -26,8 +28,8 @@ class OldGenerationTest {
         if (kept.size() > 128) {
           kept.remove();
         }
-        // So rarely that collections by the clock alone would come too late.
-        if (Boolean.parseBoolean(tended[0]) && i % 64 == 0) {
+        // Fewer than 30 looks in all, so that none collects by the clock.
+        if (Boolean.parseBoolean(tended[0]) && i % 192 == 0) {
           old.look();
         }
         most = Math.max(most, Runtime.getRuntime().totalMemory());
@@ -36,19 +38,20 @@ class OldGenerationTest {
     }
   }
 
-  /** Drops 4 MiB that have grown old, too few to count as growth; prints the looks they outlast. */
+  /** Beside the MiB that it keeps, drops one that has grown old; prints the looks it outlasts. */
   static final class Trickling {
     private static final Deque<byte[]> KEPT = new ArrayDeque<>();
 
     private Trickling() {}
 
-    public static void main(String[] none) {
-      OldGeneration old = OldGeneration.ofThisProcess().orElseThrow();
-      KEPT.add(new byte[4 << 20]);
+    public static void main(String[] keptMebibytes) {
+      KEPT.add(new byte[1 << 20]);
+      KEPT.add(new byte[Integer.parseInt(keptMebibytes[0]) << 20]);
       System.gc();
+      OldGeneration old = OldGeneration.ofThisProcess().orElseThrow();
       WeakReference<byte[]> garbage = new WeakReference<>(KEPT.remove());
       int looks = 0;
-      for (; !garbage.refersTo(null) && looks < 1_000; looks++) {
+      for (; !garbage.refersTo(null) && looks < NEVER; looks++) {
         old.look();
       }
       System.out.print(looks);
@@ -84,7 +87,12 @@ class OldGenerationTest {
 
   @Test
   void aTrickleOfGarbageIsCollectedAfterFiveMinutesOfLooks() throws IOException {
-    assertThat(printedBy(Trickling.class, "")).isEqualTo(30);
+    assertThat(printedBy(Trickling.class, "28")).isEqualTo(30);
+  }
+
+  @Test
+  void aLargeHeapIsNotStoppedForATrickle() throws IOException {
+    assertThat(printedBy(Trickling.class, "48")).isEqualTo(NEVER);
   }
 
   @Test
