@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.AgentLauncher;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.ffi.NativeHeap;
 import io.weft.vxlan.ffi.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ public final class AgentMain implements AgentLauncher {
       throws InterruptedException, IOException {
     // Of what the engine and others write, too, nothing is for anybody else.
     int _ = Processes.umask(OWNER_ONLY);
+    NativeHeap.keepLittle();
     EffectiveConfig effective = Settings.effective(config, overrides);
     WeftConfig settings = effective.config();
     LogLevels.set(settings.log().level());

@@ -2,6 +2,7 @@ package io.weft.vxlan.detached;
 
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.esp.AeadProvider;
+import io.weft.vxlan.ffi.NativeHeap;
 import io.weft.vxlan.ffi.Processes;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.user.CryptoLadder;
@@ -59,6 +60,7 @@ public final class EncryptorMain {
   /** Not for people. Its last line says why it could not begin. */
   public static void main(String[] args) {
     Processes.leaveSession(); // what a terminal sends to the agent is not meant for this one
+    NativeHeap.keepLittle();
     ControlFolder folder = new ControlFolder(Path.of(args[0]));
     Tuning tuning = new Tuning(args[4], Offloads.valueOf(args[5]), Integer.parseInt(args[6]));
     EncryptorSettings settings =

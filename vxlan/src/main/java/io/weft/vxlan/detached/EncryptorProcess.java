@@ -107,6 +107,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             "-Xms12m",
             "-Xmn4m",
             "-Xmx512m",
+            "-XX:TrimNativeHeapInterval=10000",
             // Twenty times the optimising compiler's thresholds: a stream passes them within
             // seconds, and a start does not pay for it (decision 0059).
             "-XX:Tier4InvocationThreshold=100000",

@@ -42,6 +42,10 @@ final class Downcall {
     int run(MemorySegment state, Arena memory) throws Throwable;
   }
 
+  static boolean exists(String name) {
+    return LINKER.defaultLookup().find(name).isPresent();
+  }
+
   static MethodHandle handle(String name, FunctionDescriptor shape) {
     return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), shape, ERRNO);
   }
