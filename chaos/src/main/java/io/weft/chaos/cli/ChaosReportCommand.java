@@ -42,6 +42,9 @@ final class ChaosReportCommand implements Callable<Integer> {
       description = "Judge the histories again, of a run or of all in a matrix.")
   private boolean check;
 
+  /** What {@code --check} prints. */
+  record Checked(Verdict.Outcome outcome, List<Judgement> judgements) {}
+
   @Override
   public Integer call() throws IOException {
     MatrixFolder matrix = new MatrixFolder(folder);
@@ -53,7 +56,8 @@ final class ChaosReportCommand implements Callable<Integer> {
         all.addAll(Judgement.again(run));
       }
       List<Verdict.Outcome> outcomes = all.stream().map(Judgement::outcome).toList();
-      output.print(all, () -> text(all, many) + RunText.word(Exit.together(outcomes)) + "\n");
+      Checked checked = new Checked(Exit.together(outcomes), all);
+      output.print(checked, () -> text(all, many) + RunText.word(checked.outcome()) + "\n");
       return Exit.of(outcomes);
     }
     if (many) {

@@ -43,7 +43,6 @@ import picocli.CommandLine.Option;
     })
 final class ChaosRunCommand implements Callable<Integer> {
   private static final int ROUNDS = 10;
-  private static final int MAX_ROUNDS = 1_000_000;
   private static final int HOSTS = 3;
   private static final double RATE = 40;
   private static final int MAX_RATE = 10_000;
@@ -156,7 +155,7 @@ final class ChaosRunCommand implements Callable<Integer> {
             clients.name(),
             Objects.requireNonNullElse(nemesis, "kill"),
             many,
-            Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? MAX_ROUNDS : ROUNDS),
+            Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? RunPlan.MAX_ROUNDS : ROUNDS),
             Objects.requireNonNullElse(rate, RATE),
             drawn,
             Objects.requireNonNullElse(hold, Hold.of(clients, many)),
@@ -165,8 +164,8 @@ final class ChaosRunCommand implements Callable<Integer> {
       round.forEach(aim -> fit(aim, clients));
       round.forEach(aim -> aim.check(plan.hosts()));
     }
-    if (plan.rounds() < 1 || plan.rounds() > MAX_ROUNDS) {
-      throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + MAX_ROUNDS);
+    if (plan.rounds() < 1 || plan.rounds() > RunPlan.MAX_ROUNDS) {
+      throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + RunPlan.MAX_ROUNDS);
     }
     checkRate(plan.rate());
     if (plan.hosts() < HOSTS) {

@@ -1,6 +1,7 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.run.RoundResult;
+import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
 import io.weft.simulator.checker.Verdict;
 import java.util.Locale;
@@ -102,7 +103,8 @@ final class RunText {
     text.append("report: ").append(run.report()).append('\n');
     text.append(run.ok() ? "again: " : "repeat: ").append(run.command()).append('\n');
     if (run.rounds() < run.wanted()) {
-      text.append("go on: weft chaos run --resume ").append(run.report()).append('\n');
+      text.append("go on: weft chaos run --resume ").append(run.report());
+      text.append(run.wanted() == RunPlan.MAX_ROUNDS ? " --time-limit 1h\n" : "\n");
     }
     return text.append(word(run.outcome())).append('\n').toString();
   }

@@ -1,5 +1,6 @@
 package io.weft.chaos.run;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.node.api.ApiException;
@@ -118,9 +119,19 @@ public final class RunFolder {
     Files.move(next, path.resolve(PLAN), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** What the run is to be. */
+  /**
+   * What the run is to be.
+   *
+   * @throws ApiException of kind USAGE when its file is damaged
+   */
   public RunPlan plan() throws IOException {
-    return JSON.readValue(Files.readString(path.resolve(PLAN)), RunPlan.class);
+    Path file = path.resolve(PLAN);
+    try {
+      return JSON.readValue(Files.readString(file), RunPlan.class);
+    } catch (JsonProcessingException e) {
+      throw new ApiException(
+          ErrorKind.USAGE, file + " is damaged: put a copy back, or begin a new run", e);
+    }
   }
 
   /** The rounds that were done, in order. */
@@ -188,7 +199,7 @@ public final class RunFolder {
     }
     List<Operation> round = new ArrayList<>();
     try {
-      HistoryCodec.read(
+      HistoryCodec.readWholeLines(
           file,
           line -> {
             if (RoundMark.is(line) && line.type() == OperationType.INVOKE && !round.isEmpty()) {
@@ -228,7 +239,10 @@ public final class RunFolder {
     return text.substring(0, text.lastIndexOf('\n') + 1);
   }
 
-  /** In one write, so that who is killed meanwhile leaves no half lines. */
+  /**
+   * In one write, so that who is killed meanwhile leaves no half lines; and on the disk at once, so
+   * that no round counts whose history a machine that went down has lost.
+   */
   private static void append(Path file, String text) throws IOException {
     ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
     try (FileChannel channel =
@@ -236,6 +250,7 @@ public final class RunFolder {
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
+      channel.force(false);
     }
   }
 

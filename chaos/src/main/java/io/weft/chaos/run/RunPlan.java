@@ -25,6 +25,9 @@ public record RunPlan(
     long seed,
     Hold hold,
     long calmMillis) {
+  /** The most rounds; a run that is to have so many is meant to end by its time limit. */
+  public static final int MAX_ROUNDS = 1_000_000;
+
   /** The file of an older run has no hold. */
   public RunPlan {
     hold = Objects.requireNonNullElse(hold, Hold.SHORT);

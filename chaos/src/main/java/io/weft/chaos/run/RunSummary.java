@@ -112,6 +112,15 @@ public record RunSummary(
     }
     SortedMap<String, Writeless> writeless = new TreeMap<>();
     waits.forEach((kind, millis) -> writeless.put(kind, Writeless.of(millis)));
+    Verdict.Outcome outcome =
+        Verdict.of(
+                "run",
+                rounds.stream().flatMap(round -> round.violations().stream()).toList(),
+                gaps,
+                rounds.size())
+            .outcome();
+    // What does not hold ends a run by itself, the next time too; a time limit is not kept.
+    boolean endless = plan.rounds() == RunPlan.MAX_ROUNDS && outcome == Verdict.Outcome.VALID;
     return new RunSummary(
         plan.workload(),
         plan.nemesis(),
@@ -131,14 +140,9 @@ public record RunSummary(
         gaps,
         verdicts,
         figures,
-        Verdict.of(
-                "run",
-                rounds.stream().flatMap(round -> round.violations().stream()).toList(),
-                gaps,
-                rounds.size())
-            .outcome(),
+        outcome,
         violations.isEmpty(),
         folder,
-        plan.command());
+        (endless ? plan.withRounds(rounds.size()) : plan).command());
   }
 }

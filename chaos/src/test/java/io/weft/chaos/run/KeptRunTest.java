@@ -2,6 +2,8 @@ package io.weft.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.cli.WeftMain;
 import io.weft.simulator.checker.Verdict;
@@ -13,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -151,6 +154,47 @@ class KeptRunTest {
     assertThat(Judgement.again(run))
         .extracting(Judgement::outcome)
         .containsExactly(Verdict.Outcome.VALID, Verdict.Outcome.UNKNOWN);
+  }
+
+  @Test
+  void halfALineOfHistoryLosesNoRoundThatCounts() throws IOException {
+    round(1, "alive");
+    counts(1);
+    Path history = run.part(1).resolve("history.jsonl");
+    Files.writeString(history, "{\"index\":6,", StandardOpenOption.APPEND);
+    assertThat(List.of(report(run.path()), report(run.path(), "--check"))).containsOnly(0);
+
+    counts(2);
+    assertThat(report(run.path(), "--check")).as("unless it was to be that round's").isEqualTo(5);
+
+    Files.writeString(history, "\n", StandardOpenOption.APPEND);
+    assertThat(report(run.path(), "--check")).as("a whole line must be right").isEqualTo(2);
+  }
+
+  @Test
+  void aRunThatItsTimeLimitEndedIsNotRepeatedWithoutEnd() throws IOException {
+    run.resize(RunPlan.MAX_ROUNDS);
+    round(1, "alive");
+    counts(1);
+    assertThat(report(run.path())).isZero();
+    assertThat(out.toString()).contains("--rounds 1 ", "--resume " + run.path() + " --time-limit");
+  }
+
+  @Test
+  void aCheckInJsonIsOneObjectWithTheVerdict() throws IOException {
+    round(1, "failed");
+    counts(1);
+    assertThat(report(run.path(), "--check", "-o", "json")).isEqualTo(1);
+    JsonNode said = new JsonMapper().readTree(out.toString());
+    assertThat(said.path("outcome").asText()).isEqualToIgnoringCase("invalid");
+    assertThat(said.path("judgements")).isNotEmpty();
+  }
+
+  @Test
+  void aDamagedPlanIsNamed() throws IOException {
+    Files.writeString(run.path().resolve("run.json"), "{\"backend\":");
+    assertThat(report(run.path())).isEqualTo(2);
+    assertThat(out.toString()).contains("run.json is damaged");
   }
 
   @Test

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -116,10 +117,33 @@ public final class HistoryCodec {
    * @throws MalformedHistoryException naming the first line that is wrong
    */
   public static void read(Path file, Consumer<Operation> each) throws IOException {
+    read(file, false, each);
+  }
+
+  /**
+   * The same for a file whose writer may have been cut off: a last line without an end is left out.
+   *
+   * @throws MalformedHistoryException naming the first whole line that is wrong
+   */
+  public static void readWholeLines(Path file, Consumer<Operation> each) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(Math.max(0, Files.size(file) - 1));
+      read(file, in.read() != '\n', each);
+    }
+  }
+
+  private static void read(Path file, boolean butLast, Consumer<Operation> each)
+      throws IOException {
     int lineNumber = 0;
     HistoryRules rules = new HistoryRules();
     try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-      for (@Nullable String line = reader.readLine(); line != null; line = reader.readLine()) {
+      @Nullable String next = reader.readLine();
+      while (next != null) {
+        String line = next;
+        next = reader.readLine();
+        if (next == null && butLast) {
+          return;
+        }
         lineNumber++;
         Operation operation = parse(line, lineNumber);
         @Nullable String broken = rules.broken(operation);
