@@ -119,8 +119,10 @@ public record RunSummary(
                 gaps,
                 rounds.size())
             .outcome();
-    // What does not hold ends a run by itself, the next time too; a time limit is not kept.
-    boolean endless = plan.rounds() == RunPlan.MAX_ROUNDS && outcome == Verdict.Outcome.VALID;
+    // A time limit is not kept: such a run is repeated as far as it came, with what it failed to
+    // do.
+    int tried = rounds.size() + (outcome == Verdict.Outcome.UNKNOWN ? 1 : 0);
+    RunPlan again = plan.rounds() == RunPlan.MAX_ROUNDS ? plan.withRounds(tried) : plan;
     return new RunSummary(
         plan.workload(),
         plan.nemesis(),
@@ -143,6 +145,6 @@ public record RunSummary(
         outcome,
         violations.isEmpty(),
         folder,
-        (endless ? plan.withRounds(rounds.size()) : plan).command());
+        again.command());
   }
 }

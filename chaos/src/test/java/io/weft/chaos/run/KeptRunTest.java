@@ -178,6 +178,9 @@ class KeptRunTest {
     counts(1);
     assertThat(report(run.path())).isZero();
     assertThat(out.toString()).contains("--rounds 1 ", "--resume " + run.path() + " --time-limit");
+
+    run.addError(1, "the fault did not take hold");
+    assertThat(run.summary().command()).as("with the one that failed").contains("--rounds 2 ");
   }
 
   @Test
