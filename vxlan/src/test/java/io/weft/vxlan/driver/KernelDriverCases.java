@@ -99,8 +99,16 @@ class KernelDriverCases {
       echoes(hosts, mtu);
       byte[] much = UserDriverTest.content(1 << 20);
       assertThat(hosts.tcp(true, much)).isEqualTo(much);
+      assertThat(wire.drain()).allMatch(f -> isEspInUdp(f) || OF_THE_LINK.contains(protocol(f)));
+      // Once more, and so that the capture keeps what was sent.
+      KernelHosts.copyOntoTheCable(hosts, hosts.two);
+      var _ = wire.drain();
+      echoes(hosts, mtu);
+      assertThat(hosts.tcp(true, much)).isEqualTo(much);
+      String vxlanHeader = "\b\0\0\0\0\0" + (char) TwoHosts.VNI + "\0"; // RFC 7348, 5
       assertThat(wire.drain())
           .noneMatch(f -> UserDriverTest.contains(f, "INNER-CONTENT"))
+          .noneMatch(f -> UserDriverTest.contains(f, vxlanHeader))
           .anyMatch(KernelDriverCases::isEspInUdp)
           .allMatch(f -> isEspInUdp(f) || OF_THE_LINK.contains(protocol(f)));
       for (TwoHosts.Host host : List.of(hosts.one, hosts.two)) {

@@ -78,9 +78,14 @@ final class KernelHosts {
    * For a capture of what a {@code user} host sends. A veth hands its pages on as they are, and the
    * receiving kernel decrypts in them, under the eyes of a capture that has yet to be read.
    */
-  static void copyOntoTheCable(TwoHosts hosts) throws Exception {
+  static void copyOntoTheCable(TwoHosts hosts, TwoHosts.Host user) throws Exception {
     hosts.cutSuperFramesBeforeTheCable();
-    Namespaces.sh(hosts.one.namespace, "ethtool -K eth0 sg off");
+    Namespaces.sh(user.namespace, "ethtool -K eth0 sg off");
+  }
+
+  /** The same where the first host is that one. */
+  static void copyOntoTheCable(TwoHosts hosts) throws Exception {
+    copyOntoTheCable(hosts, hosts.one);
   }
 
   /** The frames since the last look that show what an endpoint sent. */
