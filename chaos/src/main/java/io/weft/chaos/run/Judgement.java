@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -69,17 +70,23 @@ public record Judgement(
               .forEach(v -> add.accept(Verdict.of(RoundResult.LIVENESS, List.of(v), List.of(), 0)));
         }
       }
+      AtomicBoolean lastCounts = new AtomicBoolean();
       run.histories(
           part,
           history -> {
             int number = RoundMark.number(history);
             // What a round left open that was cut short and does not count, the next part has done.
             boolean counts = number == 0 || missing.contains(number);
+            lastCounts.set(counts);
             missing.removeIf(round -> number == 0 || round == number);
             of(workload, history).stream()
                 .filter(verdict -> counts || !verdict.violations().isEmpty())
                 .forEach(add);
           });
+      if (lastCounts.get() && run.isCutOff(part)) {
+        String gap = "the history ends in half a line, which may be of a round that counts";
+        add.accept(Verdict.of("history", List.of(), List.of(gap), 0));
+      }
       missing.forEach(
           round ->
               add.accept(

@@ -160,12 +160,13 @@ class KeptRunTest {
   void halfALineOfHistoryLosesNoRoundThatCounts() throws IOException {
     round(1, "alive");
     counts(1);
+    round(2, "alive");
     Path history = run.part(1).resolve("history.jsonl");
     Files.writeString(history, "{\"index\":6,", StandardOpenOption.APPEND);
     assertThat(List.of(report(run.path()), report(run.path(), "--check"))).containsOnly(0);
 
     counts(2);
-    assertThat(report(run.path(), "--check")).as("unless it was to be that round's").isEqualTo(5);
+    assertThat(report(run.path(), "--check")).as("unless it may be of such a round").isEqualTo(5);
 
     Files.writeString(history, "\n", StandardOpenOption.APPEND);
     assertThat(report(run.path(), "--check")).as("a whole line must be right").isEqualTo(2);

@@ -126,9 +126,15 @@ public final class HistoryCodec {
    * @throws MalformedHistoryException naming the first whole line that is wrong
    */
   public static void readWholeLines(Path file, Consumer<Operation> each) throws IOException {
+    read(file, endsInHalfALine(file), each);
+  }
+
+  /** Whether something follows the end of its last whole line. */
+  public static boolean endsInHalfALine(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(Math.max(0, Files.size(file) - 1));
-      read(file, in.read() != '\n', each);
+      int last = in.read();
+      return last >= 0 && last != '\n';
     }
   }
 
