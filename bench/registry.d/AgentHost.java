@@ -3,6 +3,7 @@ package io.weft.node.agent;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.signing.IdentitySigner;
 import io.weft.gossip.transport.netty.NettyTransport;
+import io.weft.node.cli.OldGeneration;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
@@ -25,6 +26,7 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.ProbeLink;
 import io.weft.vxlan.driver.TunnelStats;
+import io.weft.vxlan.ffi.NativeHeap;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -51,6 +53,8 @@ final class AgentHost {
 
   public static void main(String[] args) throws Exception {
     LogManager.getLogManager().reset(); // Bouncy Castle's words about each start
+    OldGeneration.tend();
+    NativeHeap.keepLittle();
     HostFiles files = new HostFiles(Path.of(args[0]));
     PeerAddress address = PeerAddress.parse(args[1]);
     NodeIdentity identity = files.loadIdentity();

@@ -1,6 +1,8 @@
 package io.weft.chaos;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.theClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -11,11 +13,14 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.cli.OldGeneration;
+import io.weft.node.cli.WeftMain;
 import io.weft.node.lab.FrameTap;
 import io.weft.raft.LogClock;
 import io.weft.raft.RaftRuntime;
 import io.weft.raft.store.Disk;
 import io.weft.raft.store.testing.MemoryDisk;
+import io.weft.vxlan.ffi.NativeHeap;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -201,6 +206,18 @@ class ModuleRulesTest {
                             ApiClient.class, ApiException.class, ErrorKind.class))))
         .because("what the agents make of a question is theirs")
         .check(classes);
+  }
+
+  /** Else only a soak of hours would show that the calls are gone. */
+  @Test
+  void what_runs_for_long_gives_memory_back() {
+    classes()
+        .that()
+        .haveNameMatching(".*\\.(AgentMain|EncryptorMain)")
+        .should()
+        .callMethod(NativeHeap.class, "keepLittle")
+        .check(classes);
+    theClass(WeftMain.class).should().callMethod(OldGeneration.class, "tend").check(classes);
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Java 25's serial collector leaves old garbage alone until the heap has grown to its limit, which
  * is set for the largest registry.
  */
-final class OldGeneration {
+public final class OldGeneration {
   /** What the serial collector calls it; other collectors need no help. */
   private static final String POOL = "Tenured Gen";
 
@@ -44,7 +44,7 @@ final class OldGeneration {
   }
 
   /** Looks after it from a thread of its own, until the process ends. */
-  static void tend() {
+  public static void tend() {
     Thread.ofPlatform().name("weft-heap").daemon().start(OldGeneration::lookAgainAndAgain);
   }
 
