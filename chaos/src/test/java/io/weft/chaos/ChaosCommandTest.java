@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the command says without any agent. */
 class ChaosCommandTest {
@@ -82,6 +84,35 @@ class ChaosCommandTest {
             line -> assertThat(line).contains("aimed at 'nobody'; its targets are one, leader"))
         .anySatisfy(line -> assertThat(line).contains("'flood': take kill, stop, storm, "));
     assertThat(dir).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--nemesis=kill, loses one agent at a time",
+    "--nemesis=stop, loses one agent at a time",
+    "'--nemesis=none,stop:all', loses one agent at a time",
+    "--nemesis=stop:one+stop:one, loses one agent at a time",
+    "--nemesis=roll, 'say how, by --stop-with'",
+    "--workload=traffic, needs a lab",
+    "--stop-with=true, go together",
+    "--subnet=10.0.0.0/8, is a /16",
+    "--nodes=3, leave out --backend and --nodes",
+    "--resume=run, beside it only"
+  })
+  void whatIsNotDoneToAClusterInServiceIsRefusedBeforeItIsAsked(String option, String why) {
+    assertThat(weft("chaos", "run", "--socket=a", "--socket=b", "--socket=c", option)).isEqualTo(2);
+    assertThat(err.toString()).contains(why).hasLineCount(1);
+  }
+
+  @Test
+  void aCountOfRoundsThatCannotBeLeavesThePlanAlone() throws IOException {
+    RunPlan plan = new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT, 0);
+    RunFolder run = RunFolder.create(dir.resolve("run"), plan);
+
+    assertThat(weft("chaos", "run", "--resume=" + run.path(), "--rounds=-1")).isEqualTo(2);
+    assertThat(weft("chaos", "matrix", "--dir=" + dir.resolve("all"), "--rounds=2000000"))
+        .isEqualTo(2);
+    assertThat(run.plan()).isEqualTo(plan);
   }
 
   @Test

@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
     name = "chaos",
     description = {
       "Kill, freeze and cut off real agents while clients write, and judge what the clients are told.",
-      "The agents are a lab's on this machine; nothing of it is left afterwards."
+      "The agents are a lab's on this machine; nothing of it is left afterwards.",
+      "With 'run --socket' they are those of a cluster in service, which is handled with care."
     },
     subcommands = {
       ChaosRunCommand.class,

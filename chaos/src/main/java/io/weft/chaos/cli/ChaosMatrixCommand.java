@@ -107,10 +107,10 @@ final class ChaosMatrixCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     long untilNanos = timeLimit.untilNanos();
-    if (hosts < FEWEST_HOSTS || rounds < 1) {
-      throw new ApiException(
-          ErrorKind.USAGE, "--nodes is at least " + FEWEST_HOSTS + ", and --rounds at least 1");
+    if (hosts < FEWEST_HOSTS) {
+      throw new ApiException(ErrorKind.USAGE, "--nodes is at least " + FEWEST_HOSTS);
     }
+    ChaosRunCommand.checkRounds(rounds);
     ChaosRunCommand.checkRate(rate);
     List<Cell> cells = cells();
     backend.check(hosts, outfit());

@@ -1,5 +1,6 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.cluster.Access;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.run.Hold;
@@ -7,6 +8,8 @@ import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
+import io.weft.chaos.service.Reached;
+import io.weft.chaos.service.ServiceCluster;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
 import io.weft.node.api.ApiException;
@@ -39,17 +42,22 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  weft chaos run --nemesis kill --hold 0s..2s --time-limit 20m --dir kills",
       "  weft chaos run --resume kills --time-limit 20m",
-      "  weft chaos run --nemesis kill,pause,kill+partition --nodes 5"
+      "  weft chaos run --nemesis kill,pause,kill+partition --nodes 5",
+      "  weft chaos run --socket a.sock --socket b.sock --socket c.sock --rounds 1 \\",
+      "    --stop-with 'ssh $WEFT_HOST systemctl stop weft' \\",
+      "    --start-with 'ssh $WEFT_HOST systemctl start weft'"
     })
 final class ChaosRunCommand implements Callable<Integer> {
   private static final int ROUNDS = 10;
   private static final int HOSTS = 3;
   private static final double RATE = 40;
+  private static final double RATE_IN_SERVICE = 10;
   private static final int MAX_RATE = 10_000;
 
   @Mixin private final OutputOption output = new OutputOption();
   @Mixin private final TimeLimitOption timeLimit = new TimeLimitOption();
   @Mixin private final CalmOption calm = new CalmOption();
+  @Mixin private final ServiceOptions service = new ServiceOptions();
 
   @Option(
       names = "--backend",
@@ -63,7 +71,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       names = "--nemesis",
       paramLabel = "N",
       description =
-          "Which faults; default: kill. By comma: each round has one of them; by plus: at once."
+          "Which faults; default: kill, with --socket none, with --stop-with roll. By comma: each round has one of them; by plus: at once."
               + " 'kill:leader' aims; see 'weft chaos list'.")
   private @Nullable String nemesis;
 
@@ -83,7 +91,8 @@ final class ChaosRunCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "About how many calls a second clients make, 1 to 10000; default: 40.")
+      description =
+          "About how many calls a second clients make, 1 to 10000; default: 40, with --socket 10.")
   private @Nullable Double rate;
 
   @Option(
@@ -117,18 +126,17 @@ final class ChaosRunCommand implements Callable<Integer> {
             ErrorKind.USAGE,
             "another process goes on with " + folder.path() + ": wait for its end");
       }
+      if (resumed != null && rounds != null) {
+        folder.resize(rounds);
+      }
       return run(folder);
     }
   }
 
   private int run(RunFolder folder) throws IOException {
     RunPlan plan = folder.plan();
-    Backend where = Backend.valueOf(plan.backend());
-    tell(
-        "%s %s: %d hosts come up; report: %s%n"
-            .formatted(where, Stage.name(), plan.hosts(), folder.path()));
     int before = folder.summary().rounds();
-    try (Stage stage = new Stage(where, plan.hosts(), Nemeses.needs(plan.nemesis()))) {
+    try (Stage stage = stage(plan, folder)) {
       stage.run(folder, timeLimit.untilNanos(), this::show);
     }
     RunSummary summary = folder.summary();
@@ -137,6 +145,19 @@ final class ChaosRunCommand implements Callable<Integer> {
     }
     output.print(summary, () -> RunText.of(summary));
     return Exit.of(List.of(summary.outcome()));
+  }
+
+  private Stage stage(RunPlan plan, RunFolder folder) {
+    Access access = plan.access();
+    if (access != null) {
+      ServiceOptions.check(plan, access); // again: the plan may come from a file
+      tell("%d hosts in service; report: %s%n".formatted(plan.hosts(), folder.path()));
+      return new Stage(ServiceCluster.enter(access, plan.seed(), folder.commandsLog()));
+    }
+    tell(
+        "%s %s: %d hosts come up; report: %s%n"
+            .formatted(plan.backend(), Stage.name(), plan.hosts(), folder.path()));
+    return new Stage(Backend.valueOf(plan.backend()), plan.hosts(), Nemeses.needs(plan.nemesis()));
   }
 
   private RunFolder begin() throws IOException {
@@ -148,32 +169,51 @@ final class ChaosRunCommand implements Callable<Integer> {
   RunPlan plan() {
     long drawn = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000_000) : seed;
     Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
-    int many = Objects.requireNonNullElse(hosts, HOSTS);
+    Access access = service.access();
+    if (access != null && (backend != null || hosts != null)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "--socket names the hosts of a cluster in service: leave out --backend and --nodes");
+    }
+    int many = access == null ? Objects.requireNonNullElse(hosts, HOSTS) : access.sockets().size();
     RunPlan plan =
         new RunPlan(
-            Objects.requireNonNullElse(backend, Backend.lab).name(),
+            access == null
+                ? Objects.requireNonNullElse(backend, Backend.lab).name()
+                : ServiceOptions.BACKEND,
             clients.name(),
-            Objects.requireNonNullElse(nemesis, "kill"),
+            Objects.requireNonNullElse(
+                nemesis, access == null ? "kill" : ServiceOptions.nemesis(access)),
             many,
             Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? RunPlan.MAX_ROUNDS : ROUNDS),
-            Objects.requireNonNullElse(rate, RATE),
+            Objects.requireNonNullElse(rate, access == null ? RATE : RATE_IN_SERVICE),
             drawn,
             Objects.requireNonNullElse(hold, Hold.of(clients, many)),
-            calm.millis());
+            calm.millis(),
+            access);
+    checkRounds(plan.rounds());
+    checkRate(plan.rate());
+    if (access != null) {
+      ServiceOptions.check(plan, access);
+      Reached _ = Reached.of(access.sockets());
+      return plan;
+    }
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
       round.forEach(aim -> aim.check(plan.hosts()));
     }
-    if (plan.rounds() < 1 || plan.rounds() > RunPlan.MAX_ROUNDS) {
-      throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + RunPlan.MAX_ROUNDS);
-    }
-    checkRate(plan.rate());
     if (plan.hosts() < HOSTS) {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes is at least 3: fewer have no majority to lose");
     }
     Backend.valueOf(plan.backend()).check(plan.hosts(), Nemeses.needs(plan.nemesis()));
     return plan;
+  }
+
+  static void checkRounds(int rounds) {
+    if (rounds < 1 || rounds > RunPlan.MAX_ROUNDS) {
+      throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + RunPlan.MAX_ROUNDS);
+    }
   }
 
   static void checkRate(double rate) {
@@ -192,19 +232,19 @@ final class ChaosRunCommand implements Callable<Integer> {
     }
   }
 
-  private RunFolder resume(Path path) throws IOException {
+  private RunFolder resume(Path path) {
     if (calm.isGiven()
+        || service.isGiven()
         || Stream.of(backend, workload, nemesis, hosts, rate, hold, seed, directory)
             .anyMatch(Objects::nonNull)) {
       throw new ApiException(
           ErrorKind.USAGE,
           "--resume goes on as the run began: beside it only --rounds and --time-limit are taken");
     }
-    RunFolder folder = RunFolder.open(path);
     if (rounds != null) {
-      folder.resize(rounds);
+      checkRounds(rounds);
     }
-    return folder;
+    return RunFolder.open(path);
   }
 
   private void show(RoundResult round) {

@@ -17,7 +17,11 @@ final class Stage implements AutoCloseable {
   private volatile boolean interrupted;
 
   Stage(Backend backend, int hosts, Outfit outfit) {
-    cluster = backend.up(name(), hosts, outfit);
+    this(backend.up(name(), hosts, outfit));
+  }
+
+  Stage(LiveCluster cluster) {
+    this.cluster = cluster;
     Runtime.getRuntime().addShutdownHook(hook);
   }
 

@@ -1,6 +1,7 @@
 package io.weft.chaos.cluster;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.VotersRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real agents on this machine: asked through their sockets, hurt from outside. One
- * implementation a backend. Each method returns once what was asked for is seen to be so.
+ * A cluster of real agents: asked through their sockets, hurt from outside. One implementation a
+ * backend. Each method returns once what was asked for is seen to be so.
  *
  * <p>Every method throws {@link io.weft.node.api.ApiException}, with a line for the user, when it
  * cannot be done.
@@ -36,6 +37,24 @@ public interface LiveCluster extends AutoCloseable {
   /** Asks a host's agent. */
   default ApiClient client(String host) {
     return new ApiClient(socket(host));
+  }
+
+  /** The networks that are the run's own. */
+  default Sandbox sandbox() {
+    return Sandbox.ALL;
+  }
+
+  /**
+   * Says how many hosts are to vote, and has it so in time. Of five or more five do: a minority of
+   * two is one of the voters, too.
+   */
+  default int chooseVoters() {
+    int most = 5;
+    if (hosts().size() < most) {
+      return 3;
+    }
+    client(hosts().getFirst()).setVoters(new VotersRequest(null, most, null));
+    return most;
   }
 
   /** How each host's agent is doing, in the hosts' order. */

@@ -19,7 +19,6 @@ import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.VoterView;
-import io.weft.node.api.view.VotersRequest;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.HistoryRecorder;
@@ -49,10 +48,6 @@ public final class ChaosRun {
   private static final int LEAD_MILLIS = 200;
   private static final int MOST_LEAD_MILLIS = 700;
   private static final int GAP_MILLIS = 300;
-  private static final int FEWEST_VOTERS = 3;
-
-  /** With so many hosts as many vote: a minority of two is one of the voters, too. */
-  private static final int MOST_VOTERS = 5;
 
   private final LiveCluster cluster;
   private final RunFolder folder;
@@ -64,6 +59,7 @@ public final class ChaosRun {
   private final HistoryRecorder recorder =
       new HistoryRecorder(() -> System.nanoTime() - beganNanos);
 
+  private int voters;
   private volatile boolean abandoned;
 
   /** The next part of the run that the folder keeps. */
@@ -90,7 +86,7 @@ public final class ChaosRun {
   public void run(long untilNanos, Consumer<RoundResult> told) throws IOException {
     Files.createDirectories(folder.part(part));
     try {
-      chooseVoters();
+      voters = cluster.chooseVoters();
       int first = folder.rounds().size() + 1;
       for (int number = first; number <= plan.rounds(); number++) {
         if (untilNanos - System.nanoTime() <= 0) {
@@ -166,7 +162,7 @@ public final class ChaosRun {
   }
 
   private void round(int number, Judged judged) {
-    Insistence.until(voters() + " hosts vote and are alive", this::hasVoters);
+    Insistence.until(voters + " hosts vote and are alive", this::hasVoters);
     // The parts of a run draw as one run would.
     SplittableRandom random = new SplittableRandom(plan.seed() * 1_000_003 + number);
     List<Aim> chosen = nemeses.get(random.nextInt(nemeses.size()));
@@ -196,18 +192,6 @@ public final class ChaosRun {
     }
   }
 
-  private int voters() {
-    return cluster.hosts().size() < MOST_VOTERS ? FEWEST_VOTERS : MOST_VOTERS;
-  }
-
-  private void chooseVoters() {
-    if (voters() == MOST_VOTERS) {
-      cluster
-          .client(cluster.hosts().getFirst())
-          .setVoters(new VotersRequest(null, MOST_VOTERS, null));
-    }
-  }
-
   /**
    * Until then a cluster that has just come up, or has lost a voter, stands on fewer. All are
    * asked: one that was taken out may not know it.
@@ -215,7 +199,7 @@ public final class ChaosRun {
   private boolean hasVoters() {
     return cluster.hosts().stream()
         .map(host -> cluster.client(host).voters().voters())
-        .allMatch(known -> known.stream().filter(VoterView::reachable).count() >= voters());
+        .allMatch(known -> known.stream().filter(VoterView::reachable).count() >= voters);
   }
 
   private void disturb(
@@ -331,11 +315,13 @@ public final class ChaosRun {
     private final ProcessorWait before = ProcessorWait.of(cluster);
     private List<Disturbance> faults = List.of();
     private @Nullable Double writelessMillis;
+    private int lines;
     private int calls;
     private int answered;
     private int unknown;
 
     void judge(List<Operation> history) {
+      lines = history.size();
       figures.putAll(workload.figures(history));
       ProcessorWait.of(cluster)
           .longestMillisSince(before)
@@ -369,7 +355,8 @@ public final class ChaosRun {
           gaps,
           footprints(),
           verdicts,
-          figures);
+          figures,
+          lines);
     }
   }
 

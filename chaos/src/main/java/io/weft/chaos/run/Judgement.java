@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -61,40 +59,33 @@ public record Judgement(
       Map<String, Verdict> byChecker = new LinkedHashMap<>();
       Consumer<Verdict> add =
           verdict -> byChecker.merge(verdict.checker(), verdict, Judgement::both);
-      Set<Integer> missing = new TreeSet<>();
+      // By round that counts and was not met yet, the lines that it had.
+      Map<Integer, Integer> missing = new TreeMap<>();
       for (RoundResult round : rounds) {
         if (round.part() == part) {
-          missing.add(round.round());
+          missing.put(round.round(), round.lines());
           round.violations().stream()
               .filter(v -> v.invariant().equals(RoundResult.LIVENESS))
               .forEach(v -> add.accept(Verdict.of(RoundResult.LIVENESS, List.of(v), List.of(), 0)));
         }
       }
-      AtomicBoolean lastCounts = new AtomicBoolean();
       run.histories(
           part,
           history -> {
             int number = RoundMark.number(history);
             // What a round left open that was cut short and does not count, the next part has done.
-            boolean counts = number == 0 || missing.contains(number);
-            lastCounts.set(counts);
-            missing.removeIf(round -> number == 0 || round == number);
+            boolean counts = number == 0 || missing.containsKey(number);
+            if (history.size() < missing.getOrDefault(number, 0)) {
+              add.accept(lacks("the history of round " + number + " is cut off"));
+            }
+            missing.keySet().removeIf(round -> number == 0 || round == number);
             of(workload, history).stream()
                 .filter(verdict -> counts || !verdict.violations().isEmpty())
                 .forEach(add);
           });
-      if (lastCounts.get() && run.isCutOff(part)) {
-        String gap = "the history ends in half a line, which may be of a round that counts";
-        add.accept(Verdict.of("history", List.of(), List.of(gap), 0));
-      }
-      missing.forEach(
-          round ->
-              add.accept(
-                  Verdict.of(
-                      "history",
-                      List.of(),
-                      List.of("round " + round + " is not in the history"),
-                      0)));
+      missing
+          .keySet()
+          .forEach(round -> add.accept(lacks("round " + round + " is not in the history")));
       String error = errors.get(part);
       if (error != null) {
         add.accept(Verdict.of("run", List.of(), List.of(error), 0));
@@ -105,6 +96,10 @@ public record Judgement(
       }
     }
     return all;
+  }
+
+  private static Verdict lacks(String what) {
+    return Verdict.of("history", List.of(), List.of(what), 0);
   }
 
   private static Verdict both(Verdict one, Verdict other) {

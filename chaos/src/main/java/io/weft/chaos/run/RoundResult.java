@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     older reports
  * @param verdicts what each checker said, by its name; null in older reports
  * @param figures what the workload measured; null in older reports
+ * @param lines how many its history has; 0 in older reports
  */
 public record RoundResult(
     int round,
@@ -41,7 +42,8 @@ public record RoundResult(
     List<String> gaps,
     @Nullable SortedMap<String, Footprint> footprints,
     @Nullable SortedMap<String, Said> verdicts,
-    @Nullable SortedMap<String, Long> figures) {
+    @Nullable SortedMap<String, Long> figures,
+    int lines) {
   /** What a checker said, and of how many answers, beliefs or packets. */
   public record Said(Verdict.Outcome outcome, long judged) {
     /** Both together: the worse outcome. */

@@ -1,7 +1,6 @@
 package io.weft.chaos.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * run.json              the plan
  * rounds.jsonl          a line a round, over all parts
  * report.html           the same for people
+ * commands.log          what an operator's commands printed, of a cluster in service
  * part-N/history.jsonl  what was asked and told, and the faults
  * part-N/error.txt      what kept a round from being done, if anything did
  * part-N/HOST.log       what the agents wrote
@@ -93,6 +93,11 @@ public final class RunFolder {
     return path;
   }
 
+  /** Where what an operator's commands print is kept. */
+  public Path commandsLog() {
+    return path.resolve("commands.log");
+  }
+
   /**
    * Takes it for this process, until what is returned is closed or the process ends.
    *
@@ -115,7 +120,8 @@ public final class RunFolder {
 
   private void write(RunPlan plan) throws IOException {
     Path next = path.resolve(PLAN + ".new");
-    Files.writeString(next, JSON.writeValueAsString(plan) + "\n");
+    Files.deleteIfExists(next);
+    append(next, JSON.writeValueAsString(plan) + "\n");
     Files.move(next, path.resolve(PLAN), StandardCopyOption.ATOMIC_MOVE);
   }
 
@@ -134,13 +140,25 @@ public final class RunFolder {
     }
   }
 
-  /** The rounds that were done, in order. */
+  /**
+   * The rounds that were done, in order.
+   *
+   * @throws ApiException of kind USAGE when their file is damaged
+   */
   public List<RoundResult> rounds() throws IOException {
     List<RoundResult> rounds = new ArrayList<>();
     Path file = path.resolve(ROUNDS);
     if (Files.exists(file)) {
       for (String line : wholeLines(file).lines().toList()) {
-        rounds.add(JSON.readValue(line, new TypeReference<RoundResult>() {}));
+        try {
+          rounds.add(JSON.readValue(line, RoundResult.class));
+        } catch (JsonProcessingException e) {
+          throw new ApiException(
+              ErrorKind.USAGE,
+              "%s is damaged in line %d: put a copy back, or cut it off before that line"
+                  .formatted(file, rounds.size() + 1),
+              e);
+        }
       }
     }
     return rounds;
@@ -214,12 +232,6 @@ public final class RunFolder {
     if (!round.isEmpty()) {
       each.accept(round);
     }
-  }
-
-  /** Whether the last round that {@link #histories} gives may lack its end. */
-  boolean isCutOff(int part) throws IOException {
-    Path file = part(part).resolve(HISTORY);
-    return Files.exists(file) && HistoryCodec.endsInHalfALine(file);
   }
 
   /** Adds what happened in a round. */

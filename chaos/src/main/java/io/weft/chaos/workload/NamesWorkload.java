@@ -28,9 +28,6 @@ final class NamesWorkload implements Workload {
   /** How many rounds this process has begun, on whichever cluster. */
   private static final AtomicInteger BEGUN = new AtomicInteger();
 
-  /** Rounds that follow each other have other subnets: what one left behind hinders none. */
-  private static final int SUBNETS = 256;
-
   @Override
   public String name() {
     return "names";
@@ -74,7 +71,10 @@ final class NamesWorkload implements Workload {
       this.number = number;
       // Names of its own: a question of a former round may still take effect.
       int round = BEGUN.incrementAndGet();
-      this.names = IntStream.range(0, NAMES).mapToObj(i -> "r" + round + "-" + i).toList();
+      this.names =
+          IntStream.range(0, NAMES)
+              .mapToObj(i -> cluster.sandbox().name("r" + round + "-" + i))
+              .toList();
     }
 
     /**
@@ -83,7 +83,10 @@ final class NamesWorkload implements Workload {
      */
     void clear() {
       ApiClient agent = cluster.client(cluster.hosts().getFirst());
-      agent.networks().networks().forEach(left -> agent.removeNetwork(left.name()));
+      agent.networks().networks().stream()
+          .map(NetworkView::name)
+          .filter(cluster.sandbox()::owns)
+          .forEach(agent::removeNetwork);
     }
 
     @Override
@@ -97,9 +100,9 @@ final class NamesWorkload implements Workload {
           : calls.remove(client, host, names.get(name));
     }
 
+    /** Rounds that follow each other have other subnets: what one left behind hinders none. */
     private String subnet(int name) {
-      int subnet = (number * NAMES + name) % SUBNETS;
-      return "172.%d.%d.0/20".formatted(16 + subnet / 16, subnet % 16 * 16);
+      return cluster.sandbox().subnet(number * NAMES + name);
     }
 
     @Override

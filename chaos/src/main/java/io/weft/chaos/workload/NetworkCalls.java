@@ -97,12 +97,12 @@ final class NetworkCalls {
 
   /** A write that changes nothing: it goes through the registry's log as any other does. */
   OperationType writeNothing(Client client, String host) {
-    return remove(client, host, NOBODY);
+    return remove(client, host, cluster.sandbox().name(NOBODY));
   }
 
   /** Afterwards the host knows of all that was written before. */
   void catchUp(Client client, String host) {
-    insistOnRemoving(client, host, NOBODY);
+    insistOnRemoving(client, host, cluster.sandbox().name(NOBODY));
   }
 
   void insistOnRemoving(Client client, String host, String name) {

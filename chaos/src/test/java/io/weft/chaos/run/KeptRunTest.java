@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is made of a folder that was written round by round. */
 class KeptRunTest {
@@ -34,6 +36,9 @@ class KeptRunTest {
 
   @TempDir Path matrix;
   private RunFolder run;
+
+  /** Those of the last round's history. */
+  private int lines;
 
   @BeforeEach
   void begin() throws IOException {
@@ -56,6 +61,7 @@ class KeptRunTest {
         recorder.ok("reader-" + number, f, value);
       }
     }
+    lines = recorder.history().size();
     run.add(1, recorder.drain());
     assertThat(recorder.history()).isEmpty();
   }
@@ -76,7 +82,8 @@ class KeptRunTest {
             List.of(gaps),
             null,
             null,
-            null));
+            null,
+            lines));
   }
 
   private int report(Path folder, String... more) {
@@ -165,11 +172,27 @@ class KeptRunTest {
     Files.writeString(history, "{\"index\":6,", StandardOpenOption.APPEND);
     assertThat(List.of(report(run.path()), report(run.path(), "--check"))).containsOnly(0);
 
-    counts(2);
-    assertThat(report(run.path(), "--check")).as("unless it may be of such a round").isEqualTo(5);
-
     Files.writeString(history, "\n", StandardOpenOption.APPEND);
     assertThat(report(run.path(), "--check")).as("a whole line must be right").isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{\"index\":6,"})
+  void aRoundThatCountsAndHasLostItsEndIsNoPass(String rest) throws IOException {
+    round(1, "alive");
+    lines++;
+    counts(1);
+    Files.writeString(run.part(1).resolve("history.jsonl"), rest, StandardOpenOption.APPEND);
+    assertThat(report(run.path(), "--check")).isEqualTo(5);
+    assertThat(out.toString()).contains("the history of round 1 is cut off");
+  }
+
+  @Test
+  void aDamagedRoundIsNamed() throws IOException {
+    counts(1);
+    Files.writeString(run.path().resolve("rounds.jsonl"), "{\n", StandardOpenOption.APPEND);
+    assertThat(report(run.path())).isEqualTo(2);
+    assertThat(out.toString()).contains("rounds.jsonl is damaged in line 2");
   }
 
   @Test

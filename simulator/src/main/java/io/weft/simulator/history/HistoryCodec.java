@@ -129,8 +129,7 @@ public final class HistoryCodec {
     read(file, endsInHalfALine(file), each);
   }
 
-  /** Whether something follows the end of its last whole line. */
-  public static boolean endsInHalfALine(Path file) throws IOException {
+  private static boolean endsInHalfALine(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(Math.max(0, Files.size(file) - 1));
       int last = in.read();

@@ -1,0 +1,120 @@
+package io.weft.chaos.cli;
+
+import io.weft.chaos.cluster.Access;
+import io.weft.chaos.nemesis.Aim;
+import io.weft.chaos.nemesis.Nemeses;
+import io.weft.chaos.run.RunPlan;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** How a run is pointed at a cluster in service, and what it may do there (decision 0063). */
+final class ServiceOptions {
+  /** What a plan has in place of a backend's name. */
+  static final String BACKEND = "service";
+
+  /** Set aside for benchmarks: RFC 2544, appendix C.2.2. */
+  private static final String SUBNET = "198.18.0.0/16";
+
+  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+  private static final Pattern SIXTEEN = Pattern.compile(OCTET + "\\." + OCTET + "\\.0\\.0/16");
+  private static final int FEWEST_SOCKETS = 3;
+  private static final List<String> WORKLOADS = List.of("names", "watch");
+  private static final List<String> OUTAGES = List.of("stop:one", "roll", "roll:all");
+
+  @Option(
+      names = "--socket",
+      paramLabel = "PATH",
+      description =
+          "In place of a lab, a cluster in service: an agent's socket, forwarded by 'ssh -L' if"
+              + " need be. Once for each of three hosts or more.")
+  private List<Path> sockets = List.of();
+
+  @Option(
+      names = "--subnet",
+      paramLabel = "CIDR",
+      description = "With --socket: a free /16 for the run's networks; default: " + SUBNET + ".")
+  private @Nullable String subnet;
+
+  @Option(
+      names = "--stop-with",
+      paramLabel = "COMMAND",
+      description =
+          "With --socket: a shell's command that ends the agent of $WEFT_HOST. Without it no agent"
+              + " is stopped.")
+  private @Nullable String stop;
+
+  @Option(
+      names = "--start-with",
+      paramLabel = "COMMAND",
+      description =
+          "With --stop-with: one that starts it. It is tried on each host first, and must do"
+              + " nothing where the agent runs.")
+  private @Nullable String start;
+
+  boolean isGiven() {
+    return !sockets.isEmpty() || Stream.of(subnet, stop, start).anyMatch(Objects::nonNull);
+  }
+
+  /** What was given; null for a cluster of the run's own. */
+  @Nullable Access access() {
+    if (!isGiven()) {
+      return null;
+    }
+    if (sockets.size() < FEWEST_SOCKETS) {
+      throw usage("a cluster in service is asked at three hosts or more: give a --socket for each");
+    }
+    if (subnet != null && !SIXTEEN.matcher(subnet).matches()) {
+      throw usage("--subnet is a /16 of IPv4, such as " + SUBNET);
+    }
+    return new Access(
+        sockets.stream().map(path -> path.toAbsolutePath().toString()).toList(),
+        Objects.requireNonNullElse(subnet, SUBNET),
+        commands());
+  }
+
+  private Access.@Nullable Commands commands() {
+    if (stop == null && start == null) {
+      return null;
+    }
+    if (stop == null || start == null || stop.isBlank() || start.isBlank()) {
+      throw usage("--stop-with and --start-with go together: give a command with each");
+    }
+    return new Access.Commands(stop, start);
+  }
+
+  /** The nemesis unless another is named. */
+  static String nemesis(Access access) {
+    return access.commands() == null ? "none" : "roll";
+  }
+
+  /** Refuses what is not done to a cluster in service. */
+  static void check(RunPlan plan, Access access) {
+    if (!WORKLOADS.contains(plan.workload())) {
+      throw usage(
+          "a cluster in service takes the workloads names and watch; '%s' needs a lab"
+              .formatted(plan.workload()));
+    }
+    for (List<Aim> round : Nemeses.named(plan.nemesis())) {
+      String name = round.getFirst().name();
+      if (round.size() > 1 || !(OUTAGES.contains(name) || name.startsWith("none"))) {
+        throw usage(
+            "a cluster in service loses one agent at a time: take the nemesis roll, stop:one or"
+                + " none, or a lab");
+      }
+      if (OUTAGES.contains(name) && access.commands() == null) {
+        throw usage("'%s' stops agents: say how, by --stop-with and --start-with".formatted(name));
+      }
+    }
+  }
+
+  private static ApiException usage(String line) {
+    return new ApiException(ErrorKind.USAGE, line);
+  }
+}

@@ -1,0 +1,39 @@
+package io.weft.chaos.cluster;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an operator gives a run of a cluster in service (decision 0063).
+ *
+ * @param sockets absolute paths, one for each agent that is to be asked
+ * @param subnet a /16 of IPv4 that the cluster does not use
+ * @param commands null where no agent may be stopped
+ */
+public record Access(List<String> sockets, String subnet, @Nullable Commands commands) {
+  /** Copies the list. */
+  public Access {
+    sockets = List.copyOf(sockets);
+  }
+
+  /**
+   * For {@code sh}, with the host's name in {@code WEFT_HOST}: to end its agent, and to start it.
+   */
+  public record Commands(String stop, String start) {}
+
+  /** As the command line has it. */
+  public String options() {
+    StringBuilder text = new StringBuilder();
+    sockets.forEach(socket -> text.append("--socket ").append(quoted(socket)).append(' '));
+    text.append("--subnet ").append(subnet);
+    if (commands != null) {
+      text.append(" --stop-with ").append(quoted(commands.stop()));
+      text.append(" --start-with ").append(quoted(commands.start()));
+    }
+    return text.toString();
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,36 @@
+package io.weft.chaos.cluster;
+
+import java.net.Inet4Address;
+import java.nio.ByteBuffer;
+
+/**
+ * The names and addresses of networks that are a run's own: only those may it make or remove.
+ *
+ * @param prefix with which each of their names begins
+ * @param range IPv4 CIDR in which their subnets lie, a /16 or larger
+ */
+public record Sandbox(String prefix, String range) {
+  /** Of a cluster that the run has made: every network is its own. */
+  public static final Sandbox ALL = new Sandbox("", "172.16.0.0/12");
+
+  private static final int SUBNET_BITS = 8;
+
+  /** Whether a network of this name is the run's. */
+  public boolean owns(String network) {
+    return network.startsWith(prefix);
+  }
+
+  /** A name of the run's own. */
+  public String name(String rest) {
+    return prefix + rest;
+  }
+
+  /** One of the range's 256 equal parts, as CIDR; after the last comes the first again. */
+  public String subnet(int index) {
+    String[] parts = range.split("/", 2);
+    int length = Integer.parseInt(parts[1]) + SUBNET_BITS;
+    int first = ByteBuffer.wrap(Inet4Address.ofLiteral(parts[0]).getAddress()).getInt();
+    int at = first + (index % (1 << SUBNET_BITS) << (Integer.SIZE - length));
+    return "%d.%d.%d.0/%d".formatted(at >>> 24, at >> 16 & 0xff, at >> 8 & 0xff, length);
+  }
+}

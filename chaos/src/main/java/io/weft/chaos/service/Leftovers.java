@@ -1,0 +1,51 @@
+package io.weft.chaos.service;
+
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Pause;
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.NetworksView;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Removes the networks that a run has made in a cluster in service, and no other. */
+public final class Leftovers {
+  /** For a write that was on its way when the run ended. */
+  private static final int LATE_MILLIS = 1_000;
+
+  private Leftovers() {}
+
+  /**
+   * For a run whose process is gone.
+   *
+   * @param arguments what the networks' names begin with, and the agents' sockets
+   */
+  public static void main(String[] arguments) {
+    remove(arguments[0], List.of(arguments).subList(1, arguments.length));
+  }
+
+  /**
+   * Asks one agent after the other, until one that is not stale shows none of them.
+   *
+   * @throws io.weft.chaos.nemesis.StuckException when none does
+   */
+  static void remove(String prefix, List<String> sockets) {
+    Pause.millis(LATE_MILLIS);
+    AtomicInteger tries = new AtomicInteger();
+    Insistence.until(
+        "the networks " + prefix + "* are removed ('weft network rm' does it by hand)",
+        () -> {
+          String socket = sockets.get(tries.getAndIncrement() % sockets.size());
+          ApiClient agent = new ApiClient(Path.of(socket));
+          NetworksView read = agent.networks();
+          List<String> left =
+              read.networks().stream()
+                  .map(NetworkView::name)
+                  .filter(name -> name.startsWith(prefix))
+                  .toList();
+          left.forEach(agent::removeNetwork);
+          return left.isEmpty() && !read.stale();
+        });
+  }
+}

@@ -1,0 +1,120 @@
+package io.weft.chaos.service;
+
+import io.weft.chaos.cluster.Access;
+import io.weft.chaos.cluster.ClusterException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * One agent is stopped and started by the operator's commands. Both are run by one shell, in a
+ * session of its own, which waits between them for the end of a pipe that only this process writes
+ * to. So the start follows the stop, and never overtakes it, however this process ends.
+ */
+final class Outage {
+  /** Room for an upgrade among the commands. */
+  private static final int LIMIT_MINUTES = 10;
+
+  /** Signals are caught, not ignored: an agent that a command starts would inherit that. */
+  private static final String SCRIPT =
+      """
+      trap : INT TERM HUP PIPE
+      run() { echo "$(date -u +%FT%TZ) $WEFT_HOST: $1" >&2; sh -c "$1" </dev/null >&2; }
+      [ -z "$1" ] || { run "$1"; echo $?; }
+      read -r _
+      run "$2"
+      """;
+
+  private final Process shell;
+  private final String host;
+  private final Path log;
+
+  private Outage(String stop, String start, String host, Path log) {
+    this.host = host;
+    this.log = log;
+    ProcessBuilder builder =
+        new ProcessBuilder("setsid", "sh", "-c", SCRIPT, "weft-chaos-outage", stop, start)
+            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.environment().put("WEFT_HOST", host);
+    try {
+      shell = builder.start();
+    } catch (IOException e) {
+      throw new ClusterException("cannot run the commands for " + host + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Begins to stop a host's agent; what the commands print is added to the log. */
+  static Outage begin(Access.Commands commands, String host, Path log) {
+    return new Outage(commands.stop(), commands.start(), host, log);
+  }
+
+  /** One in which nothing is stopped: its end shows whether the command to start works. */
+  static Outage rehearsal(Access.Commands commands, String host, Path log) {
+    return new Outage("", commands.start(), host, log);
+  }
+
+  String host() {
+    return host;
+  }
+
+  /**
+   * Waits for the command that stops.
+   *
+   * @throws ClusterException when it fails
+   */
+  void awaitStop() {
+    BufferedReader told = shell.inputReader();
+    await(
+        "--stop-with",
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return told.readLine();
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            Thread::startVirtualThread));
+  }
+
+  /**
+   * Has the command run that starts, and waits for it. Safe to call twice.
+   *
+   * @throws ClusterException when it fails
+   */
+  void end() {
+    try {
+      shell.getOutputStream().close();
+    } catch (IOException e) {
+      // The shell is gone; its exit code tells.
+    }
+    await("--start-with", shell.onExit().thenApply(ended -> Integer.toString(ended.exitValue())));
+  }
+
+  private void await(String option, Future<String> exitCode) {
+    String fate;
+    try {
+      String code = exitCode.get(LIMIT_MINUTES, TimeUnit.MINUTES);
+      if ("0".equals(code)) {
+        return;
+      }
+      fate = "ended with " + code;
+    } catch (TimeoutException e) {
+      fate = "has not ended within " + LIMIT_MINUTES + " minutes, and runs on";
+    } catch (ExecutionException e) {
+      fate = "was lost from sight";
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      fate = "was not waited for";
+    }
+    throw new ClusterException(
+        "the command of %s %s for %s: see %s, and that its agent runs"
+            .formatted(option, fate, host, log));
+  }
+}

@@ -1,0 +1,5 @@
+/** A cluster in service, which a run has not made and must leave as it found it (decision 0063). */
+@NullMarked
+package io.weft.chaos.service;
+
+import org.jspecify.annotations.NullMarked;
