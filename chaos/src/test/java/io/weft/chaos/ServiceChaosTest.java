@@ -2,11 +2,15 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.chaos.cluster.Access;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.run.Hold;
+import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunPlan;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.NetworkView;
@@ -165,6 +169,41 @@ final class ServiceChaosTest {
 
     assertThat(said.toString()).contains("still answers");
     assertThat(dir.resolve("tried")).hasContent("host1");
+  }
+
+  /** As an upgrade behind the stop may. The start fails once, too, as a connection may. */
+  @Test
+  void aStopThatFailsHalfWayIsTheRunsErrorAndItsAgentIsStarted() {
+    Path once = dir.resolve("once");
+    assertThat(
+            run(
+                "--hold=0s",
+                stopWith(
+                    "%s && { [ $WEFT_HOST != host2 ] || ! touch %s; }".formatted(stop(), once)),
+                startWith("! rm %s && %s".formatted(once, start()))))
+        .as("%s", said)
+        .isEqualTo(5);
+
+    assertThat(said.toString()).contains("--stop-with ended with 1 for host2");
+    assertThat(dir.resolve("run/commands.log")).content().containsOnlyOnce("host3: ");
+  }
+
+  @Test
+  void noVoterIsHeldAwayUntilItIsReplaced() {
+    assertThat(run("--hold=6m", stopWith("true"), startWith("true"))).isEqualTo(2);
+    assertThat(said.toString()).contains("replaces a voter that is away for 600 s");
+  }
+
+  @Test
+  void aRunDoesNotGoOnWithOtherHosts() throws IOException {
+    List<String> sockets = lab.hosts().stream().map(host -> lab.socket(host).toString()).toList();
+    RunFolder.create(
+        dir.resolve("run"),
+        new RunPlan("service", "names", "none", 3, 1, 10, 7, Hold.SHORT, 0)
+            .on(new Access(sockets, List.of("a", "b", "c"), "198.18.0.0/16", null)));
+
+    assertThat(weft(List.of("chaos", "run", "--resume=" + dir.resolve("run")))).isEqualTo(2);
+    assertThat(said.toString()).contains("other hosts than when this run was begun");
   }
 
   @Test

@@ -150,9 +150,10 @@ final class ChaosRunCommand implements Callable<Integer> {
   private Stage stage(RunPlan plan, RunFolder folder) {
     Access access = plan.access();
     if (access != null) {
-      ServiceOptions.check(plan, access); // again: the plan may come from a file
+      Reached reached = ServiceOptions.reach(plan, access); // again: the run may be an old one
       tell("%d hosts in service; report: %s%n".formatted(plan.hosts(), folder.path()));
-      return new Stage(ServiceCluster.enter(access, plan.seed(), folder.commandsLog()));
+      return new Stage(
+          ServiceCluster.enter(access, reached, plan.seed(), folder.commandsLog(), this::warn));
     }
     tell(
         "%s %s: %d hosts come up; report: %s%n"
@@ -194,9 +195,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     checkRounds(plan.rounds());
     checkRate(plan.rate());
     if (access != null) {
-      ServiceOptions.check(plan, access);
-      Reached _ = Reached.of(access.sockets());
-      return plan;
+      return plan.on(access.to(ServiceOptions.reach(plan, access).nodes()));
     }
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
@@ -249,6 +248,11 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   private void show(RoundResult round) {
     tell(RunText.of(round));
+  }
+
+  private void warn(String line) {
+    output.err().println("weft: " + line);
+    output.err().flush();
   }
 
   private void tell(String text) {

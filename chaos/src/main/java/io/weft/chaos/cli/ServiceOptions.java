@@ -4,6 +4,7 @@ import io.weft.chaos.cluster.Access;
 import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.run.RunPlan;
+import io.weft.chaos.service.Reached;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ final class ServiceOptions {
   private static final Pattern SIXTEEN = Pattern.compile(OCTET + "\\." + OCTET + "\\.0\\.0/16");
   private static final int FEWEST_SOCKETS = 3;
   private static final List<String> WORKLOADS = List.of("names", "watch");
-  private static final List<String> OUTAGES = List.of("stop:one", "roll", "roll:all");
+  private static final List<String> OUTAGES =
+      List.of("stop:one", "stop:leader", "roll", "roll:all");
 
   @Option(
       names = "--socket",
@@ -75,6 +77,7 @@ final class ServiceOptions {
     }
     return new Access(
         sockets.stream().map(path -> path.toAbsolutePath().toString()).toList(),
+        List.of(),
         Objects.requireNonNullElse(subnet, SUBNET),
         commands());
   }
@@ -94,8 +97,24 @@ final class ServiceOptions {
     return access.commands() == null ? "none" : "roll";
   }
 
-  /** Refuses what is not done to a cluster in service. */
-  static void check(RunPlan plan, Access access) {
+  /**
+   * The agents of a plan, once it is seen that it may be done to them.
+   *
+   * @throws ApiException when not
+   */
+  static Reached reach(RunPlan plan, Access access) {
+    check(plan, access);
+    Reached reached = Reached.of(access.sockets());
+    if (!access.nodes().isEmpty() && !access.nodes().equals(reached.nodes())) {
+      throw usage("the sockets lead to other hosts than when this run was begun: begin a new one");
+    }
+    if (access.commands() != null) {
+      reached.checkStoppable(plan.hold().mostMillis());
+    }
+    return reached;
+  }
+
+  private static void check(RunPlan plan, Access access) {
     if (!WORKLOADS.contains(plan.workload())) {
       throw usage(
           "a cluster in service takes the workloads names and watch; '%s' needs a lab"
@@ -105,8 +124,8 @@ final class ServiceOptions {
       String name = round.getFirst().name();
       if (round.size() > 1 || !(OUTAGES.contains(name) || name.startsWith("none"))) {
         throw usage(
-            "a cluster in service loses one agent at a time: take the nemesis roll, stop:one or"
-                + " none, or a lab");
+            "a cluster in service loses one agent at a time: take the nemesis roll, stop:one,"
+                + " stop:leader or none, or a lab");
       }
       if (OUTAGES.contains(name) && access.commands() == null) {
         throw usage("'%s' stops agents: say how, by --stop-with and --start-with".formatted(name));

@@ -7,13 +7,21 @@ import org.jspecify.annotations.Nullable;
  * What an operator gives a run of a cluster in service (decision 0063).
  *
  * @param sockets absolute paths, one for each agent that is to be asked
+ * @param nodes the identities that they led to when the run was begun; none until then
  * @param subnet a /16 of IPv4 that the cluster does not use
  * @param commands null where no agent may be stopped
  */
-public record Access(List<String> sockets, String subnet, @Nullable Commands commands) {
-  /** Copies the list. */
+public record Access(
+    List<String> sockets, List<String> nodes, String subnet, @Nullable Commands commands) {
+  /** Copies the lists. */
   public Access {
     sockets = List.copyOf(sockets);
+    nodes = List.copyOf(nodes);
+  }
+
+  /** The same, bound to these hosts. */
+  public Access to(List<String> found) {
+    return new Access(sockets, found, subnet, commands);
   }
 
   /**

@@ -57,6 +57,12 @@ public record RunPlan(
         backend, workload, nemesis, hosts, more, rate, seed, hold, calmMillis, access);
   }
 
+  /** The same on a cluster in service. */
+  public RunPlan on(Access service) {
+    return new RunPlan(
+        backend, workload, nemesis, hosts, rounds, rate, seed, hold, calmMillis, service);
+  }
+
   /** The command that does the same again. */
   public String command() {
     return "weft chaos run %s --workload %s --nemesis %s%s --rounds %d --rate %s --hold %s%s --seed %d"

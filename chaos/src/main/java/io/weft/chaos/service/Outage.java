@@ -21,13 +21,17 @@ final class Outage {
   /** Room for an upgrade among the commands. */
   private static final int LIMIT_MINUTES = 10;
 
-  /** Signals are caught, not ignored: an agent that a command starts would inherit that. */
+  /**
+   * After a stop, a start that fails is tried for a minute more. Signals are caught, not ignored:
+   * an agent that a command starts would inherit that.
+   */
   private static final String SCRIPT =
       """
       trap : INT TERM HUP PIPE
       run() { echo "$(date -u +%FT%TZ) $WEFT_HOST: $1" >&2; sh -c "$1" </dev/null >&2; }
       [ -z "$1" ] || { run "$1"; echo $?; }
       read -r _
+      for pause in ${1:+1 2 4 8 16 32}; do run "$2" && exit; sleep $pause; done
       run "$2"
       """;
 
@@ -114,7 +118,6 @@ final class Outage {
       fate = "was not waited for";
     }
     throw new ClusterException(
-        "the command of %s %s for %s: see %s, and that its agent runs"
-            .formatted(option, fate, host, log));
+        "the command of %s %s for %s: see %s".formatted(option, fate, host, log));
   }
 }

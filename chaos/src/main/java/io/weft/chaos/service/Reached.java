@@ -5,101 +5,140 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.StatusView;
+import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersView;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** The agents behind some sockets, by the names that they give. Nothing here changes anything. */
+/**
+ * The agents behind some sockets, by the names that they give. Nothing here changes anything; what
+ * is not as it must be is an {@link ApiException}.
+ */
 public final class Reached {
   private static final int FEWEST_VOTERS = 3;
 
-  private final SortedMap<String, Path> sockets;
+  private record Agent(String node, Path socket) {}
 
-  private Reached(SortedMap<String, Path> sockets) {
-    this.sockets = Collections.unmodifiableSortedMap(sockets);
+  private final SortedMap<String, Agent> agents;
+
+  private Reached(SortedMap<String, Agent> agents) {
+    this.agents = agents;
   }
 
-  /**
-   * Asks each who it is.
-   *
-   * @throws ApiException when one does not answer, two are the same or of different clusters, or
-   *     the cluster could not do without one of them
-   */
+  /** Asks each who it is: they must be different hosts of one cluster, which is well. */
   public static Reached of(List<String> paths) {
-    SortedMap<String, Path> sockets = new TreeMap<>();
+    SortedMap<String, Agent> agents = new TreeMap<>();
     // By identity: two clusters may have one name.
-    List<String> known =
-        new ApiClient(Path.of(paths.getFirst()))
-            .members().members().stream().map(MemberView::id).toList();
+    List<MemberView> known = new ApiClient(Path.of(paths.getFirst())).members().members();
     for (String path : paths) {
       StatusView agent = new ApiClient(Path.of(path)).status();
-      Path other = sockets.put(agent.name(), Path.of(path));
+      Agent other = agents.put(agent.name(), new Agent(agent.node(), Path.of(path)));
       if (other != null) {
-        throw new ApiException(
-            ErrorKind.USAGE,
+        throw usage(
             "%s and %s both lead to a host '%s': give one --socket for each host"
-                .formatted(other, path, agent.name()));
+                .formatted(other.socket(), path, agent.name()));
       }
-      if (!known.contains(agent.node())) {
-        throw new ApiException(
-            ErrorKind.USAGE,
+      if (known.stream().noneMatch(member -> member.id().equals(agent.node()))) {
+        throw usage(
             "%s and %s lead to different clusters: give the sockets of one"
                 .formatted(paths.getFirst(), path));
       }
     }
-    Reached reached = new Reached(sockets);
-    reached
-        .weakness()
-        .ifPresent(
-            why -> {
-              throw new ApiException(
-                  ErrorKind.REFUSED, why + ": mend that first; see 'weft doctor'");
-            });
+    Reached reached = new Reached(agents);
+    reached.checkWell(0);
     return reached;
   }
 
+  /** Their identities, in the order of their names. */
+  public List<String> nodes() {
+    return agents.values().stream().map(Agent::node).toList();
+  }
+
+  /** Sees that each of them may be away for so long, and that all voters can be watched then. */
+  public void checkStoppable(long holdMillis) {
+    if (!nodes().containsAll(voters())) {
+      throw usage("not all voters have a --socket: give those too; 'weft voters' shows them");
+    }
+    VoterPolicyView policy = ask(hosts().getFirst()).voters().policy();
+    if (policy.pinned().isEmpty() && holdMillis > policy.replaceAfterMillis() / 2) {
+      throw usage(
+          "this cluster replaces a voter that is away for %d s: give a --hold of at most half that"
+              .formatted(policy.replaceAfterMillis() / 1_000));
+    }
+  }
+
   List<String> hosts() {
-    return List.copyOf(sockets.keySet());
+    return List.copyOf(agents.keySet());
   }
 
   Path socket(String host) {
-    return Objects.requireNonNull(sockets.get(host), host);
+    return Objects.requireNonNull(agents.get(host), host).socket();
+  }
+
+  ApiClient ask(String host) {
+    return new ApiClient(socket(host));
+  }
+
+  /** Who votes now, by identity. */
+  Set<String> voters() {
+    return ask(hosts().getFirst()).voters().voters().stream()
+        .map(VoterView::id)
+        .collect(Collectors.toSet());
+  }
+
+  /** The highest index that one of them knows to be committed. */
+  long commitIndex() {
+    return hosts().stream().mapToLong(host -> ask(host).status().commitIndex()).max().orElse(0);
   }
 
   /** Whether a host's agent is there, though it may refuse. */
   boolean answers(String host) {
     try {
-      var _ = new ApiClient(socket(host)).status();
+      var _ = ask(host).status();
       return true;
     } catch (ApiException e) {
       return e.kind() != ErrorKind.UNREACHABLE;
     }
   }
 
-  /** Why the cluster could not do without one host now; nothing if it could. */
-  Optional<String> weakness() {
-    for (String host : hosts()) {
-      try {
-        VotersView view = new ApiClient(socket(host)).voters();
-        if (view.stale() || view.leader() == null) {
-          return Optional.of(host + " does not hear from the registry");
-        }
-        if (view.voters().size() < FEWEST_VOTERS) {
-          return Optional.of("the registry has fewer than three voters");
-        }
-        if (!view.voters().stream().allMatch(VoterView::reachable)) {
-          return Optional.of(host + " does not hold all voters alive");
-        }
-      } catch (ApiException e) {
-        return Optional.of(host + " does not say who votes: " + e.line());
-      }
-    }
-    return Optional.empty();
+  /**
+   * Sees that the cluster could do without any one host now.
+   *
+   * @param index up to which each voter must hold the log; only a leader among them can tell
+   */
+  void checkWell(long index) {
+    agents.forEach(
+        (host, agent) -> {
+          VotersView view = ask(host).voters();
+          if (view.stale() || view.leader() == null) {
+            throw unwell(host + " does not hear from the registry");
+          }
+          if (view.voters().size() < FEWEST_VOTERS) {
+            throw unwell("the registry has fewer than three voters");
+          }
+          if (!view.voters().stream().allMatch(VoterView::reachable)) {
+            throw unwell(host + " has no link to one of the voters");
+          }
+          if (index > 0
+              && agent.node().equals(view.leader())
+              && view.voters().stream()
+                  .anyMatch(one -> !one.id().equals(agent.node()) && one.matchIndex() < index)) {
+            throw unwell("a voter lags behind " + host + ", which leads");
+          }
+        });
+  }
+
+  private static ApiException unwell(String why) {
+    return new ApiException(ErrorKind.REFUSED, why + ": mend that first; see 'weft voters'");
+  }
+
+  private static ApiException usage(String line) {
+    return new ApiException(ErrorKind.USAGE, line);
   }
 }

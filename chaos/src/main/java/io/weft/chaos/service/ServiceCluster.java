@@ -4,7 +4,6 @@ import io.weft.chaos.cluster.Access;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.Guard;
 import io.weft.chaos.cluster.Sandbox;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
@@ -12,7 +11,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,25 +24,22 @@ public final class ServiceCluster extends UntouchableHosts {
   private final Access access;
   private final Reached reached;
   private final Sandbox sandbox;
-  private final Path log;
+  private final Consumer<String> warn;
+  private final @Nullable Restarts restarts;
   private final Guard guard;
-
-  /** The last one, until its agent was started. Set under this object's lock. */
-  private volatile @Nullable Outage outage;
-
-  /** The host whose agent was seen to be gone in it. */
-  private volatile @Nullable String down;
-
-  /** After an outage that went wrong there is no other. */
-  private volatile boolean spared;
-
   private volatile boolean closed;
 
-  private ServiceCluster(Access access, Reached reached, Sandbox sandbox, Path log) {
+  private ServiceCluster(
+      Access access, Reached reached, long seed, Path log, Consumer<String> warn) {
     this.access = access;
     this.reached = reached;
-    this.sandbox = sandbox;
-    this.log = log;
+    this.sandbox = new Sandbox("weft-chaos-" + seed + "-", access.subnet());
+    this.warn = warn;
+    Access.Commands commands = access.commands();
+    this.restarts =
+        commands == null
+            ? null
+            : new Restarts(commands, reached, sandbox.name("nobody"), log, warn);
     this.guard =
         Guard.runs(
             Leftovers.class,
@@ -54,20 +50,17 @@ public final class ServiceCluster extends UntouchableHosts {
   /**
    * Sees that a run can be done, and undone.
    *
+   * @param reached the agents behind the sockets of {@code access}
    * @param seed the run's, after which its networks are named
    * @param log gets what the operator's commands print
+   * @param warn is told in a line of what could not be undone
    * @throws ApiException or {@link ClusterException} when not
    */
-  public static ServiceCluster enter(Access access, long seed, Path log) {
-    Reached reached = Reached.of(access.sockets());
-    Access.Commands commands = access.commands();
-    if (commands != null) {
-      reached.hosts().forEach(host -> Outage.rehearsal(commands, host, log).end());
-    }
-    Sandbox sandbox = new Sandbox("weft-chaos-" + seed + "-", access.subnet());
-    ServiceCluster cluster = new ServiceCluster(access, reached, sandbox, log);
+  public static ServiceCluster enter(
+      Access access, Reached reached, long seed, Path log, Consumer<String> warn) {
+    ServiceCluster cluster = new ServiceCluster(access, reached, seed, log, warn);
     try {
-      Leftovers.remove(sandbox.prefix(), access.sockets());
+      Leftovers.remove(cluster.sandbox.prefix(), access.sockets());
       cluster.trySubnet();
       return cluster;
     } catch (RuntimeException e) {
@@ -106,10 +99,10 @@ public final class ServiceCluster extends UntouchableHosts {
    */
   @Override
   public ApiClient client(String host) {
-    if (closed || host.equals(down)) {
+    if (closed || (restarts != null && restarts.isAway(host))) {
       throw new ApiException(ErrorKind.UNREACHABLE, "no agent is running for this run on " + host);
     }
-    return new ApiClient(socket(host));
+    return reached.ask(host);
   }
 
   @Override
@@ -120,7 +113,7 @@ public final class ServiceCluster extends UntouchableHosts {
   /** Those that the operator has chosen. */
   @Override
   public int chooseVoters() {
-    return client(hosts().getFirst()).voters().voters().size();
+    return reached.voters().size();
   }
 
   @Override
@@ -132,64 +125,16 @@ public final class ServiceCluster extends UntouchableHosts {
 
   @Override
   public void terminate(List<String> hosts) {
-    if (hosts.size() != 1 || spared) {
-      throw new ClusterException("no more agents are stopped in a cluster in service");
+    if (restarts == null || hosts.size() != 1) {
+      throw new ClusterException("a cluster in service loses one agent, and that by --stop-with");
     }
-    String host = hosts.getFirst();
-    spared = true;
-    reached
-        .weakness()
-        .ifPresent(
-            why -> {
-              throw new ClusterException(host + " is not stopped, as " + why);
-            });
-    begin(host).awaitStop();
-    if (reached.answers(host)) {
-      throw new ClusterException(
-          "the agent of %s still answers: --stop-with must end only when it has; see %s"
-              .formatted(host, log));
-    }
-    down = host;
-    spared = false;
+    restarts.stop(hosts.getFirst());
   }
 
-  private synchronized Outage begin(String host) {
-    if (closed || outage != null) {
-      throw new ClusterException("no more agents are stopped in a cluster in service");
-    }
-    Outage begun = Outage.begin(Objects.requireNonNull(access.commands()), host, log);
-    outage = begun;
-    return begun;
-  }
-
-  /** Returns only when the cluster could do without the next host. */
   @Override
   public void start(List<String> hosts) {
-    Outage open = outage;
-    if (open == null || !hosts.contains(open.host())) {
-      return;
-    }
-    boolean before = spared;
-    spared = true;
-    try {
-      end(open);
-    } catch (ClusterException e) {
-      throw new StuckException(String.valueOf(e.getMessage())); // the agent does not start again
-    }
-    Insistence.until(
-        open.host() + " answers again, and all hear from the registry and hold its voters alive",
-        () -> !client(open.host()).networks().stale() && reached.weakness().isEmpty());
-    spared = before;
-  }
-
-  private void end(Outage open) {
-    try {
-      down = null;
-      open.end();
-    } finally {
-      synchronized (this) {
-        outage = null;
-      }
+    if (restarts != null) {
+      restarts.start();
     }
   }
 
@@ -199,22 +144,22 @@ public final class ServiceCluster extends UntouchableHosts {
 
   /** Starts the agent that is stopped, if one is, and removes the run's networks. */
   @Override
-  public void close() {
-    Outage open;
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      closed = true;
-      open = outage;
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    if (restarts != null) {
+      restarts.finish();
     }
     try {
-      if (open != null) {
-        end(open);
-      }
-    } finally {
       Leftovers.remove(sandbox.prefix(), access.sockets());
       guard.close();
+      if (restarts != null) {
+        restarts.changeOfVoters().ifPresent(warn);
+      }
+    } catch (StuckException | ApiException e) {
+      warn.accept(String.valueOf(e.getMessage())); // and the round's verdict is still printed
     }
   }
 }

@@ -11,7 +11,8 @@ class AccessTest {
   void aShellMakesOfItsOptionsWhatWasGiven() throws IOException {
     String stop = "ssh $WEFT_HOST 'systemctl stop weft' && echo \"`date`\"";
     Access access =
-        new Access(List.of("/a b.sock"), "198.18.0.0/16", new Access.Commands(stop, "true"));
+        new Access(
+            List.of("/a b.sock"), List.of(), "198.18.0.0/16", new Access.Commands(stop, "true"));
 
     Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + access.options()).start();
 

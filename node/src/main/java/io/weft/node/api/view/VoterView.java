@@ -5,6 +5,6 @@ package io.weft.node.api.view;
  *
  * @param role "leader", "follower" or "unknown"
  * @param matchIndex the log index known to be replicated there, -1 where only the leader knows
- * @param reachable whether gossip holds it alive
+ * @param reachable whether this node has a link to it
  */
 public record VoterView(String id, String role, long matchIndex, boolean reachable) {}

@@ -1,0 +1,150 @@
+package io.weft.chaos.service;
+
+import io.weft.chaos.cluster.Access;
+import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.StuckException;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops and starts agents in service: one at a time, only while all else is well, and never again
+ * once something has gone wrong. A {@link StuckException} is the cluster's failure, a {@link
+ * ClusterException} the run's.
+ */
+final class Restarts {
+  private final Access.Commands commands;
+  private final Reached reached;
+  private final String nobody;
+  private final Path log;
+  private final Consumer<String> warn;
+  private final Set<String> voters;
+
+  /** Until its agent was started. */
+  private @Nullable Outage outage;
+
+  /** The host that was stopped, until its agent answers again. */
+  private volatile @Nullable String away;
+
+  private boolean over;
+
+  /**
+   * Tries the command that starts on each host: nothing is stopped that could not be started.
+   *
+   * @param nobody a network's name that is the run's own, and never made
+   */
+  Restarts(
+      Access.Commands commands, Reached reached, String nobody, Path log, Consumer<String> warn) {
+    this.commands = commands;
+    this.reached = reached;
+    this.nobody = nobody;
+    this.log = log;
+    this.warn = warn;
+    this.voters = reached.voters();
+    reached.hosts().forEach(host -> Outage.rehearsal(commands, host, log).end());
+  }
+
+  /** Whether a host's agent is gone by our doing. */
+  boolean isAway(String host) {
+    return host.equals(away) && !reached.answers(host);
+  }
+
+  /** Returns when the agent is gone and the registry has written without it; else it is back. */
+  void stop(String host) {
+    try {
+      checkOver();
+      awaitWell(host);
+      begin(host).awaitStop();
+      if (reached.answers(host)) {
+        throw new ClusterException(
+            "the agent of %s still answers: --stop-with must end only when it has; see %s"
+                .formatted(host, log));
+      }
+      String other = reached.hosts().get(reached.hosts().indexOf(host) == 0 ? 1 : 0);
+      Insistence.on("a write is acknowledged while " + host + " is away", () -> write(other));
+    } catch (RuntimeException e) {
+      finish();
+      throw e;
+    }
+  }
+
+  private void awaitWell(String host) {
+    try {
+      long index = reached.commitIndex();
+      Insistence.on("the cluster could do without it", () -> reached.checkWell(index));
+      if (!reached.voters().equals(voters)) {
+        throw new ClusterException(host + " is not stopped: the voters have changed; run anew");
+      }
+    } catch (StuckException | ApiException e) {
+      throw new ClusterException(host + " is not stopped: " + e.getMessage(), e);
+    }
+  }
+
+  /** One that changes nothing, and goes through the registry's log as any other does. */
+  private void write(String host) {
+    try {
+      reached.ask(host).removeNetwork(nobody);
+    } catch (ApiException e) {
+      if (e.kind() != ErrorKind.NOT_FOUND_OR_FALSE) {
+        throw e;
+      }
+    }
+  }
+
+  private synchronized void checkOver() {
+    if (over || outage != null) {
+      throw new ClusterException("no more agents are stopped in this cluster");
+    }
+  }
+
+  private synchronized Outage begin(String host) {
+    checkOver();
+    Outage begun = Outage.begin(commands, host, log);
+    outage = begun;
+    away = host;
+    return begun;
+  }
+
+  /** Returns when the agent that was stopped, if one was, answers again. */
+  synchronized void start() {
+    Outage open = outage;
+    if (open == null) {
+      return;
+    }
+    outage = null;
+    try {
+      open.end();
+      Insistence.until(open.host() + " answers again", () -> reached.answers(open.host()));
+      away = null;
+    } catch (ClusterException | StuckException e) {
+      over = true;
+      // Said here, as another failure may be the one that the round tells of.
+      warn.accept(
+          "THE AGENT OF %s MAY STILL BE STOPPED: start it by hand; see %s"
+              .formatted(open.host(), log));
+      throw new StuckException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Starts what is stopped, and stops nothing from now on. */
+  synchronized void finish() {
+    over = true;
+    try {
+      start();
+    } catch (StuckException e) {
+      // It has warned.
+    }
+  }
+
+  /** What the operator must know of the voters, if anything. */
+  Optional<String> changeOfVoters() {
+    return reached.voters().equals(voters)
+        ? Optional.empty()
+        : Optional.of("other hosts vote than before the run: see 'weft voters'");
+  }
+}
