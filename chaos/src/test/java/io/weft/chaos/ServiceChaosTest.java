@@ -104,6 +104,8 @@ final class ServiceChaosTest {
         .as("%s", said)
         .isZero();
 
+    assertThat(said.toString())
+        .containsSubsequence("stopping the agent of host3", "host3 runs", "networks are removed");
     assertThat(generations()).zipSatisfy(before, (now, was) -> assertThat(now).isGreaterThan(was));
     assertThat(dir.resolve("run/part-1/history.jsonl"))
         .content()

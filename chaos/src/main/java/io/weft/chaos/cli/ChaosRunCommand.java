@@ -18,6 +18,7 @@ import io.weft.node.cli.OutputFormat;
 import io.weft.node.cli.OutputOption;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -108,7 +109,7 @@ final class ChaosRunCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where the report goes, a new folder; default: chaos-SEED.")
+      description = "Where the report goes, a new folder; default: chaos-SEED, then chaos-SEED-2.")
   private @Nullable Path directory;
 
   @Option(
@@ -153,7 +154,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       Reached reached = ServiceOptions.reach(plan, access); // again: the run may be an old one
       tell("%d hosts in service; report: %s%n".formatted(plan.hosts(), folder.path()));
       return new Stage(
-          ServiceCluster.enter(access, reached, plan.seed(), folder.commandsLog(), this::warn));
+          ServiceCluster.enter(access, reached, plan.seed(), folder.commandsLog(), this::note));
     }
     tell(
         "%s %s: %d hosts come up; report: %s%n"
@@ -163,7 +164,17 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   private RunFolder begin() throws IOException {
     RunPlan plan = plan();
-    return RunFolder.create(directory == null ? Path.of("chaos-" + plan.seed()) : directory, plan);
+    return RunFolder.create(
+        directory == null ? unused(Path.of("chaos-" + plan.seed())) : directory, plan);
+  }
+
+  /** That, or one with a number behind it: the command that repeats a run names no folder. */
+  static Path unused(Path wanted) {
+    Path path = wanted;
+    for (int number = 2; Files.exists(path); number++) {
+      path = Path.of(wanted + "-" + number);
+    }
+    return path;
   }
 
   /** What the options ask of a new run; refuses what cannot be done. */
@@ -250,7 +261,8 @@ final class ChaosRunCommand implements Callable<Integer> {
     tell(RunText.of(round));
   }
 
-  private void warn(String line) {
+  /** What an operator must see at once, whatever the format. */
+  private void note(String line) {
     output.err().println("weft: " + line);
     output.err().flush();
   }

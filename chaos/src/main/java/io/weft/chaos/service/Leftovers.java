@@ -34,7 +34,7 @@ public final class Leftovers {
     Pause.millis(LATE_MILLIS);
     AtomicInteger tries = new AtomicInteger();
     Insistence.until(
-        "the networks " + prefix + "* are removed ('weft network rm' does it by hand)",
+        "removing the networks " + prefix + "*, which may be left: see 'weft network ls' and 'rm'",
         () -> {
           String socket = sockets.get(tries.getAndIncrement() % sockets.size());
           ApiClient agent = new ApiClient(Path.of(socket));

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -62,8 +63,15 @@ public final class Reached {
 
   /** Sees that each of them may be away for so long, and that all voters can be watched then. */
   public void checkStoppable(long holdMillis) {
-    if (!nodes().containsAll(voters())) {
-      throw usage("not all voters have a --socket: give those too; 'weft voters' shows them");
+    Set<String> lacking = new TreeSet<>(voters());
+    nodes().forEach(lacking::remove);
+    if (!lacking.isEmpty()) {
+      throw usage(
+          "each voter must have a --socket: give that of "
+              + ask(hosts().getFirst()).members().members().stream()
+                  .filter(member -> lacking.contains(member.id()))
+                  .map(MemberView::name)
+                  .collect(Collectors.joining(", ")));
     }
     VoterPolicyView policy = ask(hosts().getFirst()).voters().policy();
     if (policy.pinned().isEmpty() && holdMillis > policy.replaceAfterMillis() / 2) {

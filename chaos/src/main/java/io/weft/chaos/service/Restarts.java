@@ -22,7 +22,7 @@ final class Restarts {
   private final Reached reached;
   private final String nobody;
   private final Path log;
-  private final Consumer<String> warn;
+  private final Consumer<String> tell;
   private final Set<String> voters;
 
   /** Until its agent was started. */
@@ -39,12 +39,12 @@ final class Restarts {
    * @param nobody a network's name that is the run's own, and never made
    */
   Restarts(
-      Access.Commands commands, Reached reached, String nobody, Path log, Consumer<String> warn) {
+      Access.Commands commands, Reached reached, String nobody, Path log, Consumer<String> tell) {
     this.commands = commands;
     this.reached = reached;
     this.nobody = nobody;
     this.log = log;
-    this.warn = warn;
+    this.tell = tell;
     this.voters = reached.voters();
     reached.hosts().forEach(host -> Outage.rehearsal(commands, host, log).end());
   }
@@ -104,6 +104,7 @@ final class Restarts {
 
   private synchronized Outage begin(String host) {
     checkOver();
+    tell.accept("stopping the agent of " + host);
     Outage begun = Outage.begin(commands, host, log);
     outage = begun;
     away = host;
@@ -121,10 +122,11 @@ final class Restarts {
       open.end();
       Insistence.until(open.host() + " answers again", () -> reached.answers(open.host()));
       away = null;
+      tell.accept("the agent of " + open.host() + " runs");
     } catch (ClusterException | StuckException e) {
       over = true;
       // Said here, as another failure may be the one that the round tells of.
-      warn.accept(
+      tell.accept(
           "THE AGENT OF %s MAY STILL BE STOPPED: start it by hand; see %s"
               .formatted(open.host(), log));
       throw new StuckException(String.valueOf(e.getMessage()));

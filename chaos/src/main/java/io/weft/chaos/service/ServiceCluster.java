@@ -24,22 +24,22 @@ public final class ServiceCluster extends UntouchableHosts {
   private final Access access;
   private final Reached reached;
   private final Sandbox sandbox;
-  private final Consumer<String> warn;
+  private final Consumer<String> tell;
   private final @Nullable Restarts restarts;
   private final Guard guard;
   private volatile boolean closed;
 
   private ServiceCluster(
-      Access access, Reached reached, long seed, Path log, Consumer<String> warn) {
+      Access access, Reached reached, long seed, Path log, Consumer<String> tell) {
     this.access = access;
     this.reached = reached;
     this.sandbox = new Sandbox("weft-chaos-" + seed + "-", access.subnet());
-    this.warn = warn;
+    this.tell = tell;
     Access.Commands commands = access.commands();
     this.restarts =
         commands == null
             ? null
-            : new Restarts(commands, reached, sandbox.name("nobody"), log, warn);
+            : new Restarts(commands, reached, sandbox.name("nobody"), log, tell);
     this.guard =
         Guard.runs(
             Leftovers.class,
@@ -53,12 +53,12 @@ public final class ServiceCluster extends UntouchableHosts {
    * @param reached the agents behind the sockets of {@code access}
    * @param seed the run's, after which its networks are named
    * @param log gets what the operator's commands print
-   * @param warn is told in a line of what could not be undone
+   * @param tell is told in a line of each stop and start, and of what was undone or could not be
    * @throws ApiException or {@link ClusterException} when not
    */
   public static ServiceCluster enter(
-      Access access, Reached reached, long seed, Path log, Consumer<String> warn) {
-    ServiceCluster cluster = new ServiceCluster(access, reached, seed, log, warn);
+      Access access, Reached reached, long seed, Path log, Consumer<String> tell) {
+    ServiceCluster cluster = new ServiceCluster(access, reached, seed, log, tell);
     try {
       Leftovers.remove(cluster.sandbox.prefix(), access.sockets());
       cluster.trySubnet();
@@ -152,14 +152,22 @@ public final class ServiceCluster extends UntouchableHosts {
     if (restarts != null) {
       restarts.finish();
     }
+    for (String host : hosts()) {
+      if (!reached.answers(host)) {
+        tell.accept(
+            "%s does not answer at %s: its agent has ended, or what forwards that socket"
+                .formatted(host, socket(host)));
+      }
+    }
     try {
       Leftovers.remove(sandbox.prefix(), access.sockets());
       guard.close();
+      tell.accept("the run's networks are removed");
       if (restarts != null) {
-        restarts.changeOfVoters().ifPresent(warn);
+        restarts.changeOfVoters().ifPresent(tell);
       }
     } catch (StuckException | ApiException e) {
-      warn.accept(String.valueOf(e.getMessage())); // and the round's verdict is still printed
+      tell.accept(String.valueOf(e.getMessage())); // and the round's verdict is still printed
     }
   }
 }
