@@ -190,6 +190,22 @@ final class ServiceChaosTest {
     assertThat(dir.resolve("run/commands.log")).content().containsOnlyOnce("host3: ");
   }
 
+  /** The way to a bystander is gone during the hold, and back when that ends. */
+  @Test
+  void aRollGoesNoFurtherOnceItsRoundHasFailed() throws IOException {
+    Path way = Files.createSymbolicLink(dir.resolve("3.sock"), lab.socket("host3"));
+    List<String> line =
+        line(
+            "--hold=0s",
+            stopWith("%s && rm %s".formatted(stop(), way)),
+            startWith("ln -sf %s %s && %s".formatted(lab.socket("host3"), way, start())));
+    line.replaceAll(
+        word -> word.equals("--socket=" + lab.socket("host3")) ? "--socket=" + way : word);
+
+    assertThat(weft(line)).as("%s", said).isEqualTo(1);
+    assertThat(said.toString()).contains("host3 does not run").containsOnlyOnce("stopping");
+  }
+
   @Test
   void noVoterIsHeldAwayUntilItIsReplaced() {
     assertThat(run("--hold=6m", stopWith("true"), startWith("true"))).isEqualTo(2);

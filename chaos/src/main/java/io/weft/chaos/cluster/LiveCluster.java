@@ -85,6 +85,9 @@ public interface LiveCluster extends AutoCloseable {
   /** Has these agents end in order, as a service manager does. */
   void terminate(List<String> hosts);
 
+  /** A round has failed, and its faults are about to be lifted: some strike further hosts then. */
+  default void spare() {}
+
   /** Starts these agents again and waits until they answer. */
   void start(List<String> hosts);
 

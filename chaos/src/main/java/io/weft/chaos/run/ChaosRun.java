@@ -246,6 +246,7 @@ public final class ChaosRun {
    * fail for just that reason; but an agent that is gone then is the cluster's failure.
    */
   private RuntimeException liftedAfter(RuntimeException first, List<Disturbance> placed) {
+    cluster.spare();
     try {
       lift(placed);
     } catch (RuntimeException more) {

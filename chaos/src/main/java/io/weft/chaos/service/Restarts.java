@@ -3,6 +3,7 @@ package io.weft.chaos.service;
 import io.weft.chaos.cluster.Access;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * ClusterException} the run's.
  */
 final class Restarts {
+  /** As long as weft.service gives an agent to end. */
+  private static final int GOODBYE_SECONDS = 20;
+
   private final Access.Commands commands;
   private final Reached reached;
   private final String nobody;
@@ -60,16 +64,24 @@ final class Restarts {
       checkOver();
       awaitWell(host);
       begin(host).awaitStop();
-      if (reached.answers(host)) {
-        throw new ClusterException(
-            "the agent of %s still answers: --stop-with must end only when it has; see %s"
-                .formatted(host, log));
-      }
+      awaitGone(host);
       String other = reached.hosts().get(reached.hosts().indexOf(host) == 0 ? 1 : 0);
       Insistence.on("a write is acknowledged while " + host + " is away", () -> write(other));
     } catch (RuntimeException e) {
       finish();
       throw e;
+    }
+  }
+
+  /** A command may only have sent a signal: a start that came now would find nothing to do. */
+  private void awaitGone(String host) {
+    for (int seconds = 0; reached.answers(host); seconds++) {
+      if (seconds == GOODBYE_SECONDS) {
+        throw new ClusterException(
+            "the agent of %s still answers %d s after --stop-with has ended: see %s"
+                .formatted(host, seconds, log));
+      }
+      Pause.millis(1_000);
     }
   }
 

@@ -138,6 +138,13 @@ public final class ServiceCluster extends UntouchableHosts {
     }
   }
 
+  @Override
+  public void spare() {
+    if (restarts != null) {
+      restarts.finish();
+    }
+  }
+
   /** They stay on their hosts. */
   @Override
   public void keepLogs(Path directory) {}
@@ -149,9 +156,7 @@ public final class ServiceCluster extends UntouchableHosts {
       return;
     }
     closed = true;
-    if (restarts != null) {
-      restarts.finish();
-    }
+    spare();
     for (String host : hosts()) {
       if (!reached.answers(host)) {
         tell.accept(

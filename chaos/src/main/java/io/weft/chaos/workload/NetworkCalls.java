@@ -21,6 +21,9 @@ final class NetworkCalls {
   /** A name that no network ever has. */
   private static final String NOBODY = "nobody";
 
+  /** A round's history is in memory, and a cluster in service may have 100,000: a sample. */
+  private static final int MOST_FOREIGN_LEASES = 200;
+
   private final LiveCluster cluster;
 
   NetworkCalls(LiveCluster cluster) {
@@ -78,7 +81,11 @@ final class NetworkCalls {
           }
           ObjectNode value = JsonNodeFactory.instance.objectNode().put("observer", host);
           ArrayNode all = value.putArray("leases");
+          int foreign = 0;
           for (LeaseView lease : read.leases()) {
+            if (!cluster.sandbox().owns(lease.network()) && ++foreign > MOST_FOREIGN_LEASES) {
+              continue;
+            }
             all.addObject()
                 .put("network", lease.network())
                 .put("block", lease.block())
