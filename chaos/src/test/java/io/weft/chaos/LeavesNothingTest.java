@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.chaos.image.Checkout;
 import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
-import io.weft.node.cli.WeftMain;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -162,20 +161,8 @@ final class LeavesNothingTest {
 
   private Process start(String backend, String nemesis, String hold) throws IOException {
     // Who was started in the background has inherited that SIGINT is ignored.
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "setsid",
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Djava.io.tmpdir=" + directory,
-                "-cp",
-                System.getProperty("java.class.path"),
-                WeftMain.class.getName()));
+    List<String> command = new ArrayList<>(List.of("setsid", "env", "--default-signal=INT"));
+    command.addAll(WeftProcess.command(WeftProcess.CLASS_PATH, "-Djava.io.tmpdir=" + directory));
     command.addAll(
         List.of(
             "chaos",

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.nemesis.Nemeses;
-import io.weft.node.cli.WeftMain;
 import io.weft.testing.Mutant;
 import io.weft.testing.Mutant.CallAnswers;
 import io.weft.testing.Mutant.CallGoesTo;
@@ -15,7 +14,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -261,23 +259,16 @@ final class PlantedFaultsTest {
     Path log = directory.resolve("run-" + seed + ".log");
     // The lab starts its agents with the class path of who builds it.
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                directory.resolve("planted")
-                    + File.pathSeparator
-                    + System.getProperty("java.class.path"),
-                WeftMain.class.getName(),
-                "chaos",
-                "run",
-                "--workload=" + plant.workload(),
-                "--nemesis=" + plant.nemesis(),
-                "--seed=" + seed,
-                "--dir=" + directory.resolve("run-" + seed)));
+        WeftProcess.command(
+            directory.resolve("planted") + File.pathSeparator + WeftProcess.CLASS_PATH);
+    command.addAll(
+        List.of(
+            "chaos",
+            "run",
+            "--workload=" + plant.workload(),
+            "--nemesis=" + plant.nemesis(),
+            "--seed=" + seed,
+            "--dir=" + directory.resolve("run-" + seed)));
     command.addAll(List.of(plant.options().split(" ", -1)));
     if (needed.contains(Outfit.Part.KERNEL_DRIVER) && System.getenv("WEFT_UML_KERNEL") != null) {
       command.addFirst("../testing/uml/run");

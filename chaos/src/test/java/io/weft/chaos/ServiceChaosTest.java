@@ -42,15 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ServiceChaosTest {
   private static final String NAME =
       "served-" + Integer.toString(ThreadLocalRandom.current().nextInt(1 << 24), 36);
-  private static final List<String> WEFT =
-      List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-XX:TieredStopAtLevel=1",
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          "-cp",
-          System.getProperty("java.class.path"),
-          WeftMain.class.getName());
+  private static final List<String> WEFT = WeftProcess.command(WeftProcess.CLASS_PATH);
 
   private static LiveCluster lab;
   private static List<NetworkView> theirs = List.of();
@@ -105,6 +97,7 @@ final class ServiceChaosTest {
         .isZero();
 
     assertThat(said.toString())
+        .contains("1 of 1 rounds")
         .containsSubsequence("stopping the agent of host3", "host3 runs", "networks are removed");
     assertThat(generations()).zipSatisfy(before, (now, was) -> assertThat(now).isGreaterThan(was));
     assertThat(dir.resolve("run/part-1/history.jsonl"))
@@ -268,8 +261,7 @@ final class ServiceChaosTest {
 
   private List<String> line(String... more) {
     List<String> line =
-        new ArrayList<>(
-            List.of("chaos", "run", "--rounds=1", "--seed=7", "--dir=" + dir.resolve("run")));
+        new ArrayList<>(List.of("chaos", "run", "--seed=7", "--dir=" + dir.resolve("run")));
     lab.hosts().forEach(host -> line.add("--socket=" + lab.socket(host)));
     line.addAll(List.of(more));
     return line;

@@ -86,7 +86,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       names = "--rounds",
       paramLabel = "N",
       description =
-          "How many rounds, over all parts, up to 1000000; default: 10, or with --time-limit as many as fit.")
+          "How many rounds, over all parts, up to 1000000; default: 10, with --socket 1, or with --time-limit as many as fit.")
   private @Nullable Integer rounds;
 
   @Option(
@@ -188,6 +188,7 @@ final class ChaosRunCommand implements Callable<Integer> {
           "--socket names the hosts of a cluster in service: leave out --backend and --nodes");
     }
     int many = access == null ? Objects.requireNonNullElse(hosts, HOSTS) : access.sockets().size();
+    int usual = access == null ? ROUNDS : 1; // each may restart all agents, or upgrade them
     RunPlan plan =
         new RunPlan(
             access == null
@@ -197,7 +198,7 @@ final class ChaosRunCommand implements Callable<Integer> {
             Objects.requireNonNullElse(
                 nemesis, access == null ? "kill" : ServiceOptions.nemesis(access)),
             many,
-            Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? RunPlan.MAX_ROUNDS : ROUNDS),
+            Objects.requireNonNullElse(rounds, timeLimit.isGiven() ? RunPlan.MAX_ROUNDS : usual),
             Objects.requireNonNullElse(rate, access == null ? RATE : RATE_IN_SERVICE),
             drawn,
             Objects.requireNonNullElse(hold, Hold.of(clients, many)),

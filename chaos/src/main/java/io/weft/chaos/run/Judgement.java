@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -69,13 +70,17 @@ public record Judgement(
               .forEach(v -> add.accept(Verdict.of(RoundResult.LIVENESS, List.of(v), List.of(), 0)));
         }
       }
+      // Of a round that an older build has kept, only half a line shows that its end is lost.
+      AtomicBoolean lastHasNoLength = new AtomicBoolean();
       run.histories(
           part,
           history -> {
             int number = RoundMark.number(history);
             // What a round left open that was cut short and does not count, the next part has done.
             boolean counts = number == 0 || missing.containsKey(number);
-            if (history.size() < missing.getOrDefault(number, 0)) {
+            int lines = missing.getOrDefault(number, 0);
+            lastHasNoLength.set(counts && lines == 0);
+            if (history.size() < lines) {
               add.accept(lacks("the history of round " + number + " is cut off"));
             }
             missing.keySet().removeIf(round -> number == 0 || round == number);
@@ -83,6 +88,9 @@ public record Judgement(
                 .filter(verdict -> counts || !verdict.violations().isEmpty())
                 .forEach(add);
           });
+      if (lastHasNoLength.get() && run.isCutOff(part)) {
+        add.accept(lacks("the history ends in half a line, which may be of a round that counts"));
+      }
       missing
           .keySet()
           .forEach(round -> add.accept(lacks("round " + round + " is not in the history")));

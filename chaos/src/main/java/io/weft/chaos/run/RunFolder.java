@@ -234,6 +234,12 @@ public final class RunFolder {
     }
   }
 
+  /** Whether the last round that {@link #histories} gives may lack its end. */
+  boolean isCutOff(int part) throws IOException {
+    Path file = part(part).resolve(HISTORY);
+    return Files.exists(file) && HistoryCodec.endsInHalfALine(file);
+  }
+
   /** Adds what happened in a round. */
   void add(int part, List<Operation> happened) throws IOException {
     StringBuilder lines = new StringBuilder();

@@ -172,6 +172,10 @@ class KeptRunTest {
     Files.writeString(history, "{\"index\":6,", StandardOpenOption.APPEND);
     assertThat(List.of(report(run.path()), report(run.path(), "--check"))).containsOnly(0);
 
+    lines = 0; // as an older build has kept it
+    counts(2);
+    assertThat(report(run.path(), "--check")).as("unless it may be of such a round").isEqualTo(5);
+
     Files.writeString(history, "\n", StandardOpenOption.APPEND);
     assertThat(report(run.path(), "--check")).as("a whole line must be right").isEqualTo(2);
   }

@@ -129,7 +129,8 @@ public final class HistoryCodec {
     read(file, endsInHalfALine(file), each);
   }
 
-  private static boolean endsInHalfALine(Path file) throws IOException {
+  /** Whether something follows the end of its last whole line. */
+  public static boolean endsInHalfALine(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(Math.max(0, Files.size(file) - 1));
       int last = in.read();
