@@ -40,6 +40,11 @@ final class NetfilterBatch {
    * @throws LibcException why the kernel refused
    */
   static void commit(List<MessageWriter> messages) {
+    Descriptors.close(commitAndKeepSocket(messages));
+  }
+
+  /** Commits and returns the socket, which the caller must close. */
+  static int commitAndKeepSocket(List<MessageWriter> messages) {
     try (Arena arena = Arena.ofConfined()) {
       int fd =
           Sockets.socket(
@@ -61,8 +66,10 @@ final class NetfilterBatch {
         }
         // The last but one asked for an acknowledgement; any refusal comes before that.
         await(arena, fd, messages.size() - 1);
-      } finally {
+        return fd;
+      } catch (RuntimeException e) {
         Descriptors.close(fd);
+        throw e;
       }
     }
   }

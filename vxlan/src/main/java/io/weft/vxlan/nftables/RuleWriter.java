@@ -27,6 +27,8 @@ public final class RuleWriter {
   private static final int CT_DIRECTION = 1;
   private static final int CT_RELATED = 4;
   private static final int CT_REPLY = 1;
+  private static final int CT_ZONE = 17;
+  private static final int NAT_DNAT = 1;
   private static final int NETWORK_HEADER = 1;
   private static final int TRANSPORT_HEADER = 2;
   private static final int NFPROTO_IPV4 = 2;
@@ -228,6 +230,25 @@ public final class RuleWriter {
         .set(TRANSPORT_HEADER, 2, port(to.getPort()), false);
   }
 
+  /** Sets the conntrack zone; the chain must run before connection tracking. */
+  public RuleWriter setConntrackZone(int zone) {
+    load(
+        ByteBuffer.allocate(Short.BYTES)
+            .order(ByteOrder.nativeOrder())
+            .putShort((short) zone)
+            .array());
+    return expression("ct", () -> rule.attributeBe32(2, CT_ZONE).attributeBe32(4, REG));
+  }
+
+  /** Ends the rule by translating the destination port of an IPv4 connection. */
+  public void dnatToPort(int port) {
+    load(port(port));
+    expression(
+        "nat",
+        () -> rule.attributeBe32(1, NAT_DNAT).attributeBe32(2, NFPROTO_IPV4).attributeBe32(5, REG));
+    change.append(rule.end(expressions));
+  }
+
   /** Lets it pass this table. */
   public void accept() {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
@@ -280,12 +301,7 @@ public final class RuleWriter {
 
   /** Writes into a header, and mends the checksums; one of UDP that is 0, for none, stays so. */
   private RuleWriter set(int header, int offset, byte[] value, boolean inIpv4Header) {
-    expression(
-        "immediate",
-        () -> {
-          rule.attributeBe32(1, REG);
-          nested(2, () -> rule.attribute(1, value));
-        });
+    load(value);
     return expression(
         "payload",
         () -> {
@@ -294,6 +310,15 @@ public final class RuleWriter {
           if (inIpv4Header) {
             rule.attributeBe32(6, CSUM_INET).attributeBe32(7, IPV4_CHECKSUM_OFFSET);
           }
+        });
+  }
+
+  private void load(byte[] value) {
+    expression(
+        "immediate",
+        () -> {
+          rule.attributeBe32(1, REG);
+          nested(2, () -> rule.attribute(1, value));
         });
   }
 

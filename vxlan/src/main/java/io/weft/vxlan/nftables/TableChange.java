@@ -45,18 +45,24 @@ public final class TableChange {
   private static final int SET_ANONYMOUS_CONSTANT = 3;
 
   private final String table;
+  private final int tableFlags;
   private final List<MessageWriter> messages = new ArrayList<>();
   private int sets;
 
   /** Begins with making the table if there is none, so that nothing fails for want of it. */
   public TableChange(String table) {
+    this(table, 0);
+  }
+
+  TableChange(String table, int tableFlags) {
     this.table = table;
+    this.tableFlags = tableFlags;
     create();
   }
 
   /** Makes the table, or wakes one that is dormant. */
   public TableChange create() {
-    add(NEWTABLE, Netlink.CREATE).attributeBe32(2, 0);
+    add(NEWTABLE, Netlink.CREATE).attributeBe32(2, tableFlags);
     return this;
   }
 
@@ -92,6 +98,11 @@ public final class TableChange {
     hook(name, OUTPUT, priority, "route");
   }
 
+  /** Adds a base chain of type nat, which sees the first packet of each connection. */
+  public void natChain(String name, int hook, int priority) {
+    hook(name, hook, priority, "nat");
+  }
+
   private void hook(String name, int hook, int priority, String type) {
     MessageWriter chain = add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
     int mark = chain.begin(4 | NESTED);
@@ -117,12 +128,16 @@ public final class TableChange {
    * @throws io.weft.vxlan.ffi.LibcException why the kernel refused
    */
   public void commit() {
+    NetfilterBatch.commit(batch());
+  }
+
+  List<MessageWriter> batch() {
     // Only the last: an answer to each would overrun the socket of a large change.
     messages.getLast().acknowledged();
     List<MessageWriter> batch = new ArrayList<>(messages);
     batch.addFirst(control(BATCH_BEGIN));
     batch.addLast(control(BATCH_END));
-    NetfilterBatch.commit(batch);
+    return batch;
   }
 
   /** Makes a set that nobody can change and that goes with its rule, and says its id. */
