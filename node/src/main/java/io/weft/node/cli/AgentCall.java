@@ -45,8 +45,7 @@ abstract class AgentCall<T> implements Callable<Integer> {
       output
           .err()
           .printf(
-              "weft: no majority of the registry's voters has been heard of for %d s: this is what"
-                  + " this host knew last%n",
+              "weft: no contact with a registry quorum for %d s; showing this host's last known state%n",
               read.ageSeconds());
     }
     return exitCode(answer);

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 /** {@code weft agent}. */
 @Command(
     name = "agent",
-    description = "Run the node on this host, in the foreground.",
+    description = "Run the agent in the foreground.",
     footer = {"", "Example:", "  weft agent --config /etc/weft/weft.yaml"})
 final class AgentCommand implements Callable<Integer> {
   @Mixin private final ConfigOption config = new ConfigOption();

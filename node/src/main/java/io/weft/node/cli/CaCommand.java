@@ -10,16 +10,18 @@ import picocli.CommandLine.Mixin;
 /** {@code weft ca rotate}. */
 @Command(
     name = "ca",
-    description = "Replace the cluster's certificate authority.",
+    description = "Manage the cluster's certificate authority.",
     subcommands = {CaCommand.Rotate.class},
     footer = {"", "Example:", "  weft ca rotate"})
 final class CaCommand extends CommandGroup {
   @Command(
       name = "rotate",
       description = {
-        "Make a new CA and give every host a certificate of it; asked of a voter.",
-        "Links and tunnels stay up. All hosts must be there, and none can join or leave. Join tokens",
-        "and backups from before are void. Do it after a voter was revoked: it knew the CA's key."
+        "Create a new CA and reissue every host's certificate. Run this on a voter.",
+        "Links and tunnels stay up. All hosts must be online, and none can join or leave"
+            + " meanwhile.",
+        "Existing join tokens and backups become invalid. Rotate after revoking a voter: it had"
+            + " the CA key."
       },
       footer = {"", "Example:", "  weft ca rotate"})
   static final class Rotate implements Callable<Integer> {
@@ -36,16 +38,16 @@ final class CaCommand extends CommandGroup {
         if (behind.isEmpty()) {
           break;
         }
-        wait.pause("the new CA waits for " + String.join(", ", behind));
+        wait.pause("CA rotation is waiting for " + String.join(", ", behind));
       }
       String how =
           wait.isOff()
-              ? "is being installed; 'weft keys' shows how it goes"
-              : "is the only one; make a new backup with 'weft registry backup'";
+              ? "is being installed; check progress with 'weft keys'"
+              : "is now the only trusted CA; take a new backup with 'weft registry backup'";
       output.print(
           begun,
           () ->
-              "CA %s %s%nits hosts: %s%n"
+              "CA %s %s%nhosts: %s%n"
                   .formatted(
                       QueryCommands.shortId(begun.fingerprint()),
                       how,

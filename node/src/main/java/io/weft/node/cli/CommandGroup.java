@@ -16,6 +16,6 @@ public abstract class CommandGroup implements Runnable {
     }
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: one of " + String.join(", ", spec.subcommands().keySet()));
+        "missing subcommand: expected one of " + String.join(", ", spec.subcommands().keySet()));
   }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** {@code weft config}: what the configuration says, and whether it may. */
 @Command(
     name = "config",
-    description = "Check a configuration, or show what counts and where it came from.",
+    description = "Validate or show the configuration.",
     subcommands = {ConfigCommand.Check.class, ConfigCommand.Show.class},
     footer = {"", "Example:", "  weft config check /etc/weft/weft.yaml"})
 final class ConfigCommand extends CommandGroup {
@@ -37,7 +37,7 @@ final class ConfigCommand extends CommandGroup {
   /** {@code weft config check}. */
   @Command(
       name = "check",
-      description = "Read a configuration and list everything that is wrong with it.",
+      description = "Validate a configuration file and list all errors.",
       footer = {"", "Example:", "  weft config check weft.yaml"})
   static final class Check implements Callable<Integer> {
     @Mixin private final OutputOption output = new OutputOption();
@@ -58,7 +58,7 @@ final class ConfigCommand extends CommandGroup {
         e.line().lines().forEach(line -> err.println("weft: " + line));
         return e.kind().exitCode();
       }
-      output.print(new CheckView(true, file.toString()), () -> file + ": all is well\n");
+      output.print(new CheckView(true, file.toString()), () -> file + ": configuration is valid\n");
       return ExitCodes.DONE;
     }
   }
@@ -66,7 +66,7 @@ final class ConfigCommand extends CommandGroup {
   /** {@code weft config show}. */
   @Command(
       name = "show",
-      description = "Show every key with the value that counts and where it came from.",
+      description = "Show the effective value and source of every key.",
       footer = {"", "Example:", "  weft config show --set gossip.port=7950"})
   static final class Show implements Callable<Integer> {
     @Mixin private final OutputOption output = new OutputOption();

@@ -17,13 +17,13 @@ final class ConfigOption {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "The configuration (default: /etc/weft/weft.yaml where it exists).")
+      description = "Configuration file (default: /etc/weft/weft.yaml, if it exists).")
   private @Nullable Path file;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A configuration key over the file's, for example gossip.probeInterval=2s.")
+      description = "Override a configuration key, for example gossip.probeInterval=2s.")
   private Map<String, String> overrides = new TreeMap<>();
 
   /** The file to read, null when only defaults count. */
@@ -40,7 +40,7 @@ final class ConfigOption {
     if (Files.isDirectory(named)) {
       throw new ApiException(
           ErrorKind.USAGE,
-          named + " is a directory: name the file in it, such as " + named.resolve("weft.yaml"));
+          named + " is a directory: specify a file, such as " + named.resolve("weft.yaml"));
     }
     if (!Files.isReadable(named)) {
       throw new ApiException(

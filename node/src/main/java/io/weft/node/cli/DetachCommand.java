@@ -8,12 +8,12 @@ import picocli.CommandLine.Parameters;
 /** {@code weft detach}. */
 @Command(
     name = "detach",
-    description = "Remove an endpoint of this host from its network.",
+    description = "Detach a local endpoint from its network.",
     footer = {"", "Example:", "  weft detach web1"})
 final class DetachCommand extends AgentCall<EndpointView> {
   @Parameters(
       paramLabel = "ENDPOINT",
-      description = "Its name, or its id, or a unique start of the id of at least 4 characters.")
+      description = "Endpoint name, ID, or unique ID prefix of at least 4 characters.")
   private String endpoint = "";
 
   @Override

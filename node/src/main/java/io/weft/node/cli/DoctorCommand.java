@@ -17,9 +17,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "doctor",
     description = {
-      "Check whether Weft can run on this host, and say what to mend.",
-      "Looked at are permissions, the kernel, the underlay and its MTU, ports, devices, settings of",
-      "the kernel and the clock. Nothing is changed. Exit code 0: all is well; 1: not so."
+      "Check whether Weft can run on this host and suggest fixes.",
+      "Checks permissions, the kernel, the underlay and its MTU, ports, devices, sysctls and"
+          + " the",
+      "clock. Changes nothing. Exits 0 if the host is ready, 1 otherwise."
     },
     footer = {"", "Example:", "  weft doctor --config /etc/weft/weft.yaml"})
 final class DoctorCommand implements Callable<Integer> {

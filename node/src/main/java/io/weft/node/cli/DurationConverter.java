@@ -16,7 +16,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     Matcher matcher = SHAPE.matcher(text.toLowerCase(Locale.ROOT));
     if (!matcher.matches()) {
       throw new TypeConversionException(
-          "'" + text + "' is not a duration: write for example 500ms, 10s, 5m, 24h or 7d");
+          "'" + text + "' is not a duration: use a value such as 500ms, 10s, 5m, 24h or 7d");
     }
     long count = Long.parseLong(matcher.group(1));
     return switch (matcher.group(2)) {

@@ -50,7 +50,7 @@ final class ErrorLines {
     return switch (e) {
       case ApiException refused -> refused.line();
       case AccessDeniedException denied ->
-          "no permission for " + denied.getFile() + ": run as root or as its owner";
+          "permission denied for " + denied.getFile() + ": run as root or as its owner";
       case FileSystemException file ->
           file.getFile()
               + ": "

@@ -10,9 +10,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "event",
     description = {
-      "Fire an event of your own: all members are told, by gossip.",
-      "Name and payload have at most 512 bytes together. 'weft events --follow' shows events,",
-      "on every host. Nobody says that it has arrived; for that, 'weft query'."
+      "Broadcast a user event to all members by gossip.",
+      "Name and payload are limited to 512 bytes in total. Watch events on any host with",
+      "'weft events --follow'. Delivery is not acknowledged; use 'weft query' for that."
     },
     footer = {"", "Example:", "  weft event deploy v1.2.3"})
 final class EventCommand extends AgentCall<FiredView> {
@@ -25,6 +25,6 @@ final class EventCommand extends AgentCall<FiredView> {
 
   @Override
   String text(FiredView fired) {
-    return "event %s is on its way (ltime %d)%n".formatted(fired.name(), fired.ltime());
+    return "event %s sent (ltime %d)%n".formatted(fired.name(), fired.ltime());
   }
 }

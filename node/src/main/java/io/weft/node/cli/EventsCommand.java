@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "events",
     description = {
-      "Show what happened, in order: members, tunnels, keys, leases, and users' own events.",
-      "With -o json one object a line, with -o yaml one document each."
+      "Show member, tunnel, key, lease and user events in order.",
+      "Prints one object per line with -o json, and one document per event with -o yaml."
     },
     footer = {"", "Example:", "  weft events --follow"})
 final class EventsCommand implements Callable<Integer> {
@@ -24,14 +24,14 @@ final class EventsCommand implements Callable<Integer> {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Go on with new events as they come.")
+      description = "Stream new events.")
   private boolean follow;
 
   @Option(
       names = "--from",
       paramLabel = "INDEX",
       defaultValue = "0",
-      description = "Begin at this index (default: all that are kept).")
+      description = "Start at this index (default: the oldest retained event).")
   private long fromIndex;
 
   @Override

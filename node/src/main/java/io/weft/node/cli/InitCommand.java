@@ -9,8 +9,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "init",
     description = {
-      "Make this host the first node of a new cluster: fills the data directory and ends.",
-      "Then run 'weft agent'."
+      "Create a new cluster with this host as its first node.",
+      "Initializes the data directory and exits. Then run 'weft agent'."
     },
     footer = {"", "Example:", "  weft init --config /etc/weft/weft.yaml"})
 final class InitCommand implements Callable<Integer> {

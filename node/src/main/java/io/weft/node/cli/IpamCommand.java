@@ -10,18 +10,20 @@ import picocli.CommandLine.Command;
 /** {@code weft ipam check}. */
 @Command(
     name = "ipam",
-    description = "Look after the addresses.",
+    description = "Inspect IP address allocation.",
     subcommands = {IpamCommand.Check.class},
     footer = {"", "Example:", "  weft ipam check"})
 final class IpamCommand extends CommandGroup {
   @Command(
       name = "check",
       description = {
-        "Show how full each network is, and what does not fit.",
-        "Found are addresses that two endpoints have, or that lie in no block of their host's,",
-        "endpoints of removed networks, blocks of hosts that are gone, blocks that a host does not",
-        "need, and networks without a free block; each with what can be done.",
-        "It is what the host that is asked believes. Exit code 0: nothing was found; 1: something."
+        "Show address usage per network and report inconsistencies.",
+        "Reports duplicate addresses, addresses outside their host's blocks, endpoints of removed",
+        "networks, blocks of departed hosts, unused blocks and networks with no free block, each"
+            + " with",
+        "a suggested fix.",
+        "Uses the local agent's view of the cluster. Exits 0 if no problems are found, 1"
+            + " otherwise."
       },
       footer = {"", "Example:", "  weft ipam check -o json"})
   static final class Check extends RegistryCall<IpamCheckView> {
@@ -63,10 +65,12 @@ final class IpamCommand extends CommandGroup {
       StringBuilder text = new StringBuilder(table.format());
       answer.findings().forEach(finding -> text.append(lines(finding)));
       int count = answer.findings().size();
-      text.append(count == 0 ? "nothing found" : count == 1 ? "1 finding" : count + " findings");
+      text.append(
+          count == 0 ? "no problems found" : count == 1 ? "1 finding" : count + " findings");
       if (!answer.registryInReach()) {
         text.append(
-            "; the registry is out of reach: this is how it stood at index %d, and hosts may only be cut off from this one"
+            ("; the registry is unreachable: results are as of index %d, and missing hosts may only"
+                    + " be partitioned from this one")
                 .formatted(answer.registryIndex()));
       }
       return text.append('\n').toString();

@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "join",
     description = {
-      "Make this host a node of a cluster that runs: fills the data directory and ends.",
-      "Then run 'weft agent'."
+      "Join this host to an existing cluster.",
+      "Initializes the data directory and exits. Then run 'weft agent'."
     },
     footer = {"", "Example:", "  weft join 10.0.0.1:7940 --token TOKEN"})
 final class JoinCommand implements Callable<Integer> {
@@ -24,14 +24,14 @@ final class JoinCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "ADDR",
-      description = "Address of a node of the cluster; several are tried in turn.")
+      description = "Address of a cluster node; multiple addresses are tried in order.")
   private List<String> seeds = List.of();
 
   @Option(
       names = "--token",
       required = true,
       paramLabel = "T",
-      description = "A join token that 'weft token create' made.")
+      description = "Join token from 'weft token create'.")
   private String token = "";
 
   JoinCommand(Bootstrap bootstrap) {

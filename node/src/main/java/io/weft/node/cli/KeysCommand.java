@@ -12,9 +12,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "keys",
     description = {
-      "Show the keys at work, never a key itself.",
-      "Of gossip: the epoch that this node seals with, those it accepts, where a rotation stands.",
-      "Of each tunnel: how old its key is, how many packets it sealed, whether it is rotating."
+      "Show the status of encryption keys. Never prints key material.",
+      "Gossip: the epoch used to encrypt, the accepted epochs and rotation progress.",
+      "Tunnels: key age, packets encrypted and whether a rotation is in progress."
     },
     subcommands = {KeysRotateCommand.class},
     footer = {"", "Example:", "  weft keys", "  weft keys rotate --gossip --tunnels"})
@@ -41,7 +41,7 @@ final class KeysCommand extends AgentCall<KeysView> {
         + keys.ca().expires()
         + (keys.ca().waitingFor().isEmpty()
             ? ""
-            : "; a rotation waits for " + String.join(", ", keys.ca().waitingFor()))
+            : "; rotation is waiting for " + String.join(", ", keys.ca().waitingFor()))
         + "\n";
   }
 
@@ -53,6 +53,6 @@ final class KeysCommand extends AgentCall<KeysView> {
     return gossip.phase()
         + (gossip.waitingFor().isEmpty()
             ? ""
-            : ", waits for " + String.join(", ", gossip.waitingFor()));
+            : ", waiting for " + String.join(", ", gossip.waitingFor()));
   }
 }

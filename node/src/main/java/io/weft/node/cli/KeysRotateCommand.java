@@ -19,11 +19,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rotate",
     description = {
-      "Put new keys in the place of the present ones, without losing a datagram or a frame.",
-      "The gossip key is given to all hosts, then used, then the former one is removed. Who is away",
-      "meanwhile gets it when it comes back. Rotate it after a host was revoked: it knew the key.",
-      "Tunnel keys are agreed on anew between this host and each of its peers, as they are every",
-      "hour in any case; with --all-hosts between every two hosts, as each hears of it."
+      "Rotate gossip or tunnel keys without dropping traffic.",
+      "The new gossip key is installed on all hosts and activated, then the old key is removed.",
+      "Offline hosts receive it when they return. Rotate after revoking a host: it had the key.",
+      "Tunnel keys are renegotiated between this host and each peer, or between all pairs of"
+          + " hosts",
+      "with --all-hosts. They also rotate automatically every hour."
     },
     footer = {"", "Examples:", "  weft keys rotate --gossip", "  weft keys rotate --tunnels"})
 final class KeysRotateCommand implements Callable<Integer> {
@@ -33,27 +34,27 @@ final class KeysRotateCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
   @Mixin private final RotationWait wait = new RotationWait();
 
-  @Option(names = "--gossip", description = "The key of the gossip datagrams.")
+  @Option(names = "--gossip", description = "Rotate the gossip key.")
   private boolean gossip;
 
-  @Option(names = "--tunnels", description = "The keys of this host's tunnels.")
+  @Option(names = "--tunnels", description = "Rotate this host's tunnel keys.")
   private boolean tunnels;
 
   @Option(
       names = "--all-hosts",
-      description = "With --tunnels: those of all hosts; needs a majority of the voters.")
+      description = "With --tunnels, rotate on all hosts. Requires a quorum.")
   private boolean allHosts;
 
   @Override
   public Integer call() throws InterruptedException {
     if (!gossip && !tunnels) {
       throw new ApiException(
-          ErrorKind.USAGE, "say which keys are to be rotated: --gossip, --tunnels, or both");
+          ErrorKind.USAGE, "specify which keys to rotate: --gossip, --tunnels, or both");
     }
     if (allHosts && !tunnels) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "--all-hosts goes with --tunnels; the gossip key is all hosts' in any case");
+          "--all-hosts requires --tunnels; the gossip key is always rotated on all hosts");
     }
     ApiClient client = socket.client();
     List<String> done = new ArrayList<>();
@@ -71,7 +72,7 @@ final class KeysRotateCommand implements Callable<Integer> {
   private String rotateGossip(ApiClient client) throws InterruptedException {
     int epoch = client.rotateGossipKey().epoch();
     if (wait.isOff()) {
-      return "gossip key %d is being installed; 'weft keys' shows how it goes%n".formatted(epoch);
+      return "gossip key %d is being installed; check progress with 'weft keys'%n".formatted(epoch);
     }
     // Said in any case: often the next step is taken before anybody can look.
     String told = INSTALLED.formatted(epoch);
@@ -89,17 +90,17 @@ final class KeysRotateCommand implements Callable<Integer> {
     if (now.epoch() < epoch) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "gossip key %d was given up, as no host that is there holds it; rotate again"
+          "gossip key %d was abandoned because no online host has it; rotate again"
               .formatted(epoch));
     }
-    return "gossip key %d is the only one%n".formatted(epoch);
+    return "gossip key %d is now the only key%n".formatted(epoch);
   }
 
   private static String step(int epoch, GossipKeysView now) {
     String what =
         now.phase().equals("installing")
             ? INSTALLED
-            : "gossip key %d is used, the former one still accepted";
+            : "gossip key %d is active, the previous key is still accepted";
     return what.formatted(epoch)
         + (now.waitingFor().isEmpty()
             ? ""
@@ -121,7 +122,7 @@ final class KeysRotateCommand implements Callable<Integer> {
     return begun.unlinked().isEmpty()
         ? done
         : done
-            + "not waited for, as there is no link or it has brought no keys yet: %s; new keys follow%n"
+            + "skipped peers with no link or no keys yet: %s; they get new keys once connected%n"
                 .formatted(String.join(", ", begun.unlinked()));
   }
 

@@ -15,10 +15,12 @@ final class LabAgentCommands {
 
   @Command(
       name = "kill",
-      description = "End agents at once (SIGKILL); nothing is done where one is dead.",
+      description = "Kill agents (SIGKILL). Skips agents that are not running.",
       footer = {"", "Example:", "  weft lab kill 1 2 3"})
   static final class Kill extends LabCommand.HostsChange {
-    @Option(names = "--term", description = "In order (SIGTERM), as a service manager ends them.")
+    @Option(
+        names = "--term",
+        description = "Shut down gracefully (SIGTERM), as a service manager would.")
     private boolean term;
 
     @Override
@@ -29,7 +31,7 @@ final class LabAgentCommands {
 
   @Command(
       name = "stop",
-      description = "Freeze agents (SIGSTOP); nothing is done where one is frozen.",
+      description = "Pause agents (SIGSTOP). Skips agents that are already paused.",
       footer = {"", "Example:", "  weft lab stop 2"})
   static final class Stop extends LabCommand.HostsChange {
     @Override
@@ -40,7 +42,7 @@ final class LabAgentCommands {
 
   @Command(
       name = "cont",
-      description = "Let frozen agents go on (SIGCONT); nothing is done where one runs.",
+      description = "Resume paused agents (SIGCONT). Skips agents that are running.",
       footer = {"", "Example:", "  weft lab cont 2"})
   static final class Cont extends LabCommand.HostsChange {
     @Override
@@ -51,7 +53,7 @@ final class LabAgentCommands {
 
   @Command(
       name = "start",
-      description = "Start agents again after they were killed; nothing is done where one runs.",
+      description = "Restart killed agents. Skips agents that are running.",
       footer = {"", "Example:", "  weft lab start 2"})
   static final class Start extends LabCommand.HostsChange {
     @Mixin private final LabCommand.Build build = new LabCommand.Build();
@@ -64,9 +66,7 @@ final class LabAgentCommands {
 
   @Command(
       name = "clock",
-      description = {
-        "Put the wall clocks of hosts' agents off from the machine's, in a lab built with --clocks."
-      },
+      description = {"Offset the wall clocks of agents. Requires a lab created with --clocks."},
       footer = {"", "Example:", "  weft lab clock 2 3 --by=-90"})
   static final class Clock extends LabCommand.HostsChange {
     private static final double MOST_SECONDS = 1e9;
@@ -75,13 +75,13 @@ final class LabAgentCommands {
         names = "--by",
         paramLabel = "SECONDS",
         required = true,
-        description = "How far ahead, behind when negative; 0 for the machine's time.")
+        description = "Offset from this machine's time; negative is behind, 0 resets.")
     private double seconds;
 
     @Override
     LabView change(Lab lab, int... numbers) throws IOException {
       if (!(Math.abs(seconds) <= MOST_SECONDS)) {
-        throw new ApiException(ErrorKind.USAGE, "--by is up to 1000000000 seconds either way");
+        throw new ApiException(ErrorKind.USAGE, "--by must be within 1000000000 seconds of zero");
       }
       return lab.clock(Math.round(seconds * 1_000), numbers);
     }
@@ -90,8 +90,8 @@ final class LabAgentCommands {
   @Command(
       name = "rejoin",
       description = {
-        "Have hosts leave the cluster for good, and join it again as new ones with empty disks.",
-        "Their endpoints end with that."
+        "Make hosts leave the cluster and rejoin as new nodes with empty disks.",
+        "Their endpoints are removed."
       },
       footer = {"", "Example:", "  weft lab rejoin 3"})
   static final class Rejoin extends LabCommand.HostsChange {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lab",
     description = {
-      "A cluster of real agents on this machine, a network namespace per host, to experiment on.",
-      "Hosts are 1..N."
+      "Run a test cluster of real agents on this machine, one network namespace per host.",
+      "Hosts are numbered 1..N."
     },
     subcommands = {
       LabCommand.Up.class,
@@ -54,7 +54,7 @@ final class LabCommand extends CommandGroup {
         names = "--name",
         paramLabel = "L",
         defaultValue = "default",
-        description = "Which lab, when there are several (default: ${DEFAULT-VALUE}).")
+        description = "Lab name (default: ${DEFAULT-VALUE}).")
     private String name = "default";
 
     Lab lab() {
@@ -71,7 +71,7 @@ final class LabCommand extends CommandGroup {
     @Option(
         names = "--build",
         paramLabel = "WEFT",
-        description = "Run the agents by the 'weft' of another build.")
+        description = "Run the agents with the 'weft' launcher of another build.")
     private @Nullable Path launcher;
 
     Lab of(Lab lab) {
@@ -96,7 +96,7 @@ final class LabCommand extends CommandGroup {
 
   /** Commands that do the same to several hosts at once. */
   abstract static class HostsChange extends Change {
-    @Parameters(paramLabel = "HOST", arity = "1..*", description = "Their numbers.")
+    @Parameters(paramLabel = "HOST", arity = "1..*", description = "Host numbers.")
     private List<String> hosts = List.of();
 
     abstract LabView change(Lab lab, int... numbers) throws IOException;
@@ -129,7 +129,8 @@ final class LabCommand extends CommandGroup {
 
   @Command(
       name = "up",
-      description = "Build a lab, join all hosts to one cluster, wait until all see all.",
+      description =
+          "Create a lab, join its hosts into a cluster and wait for membership to converge.",
       footer = {"", "Example:", "  weft lab up --hosts 5 --driver user"})
   static final class Up implements Callable<Integer> {
     @Mixin private final LabName name = new LabName();
@@ -137,7 +138,7 @@ final class LabCommand extends CommandGroup {
     @Mixin private final Build build = new Build();
     @Mixin private final OutputOption output = new OutputOption();
 
-    @Option(names = "--keep-failed", description = "Leave what was built when it does not come up.")
+    @Option(names = "--keep-failed", description = "Keep the lab if it fails to start.")
     private boolean keepFailed;
 
     @Override
@@ -167,17 +168,17 @@ final class LabCommand extends CommandGroup {
   @Command(
       name = "exec",
       description = {
-        "Run a command on a host, in its network namespace, with WEFT_SOCKET set to its agent's.",
-        "Ends with the command's own exit code."
+        "Run a command in a host's network namespace, with WEFT_SOCKET set for its agent.",
+        "Exits with the command's exit code."
       },
       footer = {"", "Example:", "  weft lab exec 2 -- weft members"})
   static final class Exec implements Callable<Integer> {
     @Mixin private final LabName name = new LabName();
 
-    @Parameters(index = "0", paramLabel = "HOST", description = "Its number.")
+    @Parameters(index = "0", paramLabel = "HOST", description = "Host number.")
     private String host = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "CMD", description = "What to run.")
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "CMD", description = "Command to run.")
     private List<String> command = List.of();
 
     @Override
@@ -186,10 +187,10 @@ final class LabCommand extends CommandGroup {
       int number = Partition.hostNumber(host, lab.hosts());
       try {
         lab.become(number, command);
-        throw new IllegalStateException("a process that became another goes on");
+        throw new IllegalStateException("exec returned unexpectedly");
       } catch (IOException e) {
         System.err.println(
-            "weft: cannot run " + command.getFirst() + ": is it there and executable?");
+            "weft: cannot run " + command.getFirst() + ": check that it exists and is executable");
         return COMMAND_NOT_FOUND;
       }
     }
@@ -198,8 +199,8 @@ final class LabCommand extends CommandGroup {
   @Command(
       name = "netns",
       description = {
-        "Make a network namespace for an endpoint, and print its path as 'weft attach' takes it.",
-        "It lasts until the lab is taken down."
+        "Create a network namespace for an endpoint and print its path for 'weft attach'.",
+        "The namespace is removed with the lab."
       },
       footer = {
         "",
@@ -234,7 +235,7 @@ final class LabCommand extends CommandGroup {
 
   @Command(
       name = "down",
-      description = "Remove the lab with all that belongs to it; does nothing when there is none.",
+      description = "Remove the lab and all its resources, if it exists.",
       footer = {"", "Example:", "  weft lab down"})
   static final class Down implements Callable<Integer> {
     @Mixin private final LabName name = new LabName();

@@ -15,7 +15,7 @@ final class LabDiskCommands {
   @Command(
       name = "powercut",
       description =
-          "End agents at once, and lose what they have not synced, in a lab built with --disks.",
+          "Kill agents and discard their unsynced writes. Requires a lab created with --disks.",
       footer = {"", "Example:", "  weft lab powercut 1 2 3"})
   static final class PowerCut extends LabCommand.HostsChange {
     @Override
@@ -27,20 +27,24 @@ final class LabDiskCommands {
   @Command(
       name = "stall",
       description = {
-        "Have all writes to hosts' disks wait for a while, in a lab built with --disks.",
-        "If this is cut short they wait until the next 'lab stall' or 'lab down'."
+        "Temporarily block disk writes on hosts. Requires a lab created with --disks.",
+        "If interrupted, writes stay blocked until the next 'lab stall' or 'lab down'."
       },
       footer = {"", "Example:", "  weft lab stall 2 --millis 3000"})
   static final class Stall extends LabCommand.HostsChange {
     private static final int MOST_MILLIS = 600_000;
 
-    @Option(names = "--millis", paramLabel = "N", required = true, description = "For how long.")
+    @Option(
+        names = "--millis",
+        paramLabel = "N",
+        required = true,
+        description = "Duration in milliseconds.")
     private int millis;
 
     @Override
     LabView change(Lab lab, int... numbers) throws IOException {
       if (millis < 0 || millis > MOST_MILLIS) {
-        throw new ApiException(ErrorKind.USAGE, "--millis is 0 to " + MOST_MILLIS);
+        throw new ApiException(ErrorKind.USAGE, "--millis must be 0 to " + MOST_MILLIS);
       }
       return lab.stall(millis, numbers);
     }

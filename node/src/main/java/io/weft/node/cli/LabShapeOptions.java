@@ -19,7 +19,7 @@ final class LabShapeOptions {
       names = "--hosts",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How many hosts (default: ${DEFAULT-VALUE}).")
+      description = "Number of hosts (default: ${DEFAULT-VALUE}).")
   private int hosts = 3;
 
   @Option(
@@ -34,7 +34,7 @@ final class LabShapeOptions {
       names = "--underlay-mtu",
       paramLabel = "BYTES",
       defaultValue = "1500",
-      description = "MTU of the wires between the hosts (default: ${DEFAULT-VALUE}).")
+      description = "Underlay MTU (default: ${DEFAULT-VALUE}).")
   private int underlayMtu = 1500;
 
   @Option(
@@ -42,24 +42,24 @@ final class LabShapeOptions {
       paramLabel = "FAMILIES",
       defaultValue = "dual",
       description =
-          "What the wires carry: ipv4, ipv6, or dual, where agents take IPv4 (default: dual).")
+          "Underlay address family: ipv4, ipv6 or dual; with dual, agents use IPv4 (default: dual).")
   private Families underlay = Families.DUAL;
 
   @Option(
       names = "--clocks",
-      description = "Give each agent a wall clock of its own, for 'lab clock'; needs libfaketime.")
+      description = "Give each agent its own wall clock, for 'lab clock'. Requires libfaketime.")
   private boolean clocks;
 
   @Option(
       names = "--disks",
       description =
-          "Give each host a disk of its own, for 'lab powercut' and 'lab stall'; needs root.")
+          "Give each host its own disk, for 'lab powercut' and 'lab stall'. Requires root.")
   private boolean disks;
 
   @Option(
       names = "--quarantine",
       paramLabel = "TIME",
-      description = "How long a released or fenced address block rests, such as 10s.")
+      description = "Quarantine period for released or fenced address blocks, such as 10s.")
   private @Nullable String quarantine;
 
   LabOptions options(String name) {

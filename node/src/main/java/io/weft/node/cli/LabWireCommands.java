@@ -24,23 +24,25 @@ final class LabWireCommands {
   @Command(
       name = "partition",
       description = {
-        "Cut groups of hosts from each other, in the place of any former partition.",
-        "Groups may overlap; a host in no group is cut off."
+        "Partition the hosts into groups, replacing any existing partition.",
+        "Groups may overlap; a host in no group is isolated."
       },
       footer = {"", "Example:", "  weft lab partition 1,2/3,4"})
   static final class Cut extends LabCommand.Change {
-    @Parameters(paramLabel = "GROUPS", description = "Hosts by comma, groups by slash.")
+    @Parameters(
+        paramLabel = "GROUPS",
+        description = "Separate hosts with commas and groups with slashes.")
     private String groups = "";
 
     @Option(
         names = "--one-way",
-        description = "Lose only what the first group sends to the others.")
+        description = "Drop only traffic from the first group to the others.")
     private boolean oneWay;
 
     @Option(
         names = "--only",
         paramLabel = "PROTOCOL",
-        description = "Lose only ${COMPLETION-CANDIDATES}; all else passes.")
+        description = "Drop only this kind of traffic: ${COMPLETION-CANDIDATES}.")
     private @Nullable WireProtocol only;
 
     @Override
@@ -51,7 +53,7 @@ final class LabWireCommands {
 
   @Command(
       name = "heal",
-      description = "End partition and loss.",
+      description = "Remove all partitions and packet loss.",
       footer = {"", "Example:", "  weft lab heal"})
   static final class Heal extends LabCommand.Change {
     @Override
@@ -62,10 +64,11 @@ final class LabWireCommands {
 
   @Command(
       name = "loss",
-      description = "Lose a share of what a host sends and of what it is sent; 0%% ends it.",
+      description =
+          "Drop a percentage of a host's inbound and outbound packets; 0%% disables loss.",
       footer = {"", "Example:", "  weft lab loss 3 20%%"})
   static final class Loss extends LabCommand.Change {
-    @Parameters(index = "0", paramLabel = "HOST", description = "Its number.")
+    @Parameters(index = "0", paramLabel = "HOST", description = "Host number.")
     private String host = "";
 
     @Parameters(index = "1", paramLabel = "PERCENT", description = "0%% to 100%%.")
@@ -79,7 +82,7 @@ final class LabWireCommands {
         return lab.loss(number, Double.parseDouble(digits));
       } catch (NumberFormatException e) {
         throw new ApiException(
-            ErrorKind.USAGE, "'" + percent + "' is no share: write for example 20%", e);
+            ErrorKind.USAGE, "'" + percent + "' is not a percentage: use a value such as 20%", e);
       }
     }
   }
@@ -87,8 +90,8 @@ final class LabWireCommands {
   @Command(
       name = "renumber",
       description = {
-        "Give hosts other addresses on the underlay, as a DHCP server may.",
-        "Their agents notice within seconds, and go on at the new ones."
+        "Change the underlay addresses of hosts, as a DHCP server might.",
+        "Their agents switch to the new addresses within seconds."
       },
       footer = {"", "Example:", "  weft lab renumber 3"})
   static final class Renumber extends LabCommand.HostsChange {
@@ -101,8 +104,8 @@ final class LabWireCommands {
   @Command(
       name = "wire",
       description = {
-        "Count what passes between the hosts, by kind.",
-        "With --find: exit code 1 when the text was in any packet in clear."
+        "Count underlay packets by type.",
+        "With --find, exits 1 if any packet contains the text in plaintext."
       },
       footer = {"", "Example:", "  weft lab wire --seconds 5 --find secret"})
   static final class Wire implements Callable<Integer> {
@@ -113,16 +116,16 @@ final class LabWireCommands {
         names = "--seconds",
         paramLabel = "N",
         defaultValue = "5",
-        description = "For how long; default: ${DEFAULT-VALUE}.")
+        description = "Capture duration (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--find", paramLabel = "TEXT", description = "What to look for in clear.")
+    @Option(names = "--find", paramLabel = "TEXT", description = "Plaintext to search for.")
     private String text = "";
 
     @Override
     public Integer call() {
       if (seconds < 1) {
-        throw new ApiException(ErrorKind.USAGE, "--seconds is at least 1");
+        throw new ApiException(ErrorKind.USAGE, "--seconds must be at least 1");
       }
       WireView view =
           name.lab()
@@ -137,9 +140,11 @@ final class LabWireCommands {
       Table table = new Table("KIND", "PACKETS");
       view.packets().forEach((kind, count) -> table.row(kind, count));
       return table.format()
-          + (view.found() == null ? "" : "'" + text + "' in clear: " + view.found() + " packets\n")
+          + (view.found() == null
+              ? ""
+              : "'" + text + "' in plaintext: " + view.found() + " packets\n")
           + (view.foundIn().isEmpty() ? "" : "by kind: " + view.foundIn() + "\n")
-          + (view.missed() == 0 ? "" : view.missed() + " frames came too fast to be heard\n");
+          + (view.missed() == 0 ? "" : view.missed() + " frames were dropped by the capture\n");
     }
   }
 }

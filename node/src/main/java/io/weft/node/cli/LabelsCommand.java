@@ -14,19 +14,19 @@ import picocli.CommandLine.Option;
 @Command(
     name = "labels",
     description = {
-      "Show or change this host's labels (serf's tags).",
-      "All members are told by gossip. A change holds until the agent starts again;",
-      "what is to stay belongs under 'labels' in the configuration."
+      "Show or change this host's labels (tags in Serf).",
+      "Changes are gossiped to all members and last until the agent restarts.",
+      "Set permanent labels under 'labels' in the configuration."
     },
     footer = {"", "Example:", "  weft labels --set role=web --delete canary"})
 final class LabelsCommand extends AgentCall<LabelsView> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Add or replace one; may be repeated.")
+      description = "Add or replace a label; may be repeated.")
   private Map<String, String> set = new TreeMap<>();
 
-  @Option(names = "--delete", paramLabel = "KEY", description = "Delete one; may be repeated.")
+  @Option(names = "--delete", paramLabel = "KEY", description = "Delete a label; may be repeated.")
   private List<String> delete = new ArrayList<>();
 
   @Override

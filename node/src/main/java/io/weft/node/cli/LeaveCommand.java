@@ -10,12 +10,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "leave",
     description = {
-      "Leave the cluster for good: endpoints are detached, address blocks released, the peers told; the agent ends.",
+      "Permanently leave the cluster: detach endpoints, release address blocks, notify peers"
+          + " and stop the agent.",
       "To restart an agent, stop it with SIGTERM instead."
     },
     footer = {"", "Example:", "  weft leave --purge"})
 final class LeaveCommand extends AgentCall<LeftView> {
-  @Option(names = "--purge", description = "Empty the data directory as well.")
+  @Option(names = "--purge", description = "Also empty the data directory.")
   private boolean purge;
 
   @Override

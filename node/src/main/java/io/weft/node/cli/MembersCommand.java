@@ -22,9 +22,11 @@ import picocli.CommandLine.Option;
     name = "members",
     description = {
       "Show the cluster's members and their state.",
-      "With --watch, show them again, with why, when one joins, is suspected, refutes that, fails,",
-      "comes back, leaves, or has another address or labels; much at once is shown at once.",
-      "Then -o json is one object a line, and -o yaml one document each."
+      "With --watch, reprints the list with the cause when a member joins, is suspected,"
+          + " refutes,",
+      "fails, recovers, leaves, or changes its address or labels. Simultaneous changes are"
+          + " batched.",
+      "Each update is one line with -o json and one document with -o yaml."
     },
     footer = {"", "Example:", "  weft members --watch"})
 final class MembersCommand implements Callable<Integer> {
@@ -41,7 +43,7 @@ final class MembersCommand implements Callable<Integer> {
 
   @Option(
       names = {"-w", "--watch"},
-      description = "Go on, and show them again when a member's state changes.")
+      description = "Reprint the list whenever a member changes.")
   private boolean watch;
 
   @Override

@@ -9,23 +9,25 @@ import picocli.CommandLine.Parameters;
 /** {@code weft node remove|revoke}. */
 @Command(
     name = "node",
-    description = "Decide on the hosts of the cluster.",
+    description = "Remove or revoke hosts.",
     subcommands = {NodeCommand.Remove.class, NodeCommand.Revoke.class},
     footer = {"", "Examples:", "  weft node remove h3", "  weft node revoke 3f2a91c07be4"})
 final class NodeCommand extends CommandGroup {
   @Command(
       name = "remove",
       description = {
-        "Say that a host that has failed will not come back; asked of a voter.",
-        "Its address blocks are fenced and free for others after the quarantine, its endpoints are",
-        "forgotten, it votes no more. Should it come back after all, it keeps the blocks that",
-        "nobody had since, and gives its other endpoints up."
+        "Remove a failed host that will not return. Run this on a voter.",
+        "Its address blocks are fenced and become free after the quarantine, its endpoints are"
+            + " removed,",
+        "and it is no longer a voter. If it does return, it keeps the blocks that were not"
+            + " reassigned",
+        "and detaches its other endpoints."
       },
       footer = {"", "Example:", "  weft node remove h3"})
   static final class Remove extends AgentCall<RemovedView> {
     @Parameters(
         paramLabel = "HOST",
-        description = "Its name, or its id as 'weft members' shows it, at least 8 characters.")
+        description = "Host name, or at least 8 characters of its ID from 'weft members'.")
     private String node = "";
 
     @Override
@@ -47,15 +49,16 @@ final class NodeCommand extends CommandGroup {
   @Command(
       name = "revoke",
       description = {
-        "Shut a host out for good; asked of a voter.",
-        "Its identity is refused everywhere, its links and tunnels are cut, its address blocks are",
-        "fenced, it votes no more. It can come back only as a new host, with a new token."
+        "Permanently revoke a host. Run this on a voter.",
+        "All hosts reject its identity and close its links and tunnels. Its address blocks are"
+            + " fenced",
+        "and it is no longer a voter. It can rejoin only as a new host, with a new token."
       },
       footer = {"", "Example:", "  weft node revoke 3f2a91c07be4"})
   static final class Revoke extends AgentCall<RevokedView> {
     @Parameters(
         paramLabel = "ID",
-        description = "Its id as 'weft members' shows it, at least 8 characters, or its name.")
+        description = "Host name, or at least 8 characters of its ID from 'weft members'.")
     private String node = "";
 
     @Override

@@ -17,7 +17,7 @@ public final class OutputOption {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      description = "How to print: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+      description = "Output format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private OutputFormat format = OutputFormat.table;
 
   @Spec(Spec.Target.MIXEE)
@@ -74,7 +74,7 @@ public final class OutputOption {
     try {
       return new ObjectMapper(factory).writeValueAsString(answer);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("not writable as YAML", e);
+      throw new IllegalStateException("cannot serialize as YAML", e);
     }
   }
 }

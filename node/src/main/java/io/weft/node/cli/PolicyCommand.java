@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code weft policy apply|ls|rm}. */
 @Command(
     name = "policy",
-    description = "Say who may reach which endpoints.",
+    description = "Manage network policies.",
     subcommands = {PolicyCommand.Apply.class, PolicyCommand.Ls.class, PolicyCommand.Remove.class},
     footer = {"", "Example:", "  weft policy apply db.yaml"})
 final class PolicyCommand extends CommandGroup {
@@ -51,8 +51,8 @@ final class PolicyCommand extends CommandGroup {
   @Command(
       name = "apply",
       description = {
-        "Make a policy, or replace the one of its name.",
-        "Endpoints that it selects take only what some policy allows, and replies."
+        "Create or replace a policy.",
+        "Selected endpoints accept only replies and traffic that a policy allows."
       },
       footer = {
         "",
@@ -68,7 +68,7 @@ final class PolicyCommand extends CommandGroup {
         "    - {cidr: 10.32.9.0/24, ports: [tcp/8000-8100]}"
       })
   static final class Apply extends AgentCall<PolicyView> {
-    @Parameters(paramLabel = "FILE", description = "The policy, in YAML.")
+    @Parameters(paramLabel = "FILE", description = "Policy file in YAML.")
     private Path file = Path.of("");
 
     @Override
@@ -100,10 +100,11 @@ final class PolicyCommand extends CommandGroup {
 
   @Command(
       name = "rm",
-      description = "Remove a policy; endpoints that no other selects are open again.",
+      description =
+          "Remove a policy. Endpoints that no other policy selects accept all traffic again.",
       footer = {"", "Example:", "  weft policy rm db"})
   static final class Remove extends AgentCall<RemovedPolicyView> {
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Policy name.")
     private String name = "";
 
     @Override

@@ -47,12 +47,12 @@ final class PolicyFile {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
         throw new ApiException(
-            ErrorKind.USAGE, file + " is too long: a policy's file has at most 64 KiB");
+            ErrorKind.USAGE, file + " is too long: policy files are limited to 64 KiB");
       }
       return parse(file.toString(), new String(bytes, StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new ApiException(
-          ErrorKind.USAGE, file + " cannot be read: name a YAML file that you may read", e);
+          ErrorKind.USAGE, file + " cannot be read: check the path and its permissions", e);
     }
   }
 
@@ -92,12 +92,12 @@ final class PolicyFile {
             given(network, "network: blue"),
             given(select, "select: {app: db}"),
             allow);
-    require(parser.nextToken() == null, "a second document: give each policy a file of its own");
+    require(parser.nextToken() == null, "found a second document: put each policy in its own file");
     return policy;
   }
 
   private List<PolicyRuleView> rules() throws IOException {
-    String shape = "'allow' is a list of rules, like [{from: {app: web}, ports: [tcp/80]}]";
+    String shape = "'allow' must be a list of rules, like [{from: {app: web}, ports: [tcp/80]}]";
     require(parser.nextToken() == JsonToken.START_ARRAY, shape);
     List<PolicyRuleView> rules = new ArrayList<>();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -118,13 +118,15 @@ final class PolicyFile {
         case "ports" -> ports = ports();
         default -> throw unknownKey("a rule has from or cidr, and ports");
       }
-      require(from == null || cidr == null, "a rule has 'from' or 'cidr', not both: make it two");
+      require(
+          from == null || cidr == null,
+          "a rule has 'from' or 'cidr', not both: split it into two rules");
     }
     return new PolicyRuleView(from, cidr, ports);
   }
 
   private List<String> ports() throws IOException {
-    String shape = "'ports' is a list like [tcp/80, icmp]; leave it out to allow all";
+    String shape = "'ports' must be a list like [tcp/80, icmp]; omit it to allow all ports";
     require(parser.nextToken() == JsonToken.START_ARRAY, shape);
     List<String> ports = new ArrayList<>();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -141,12 +143,13 @@ final class PolicyFile {
         parser.nextToken() == JsonToken.START_OBJECT,
         "'"
             + key
-            + "' is labels like {app: web}, or {} for all endpoints; addresses go under a rule's 'cidr'");
+            + "' must be labels like {app: web}, or {} for all endpoints; put addresses under a rule's"
+            + " 'cidr'");
     SortedMap<String, String> labels = new TreeMap<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       require(
           !parser.currentName().equals("cidr"),
-          "'cidr' is no label: write it in the place of a rule's 'from'");
+          "'cidr' is not a label: use it instead of the rule's 'from'");
       labels.put(parser.currentName(), value(key + ": {app: web}"));
     }
     return labels;
@@ -155,7 +158,7 @@ final class PolicyFile {
   private String value(String example) throws IOException {
     String key = parser.currentName();
     parser.nextToken();
-    require(isText(), "'" + key + "' needs one value, written out, as in '" + example + "'");
+    require(isText(), "'" + key + "' needs one literal value, as in '" + example + "'");
     return parser.getText();
   }
 

@@ -20,10 +20,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "query",
     description = {
-      "Ask all members, or some, and gather what they say.",
-      "Each says that the query has come (an ack); to 'ping' each agent answers with its name and",
-      "version. It ends with 0 when all that were asked said so, and with 1 when some are missing",
-      "or nobody is meant."
+      "Send a query to members and collect their responses.",
+      "Each member acknowledges the query. Agents respond to 'ping' with their name and"
+          + " version.",
+      "Exits 0 if all targeted members acknowledged, and 1 if any are missing or no member",
+      "matches."
     },
     footer = {
       "",
@@ -39,13 +40,13 @@ final class QueryCommand implements Callable<Integer> {
   @Option(
       names = "--node",
       paramLabel = "NODE",
-      description = "Only this one, by name or id; may be repeated.")
+      description = "Query only this member, by name or ID; may be repeated.")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "Only members with this label; may be repeated.")
+      description = "Query only members with this label; may be repeated.")
   private Map<String, String> labels = new TreeMap<>();
 
   @Option(
@@ -53,8 +54,8 @@ final class QueryCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "How long to wait, up to 60s (default: 3.2s up to 9 members, as much again for each"
-              + " further digit). It ends sooner when all have said what they will.")
+          "Timeout, up to 60s (default: 3.2s per digit of the member count). Returns early once"
+              + " all members have responded.")
   private @Nullable Duration timeout;
 
   @Override
@@ -91,7 +92,7 @@ final class QueryCommand implements Callable<Integer> {
                 view.answers().size(),
                 view.missing().size(),
                 view.missing().isEmpty() ? "" : ": " + Table.printable(names(view)),
-                view.leftOut() == 0 ? "" : ", %d answers left out".formatted(view.leftOut())));
+                view.leftOut() == 0 ? "" : ", %d answers omitted".formatted(view.leftOut())));
     return text.toString();
   }
 

@@ -88,7 +88,7 @@ final class QueryCommands {
 
   @Command(
       name = "status",
-      description = "Show this node in one object.",
+      description = "Show the status of this node.",
       footer = {"", "Example:", "  weft status -o json"})
   static final class Status extends AgentCall<StatusView> {
     @Override
@@ -121,7 +121,7 @@ final class QueryCommands {
 
   @Command(
       name = "peers",
-      description = "Show the paths to each peer: datagrams, link, back-off.",
+      description = "Show connectivity to each peer: datagrams, link and reconnect backoff.",
       footer = {"", "Example:", "  weft peers"})
   static final class Peers extends AgentCall<PeersView> {
     @Override
@@ -238,7 +238,7 @@ final class QueryCommands {
 
   @Command(
       name = "leases",
-      description = "Show which host holds which block of addresses.",
+      description = "Show the address blocks leased to each host.",
       footer = {"", "Example:", "  weft leases"})
   static final class Leases extends RegistryCall<LeasesView> {
     @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 abstract class RegistryCall<T extends RegistryRead> extends AgentCall<T> {
   @Option(
       names = "--local",
-      description = "Ask no voter: show this host's copy at once, which may lag behind.")
+      description = "Read this host's replica without contacting a voter; results may be stale.")
   private boolean local;
 
   abstract T read(ApiClient client);

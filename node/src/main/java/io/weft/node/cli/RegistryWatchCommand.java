@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-      "Show networks, leases, policies and hosts, and then each change as it comes, once.",
-      "Where changes are not kept any more, all that there is comes anew (reset).",
-      "With -o json one entry of the registry's log a line, with -o yaml one document each."
+      "Show networks, leases, policies and hosts, then stream each change exactly once.",
+      "If the history has expired, the watch restarts from a snapshot (reset).",
+      "Each registry log entry is one line with -o json and one document with -o yaml."
     },
     footer = {"", "Example:", "  weft registry watch --after 4711 -o json"})
 final class RegistryWatchCommand implements Callable<Integer> {
@@ -36,7 +36,7 @@ final class RegistryWatchCommand implements Callable<Integer> {
       names = "--after",
       paramLabel = "INDEX",
       defaultValue = "0",
-      description = "Go on after this index, the last one seen (default: begin with all there is).")
+      description = "Resume after this index (default: start from a snapshot).")
   private long after;
 
   @Override
@@ -59,7 +59,7 @@ final class RegistryWatchCommand implements Callable<Integer> {
       case table -> {
         String head = entry.index() + "  " + entry.time() + "  ";
         if (entry.reset()) {
-          out.println(head + "all that there is:");
+          out.println(head + "snapshot:");
         }
         entry.changes().forEach(change -> out.println(Table.printable(head + line(change))));
       }

@@ -11,7 +11,7 @@ final class RotationWait {
 
   private final long begunNanos = System.nanoTime();
 
-  @Option(names = "--no-wait", description = "Begin it and end; it goes on by itself.")
+  @Option(names = "--no-wait", description = "Start the rotation and exit without waiting.")
   private boolean noWait;
 
   @Option(
@@ -31,7 +31,7 @@ final class RotationWait {
     if (System.nanoTime() - begunNanos >= timeout.toNanos()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%s after %d s; it goes on by itself, and 'weft keys' shows when it is done"
+          "%s after %d s; the rotation continues in the background, check progress with 'weft keys'"
               .formatted(standing, timeout.toSeconds()));
     }
     Thread.sleep(LOOK_MILLIS);

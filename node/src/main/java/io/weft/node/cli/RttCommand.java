@@ -10,23 +10,23 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rtt",
     description = {
-      "Show the round trip between two members.",
-      "Where this host is one of them, it is what its probes measured; between others it is",
-      "estimated, by network coordinates."
+      "Show the round-trip time between two members.",
+      "The time is measured by probes if this host is one of the two, and otherwise estimated",
+      "from network coordinates."
     },
     footer = {"", "Example:", "  weft rtt host2 host3"})
 final class RttCommand extends AgentCall<RttView> {
   @Parameters(
       index = "0",
       paramLabel = "A",
-      description = "A member's name, or its id as 'weft members' shows it.")
+      description = "Member name, or ID from 'weft members'.")
   private String from = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "B",
-      description = "Another one. Default: the host that is asked.")
+      description = "Second member (default: this host).")
   private @Nullable String to;
 
   @Override

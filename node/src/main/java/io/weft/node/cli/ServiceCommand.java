@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code weft service create|rm|ls}. */
 @Command(
     name = "service",
-    description = "Keep an address for a service, whichever host runs it.",
+    description = "Manage service addresses, which can move between hosts.",
     subcommands = {
       ServiceCommand.Create.class,
       ServiceCommand.Remove.class,
@@ -37,23 +37,23 @@ final class ServiceCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Give a service one of a network's reserved addresses.",
+      description = "Assign a reserved address to a service.",
       footer = {"", "Example:", "  weft service create web --network blue"})
   static final class Create extends AgentCall<ServiceView> {
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Service name.")
     private String name = "";
 
     @Option(
         names = "--network",
         paramLabel = "NAME",
         required = true,
-        description = "A network that was made with --reserve.")
+        description = "A network created with --reserve.")
     private String network = "";
 
     @Option(
         names = "--ip",
         paramLabel = "ADDRESS",
-        description = "Which (default: the lowest that is free).")
+        description = "Address to assign (default: the lowest free address).")
     private @Nullable String ip;
 
     @Override
@@ -69,10 +69,10 @@ final class ServiceCommand extends CommandGroup {
 
   @Command(
       name = "rm",
-      description = "Remove a service whose address no endpoint has.",
+      description = "Remove a service whose address is not in use.",
       footer = {"", "Example:", "  weft service rm web"})
   static final class Remove extends AgentCall<ServiceView> {
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Service name.")
     private String name = "";
 
     @Override
@@ -88,7 +88,7 @@ final class ServiceCommand extends CommandGroup {
 
   @Command(
       name = "ls",
-      description = "List the services, and where each runs.",
+      description = "List services and the hosts they run on.",
       footer = {"", "Example:", "  weft service ls"})
   static final class Ls extends RegistryCall<ServicesView> {
     @Override

@@ -10,7 +10,7 @@ final class SocketOption {
       names = "--socket",
       paramLabel = "PATH",
       defaultValue = "${env:WEFT_SOCKET:-/run/weft/weft.sock}",
-      description = "The agent's socket, also WEFT_SOCKET (default: ${DEFAULT-VALUE}).")
+      description = "Agent socket; can also be set with WEFT_SOCKET (default: ${DEFAULT-VALUE}).")
   private Path socket = Path.of("/run/weft/weft.sock");
 
   ApiClient client() {

@@ -10,13 +10,13 @@ import picocli.CommandLine.Option;
 /** {@code weft token create}. */
 @Command(
     name = "token",
-    description = "Make tokens that let further nodes join.",
+    description = "Manage join tokens.",
     subcommands = {TokenCommand.Create.class},
     footer = {"", "Example:", "  weft token create --ttl 1h --uses 3"})
 final class TokenCommand extends CommandGroup {
   @Command(
       name = "create",
-      description = "Make a join token; it is shown once.",
+      description = "Create a join token. It is shown only once.",
       footer = {"", "Example:", "  weft token create --ttl 1h --uses 3"})
   static final class Create extends AgentCall<TokenView> {
     @Option(
@@ -24,14 +24,14 @@ final class TokenCommand extends CommandGroup {
         paramLabel = "DURATION",
         defaultValue = "1h",
         converter = DurationConverter.class,
-        description = "How long it is valid (default: ${DEFAULT-VALUE}).")
+        description = "Token lifetime (default: ${DEFAULT-VALUE}).")
     private Duration ttl = Duration.ofHours(1);
 
     @Option(
         names = "--uses",
         paramLabel = "N",
         defaultValue = "1",
-        description = "How many nodes may join with it (default: ${DEFAULT-VALUE}).")
+        description = "Number of nodes that can join with the token (default: ${DEFAULT-VALUE}).")
     private int uses = 1;
 
     @Override

@@ -5,14 +5,14 @@ import picocli.CommandLine.Parameters;
 
 /** What a user's event or query says. */
 final class UserMessage {
-  @Parameters(index = "0", paramLabel = "NAME", description = "What it is about.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the event or query.")
   private String name = "";
 
   @Parameters(
       index = "1",
       paramLabel = "PAYLOAD",
       arity = "0..1",
-      description = "What goes with it.")
+      description = "Optional payload.")
   private @Nullable String payload;
 
   String name() {

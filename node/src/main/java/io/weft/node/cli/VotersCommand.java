@@ -19,8 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "voters",
     description = {
       "Show the registry's voters.",
-      "The cluster chooses them: 1 for one or two hosts, 3 for three and more, 5 from seven on,",
-      "spread over the hosts' labels 'region' and 'zone'."
+      "By default the cluster selects 1 voter for 1-2 hosts, 3 for 3-6 hosts and 5 for 7 or"
+          + " more,",
+      "spread across the host labels 'region' and 'zone'."
     },
     subcommands = {VotersCommand.Pin.class, VotersCommand.Automatic.class},
     footer = {"", "Examples:", "  weft voters", "  weft voters set h1 h2 h3"})
@@ -48,20 +49,20 @@ final class VotersCommand extends AgentCall<VotersView> {
   private static String policy(VoterPolicyView policy, UnaryOperator<String> host) {
     Integer count = policy.count();
     return policy.pinned().isEmpty()
-        ? "chosen by the cluster%s; one that fails is replaced after %d s%n"
+        ? "chosen by the cluster%s; a failed voter is replaced after %d s%n"
             .formatted(
-                count == null ? "" : ", " + count + " where there are as many hosts",
+                count == null ? "" : ", " + count + " once there are enough hosts",
                 policy.replaceAfterMillis() / 1000)
-        : "set by hand: %s%n"
+        : "set manually: %s%n"
             .formatted(policy.pinned().stream().map(host).collect(Collectors.joining(", ")));
   }
 
   @Command(
       name = "set",
       description = {
-        "Say who votes; asked of a voter.",
-        "They take over one by one, and no clock replaces them. The place of one that leaves the",
-        "cluster is taken by another. 'weft voters auto' gives the choice back to the cluster."
+        "Select the voters manually. Run this on a voter.",
+        "Voters change one at a time. A voter is replaced if it leaves the cluster, but not if it",
+        "fails. Use 'weft voters auto' to return to automatic selection."
       },
       footer = {"", "Example:", "  weft voters set h1 h2 h3"})
   static final class Pin extends AgentCall<VoterPolicyView> {
@@ -84,22 +85,21 @@ final class VotersCommand extends AgentCall<VotersView> {
 
   @Command(
       name = "auto",
-      description = "Have the cluster choose who votes; asked of a voter.",
+      description = "Let the cluster select the voters. Run this on a voter.",
       footer = {"", "Example:", "  weft voters auto --count 5 --replace-after 30m"})
   static final class Automatic extends AgentCall<VoterPolicyView> {
     @Option(
         names = "--count",
         paramLabel = "N",
         description =
-            "How many, once there are as many hosts: 1, 3, 5 or 7 (default: as the number of hosts"
-                + " asks for).")
+            "Number of voters, given enough hosts: 1, 3, 5 or 7 (default: based on cluster size).")
     private @Nullable Integer count;
 
     @Option(
         names = "--replace-after",
         paramLabel = "DURATION",
         converter = DurationConverter.class,
-        description = "A voter that has failed is replaced after this time (default: 10m).")
+        description = "Replace a failed voter after this time (default: 10m).")
     private @Nullable Duration replaceAfter;
 
     @Override

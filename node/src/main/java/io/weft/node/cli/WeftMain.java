@@ -20,11 +20,11 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
-      "Of the launcher, in a checkout:",
+      "Launcher commands in a source checkout:",
       "  ./weft test        Build and run all tests.",
-      "  ./weft install     Install what was built; ./weft uninstall removes it.",
-      "Also where it is installed:",
-      "  weft prepare       Make quick starts work again after a change of the JDK.",
+      "  ./weft install     Install the build; ./weft uninstall removes it.",
+      "Also available after installation:",
+      "  weft prepare       Rebuild the startup cache after a JDK change.",
       "",
       "Example:",
       "  weft demo"

@@ -51,7 +51,9 @@ final class Devices {
       return look.get();
     } catch (KernelException | LibcException | MissingCapabilityException e) {
       return Check.bad(
-          name, String.valueOf(e.getMessage()), "let this kernel, or container, do so");
+          name,
+          String.valueOf(e.getMessage()),
+          "allow this operation in the kernel or container configuration");
     }
   }
 
@@ -62,10 +64,12 @@ final class Devices {
       kernel.change(
           new KernelChange.CreateVxlan(
               new VxlanSpec("probe", 1, local, config.vxlan().port(), MTU, false)));
-      return Check.good("vxlan", "the kernel makes VXLAN devices");
+      return Check.good("vxlan", "the kernel supports VXLAN devices");
     } catch (KernelException e) {
       return Check.bad(
-          "vxlan", String.valueOf(e.getMessage()), "modprobe vxlan, or take a kernel that has it");
+          "vxlan",
+          String.valueOf(e.getMessage()),
+          "modprobe vxlan, or use a kernel with VXLAN support");
     }
   }
 
@@ -93,11 +97,11 @@ final class Devices {
               .filter(link -> DeviceNames.vniOfVxlan(link.name()).isPresent())
               .count();
       return agentRuns || own == 0
-          ? Check.good("devices", "networks of Weft's: " + own)
+          ? Check.good("devices", "Weft networks: " + own)
           : Check.remark(
               "devices",
-              "networks of an agent that does not run: " + own,
-              "start the agent: it takes them over");
+              "networks left by a stopped agent: " + own,
+              "start the agent to adopt them");
     }
   }
 }

@@ -32,9 +32,12 @@ public final class Doctor {
         kind = devices.kind();
       }
       checks.add(
-          agentRuns ? Check.good("ports", "the agent's") : new Ports(config, local).examine(kind));
+          agentRuns
+              ? Check.good("ports", "in use by the agent")
+              : new Ports(config, local).examine(kind));
     } catch (ApiException e) {
-      checks.add(Check.bad("underlay", e.line(), "connect this host, or set advertise:"));
+      checks.add(
+          Check.bad("underlay", e.line(), "connect this host to a network, or set advertise:"));
     }
     if (kind.isEmpty() || kind.get() == DriverKind.USER) { // nobody else opens it
       checks.add(Permissions.tunnelDevice());

@@ -32,25 +32,26 @@ final class Kernel {
         ? Check.good("ip_forward", "on")
         : Check.remark(
             "ip_forward",
-            "off: endpoints reach each other, and nothing beyond their network",
-            "sysctl -w net.ipv4.ip_forward=1, if endpoints are to reach the world through this host");
+            "off: endpoints cannot reach anything outside their network",
+            "sysctl -w net.ipv4.ip_forward=1, if endpoints need external access through this host");
   }
 
   private static Check bridgedFrames() {
     return BridgeFirewall.isOutOfReach()
         ? Check.bad(
             "br_netfilter",
-            "the firewall is asked about bridged frames, and nothing can have it let Weft's pass",
+            "bridged frames pass through the firewall, and Weft cannot add a rule to accept its"
+                + " traffic",
             "install iptables, or sysctl -w net.bridge.bridge-nf-call-iptables=0")
-        : Check.good("br_netfilter", "frames pass inside of Weft's networks");
+        : Check.good("br_netfilter", "bridged traffic is allowed within Weft networks");
   }
 
   private static Check clock() {
     return Clocks.isSynchronised()
-        ? Check.good("clock", "kept right")
+        ? Check.good("clock", "synchronized")
         : Check.remark(
             "clock",
-            "nobody keeps it right",
-            "run chrony or systemd-timesyncd: certificates and tokens expire by it");
+            "not synchronized (no NTP service)",
+            "run chrony or systemd-timesyncd: certificate and token expiry depend on the clock");
   }
 }

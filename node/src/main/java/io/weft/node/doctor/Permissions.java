@@ -46,11 +46,11 @@ final class Permissions {
       missing.add("CAP_SYS_ADMIN");
     }
     return missing.isEmpty()
-        ? Check.good("capabilities", "CAP_NET_ADMIN and CAP_SYS_ADMIN are there")
+        ? Check.good("capabilities", "CAP_NET_ADMIN and CAP_SYS_ADMIN are available")
         : Check.bad(
             "capabilities",
-            String.join(" and ", missing) + " missing; what needs them was not looked at",
-            "run this, and the agent, as root or with these capabilities");
+            String.join(" and ", missing) + " missing; skipped the checks that need them",
+            "run this command and the agent as root or with these capabilities");
   }
 
   static Check tunnelDevice() {

@@ -54,14 +54,14 @@ final class Ports {
         : Check.bad(
             "ports",
             String.join("; ", taken),
-            "'ss -lntup' says who has them: end that, or choose others in the configuration");
+            "find the process with 'ss -lntup' and stop it, or configure different ports");
   }
 
   private void bind(String port, Socket socket) {
     try (AutoCloseable _ = socket.open()) {
       return;
     } catch (Exception e) {
-      taken.add(port + " is taken");
+      taken.add(port + " is in use");
     }
   }
 }

@@ -35,7 +35,8 @@ final class Wire {
   }
 
   List<Check> examine() {
-    String nat = config.bind().isEmpty() ? "" : config.advertise() + ", which must lead to ";
+    String nat =
+        config.bind().isEmpty() ? "" : config.advertise() + ", which must be forwarded to ";
     int outer;
     try {
       outer = DataPlane.underlayMtu(local);
@@ -44,7 +45,8 @@ final class Wire {
           Check.bad(
               "underlay",
               String.valueOf(e.getMessage()),
-              "set advertise: to the address at which peers reach this host, and behind a NAT bind: to its own"));
+              "set advertise: to the address that peers use to reach this host; behind NAT, also set"
+                  + " bind: to the local address"));
     }
     return List.of(
         Check.good("underlay", "peers reach this host at " + nat + IpText.of(local)),
@@ -76,8 +78,7 @@ final class Wire {
         ? Check.remark(
             "rp_filter",
             "strict on " + link,
-            "packets are dropped that come in by another link than answers go out: with several"
-                + " uplinks set it to 2")
+            "asymmetrically routed packets are dropped: set it to 2 if this host has several uplinks")
         : Check.good("rp_filter", "not strict on " + link);
   }
 
@@ -86,7 +87,7 @@ final class Wire {
       NetworkInterface link = NetworkInterface.getByInetAddress(local);
       return link == null ? "all" : link.getName();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read this host's links", e);
+      throw new UncheckedIOException("cannot list this host's network interfaces", e);
     }
   }
 }

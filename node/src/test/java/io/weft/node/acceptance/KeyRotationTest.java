@@ -82,7 +82,7 @@ final class KeyRotationTest {
     assertThat(done.code()).as(done.err()).isZero();
     assertThat(done.out())
         .startsWith("gossip key 2 is installed\n")
-        .endsWith("gossip key 2 is the only one\n");
+        .endsWith("gossip key 2 is now the only key\n");
     untilAllHoldOnly(2);
     lab.untilAllPing(ENDPOINTS);
     for (int host = 1; host <= HOSTS; host++) {

@@ -93,7 +93,10 @@ final class RegistryRecoveryTest {
     assertThat(lab.client(3).status().stale()).isTrue();
     Outcome shown = lab.weft(3, "leases");
     assertThat(shown.out()).contains("10.32.");
-    assertThat(shown.errorLines()).singleElement().asString().contains("this host knew last");
+    assertThat(shown.errorLines())
+        .singleElement()
+        .asString()
+        .contains("this host's last known state");
 
     long before = System.nanoTime();
     Outcome refused = lab.weft(3, "network", "create", "red");

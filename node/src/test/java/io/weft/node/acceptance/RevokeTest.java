@@ -162,7 +162,7 @@ final class RevokeTest {
   void theCaWhoseKeyItKnewIsReplaced() throws Exception {
     String former = lab.client(voter).keys().ca().fingerprint();
     Outcome done = lab.weft(voter, "ca", "rotate");
-    assertThat(done.out()).as(done.err()).contains("is the only one");
+    assertThat(done.out()).as(done.err()).contains("is now the only trusted CA");
     for (int host : others()) {
       Path identity = lab.data(host).resolve("identity");
       AcceptanceLab.until(

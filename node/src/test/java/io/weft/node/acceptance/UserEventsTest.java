@@ -50,7 +50,7 @@ final class UserEventsTest {
   void anEventThatIsFiredOnOneHostIsShownOnAll() throws Exception {
     Outcome fired = lab.weft(2, "event", "deploy", "v1.2.3");
     assertThat(fired.code()).as(fired.err()).isZero();
-    assertThat(fired.out()).isEqualTo("event deploy is on its way (ltime 1)\n");
+    assertThat(fired.out()).isEqualTo("event deploy sent (ltime 1)\n");
     for (int host = 1; host <= HOSTS; host++) {
       int each = host;
       AcceptanceLab.until("host " + host + " is told", () -> !fired(each).isEmpty());

@@ -94,17 +94,18 @@ final class OpenApiTest {
         .put("title", "Weft agent")
         .put("version", "1")
         .put("description", "The agent's API on its Unix socket.");
-    get("/v1/status", "What this node believes about itself", StatusView.class);
-    get("/v1/members", "The cluster's members", MembersView.class);
+    get("/v1/status", "Get the status of this node", StatusView.class);
+    get("/v1/members", "List cluster members", MembersView.class);
     var rtt =
-        get("/v1/rtt", "The round trip between two members", RttView.class).putArray("parameters");
+        get("/v1/rtt", "Get the round-trip time between two members", RttView.class)
+            .putArray("parameters");
     rtt.add(parameter("from", "query", "string", true));
     rtt.add(parameter("to", "query", "string", false));
-    get("/v1/peers", "The paths to each peer", PeersView.class);
-    get("/v1/voters", "The registry's voters", VotersView.class);
-    post("/v1/voters", "Say who votes", VotersRequest.class, VoterPolicyView.class);
-    get("/v1/tunnels", "The tunnel to each peer", TunnelsView.class);
-    get("/v1/keys", "The keys at work, and where a rotation stands", KeysView.class);
+    get("/v1/peers", "List connectivity to each peer", PeersView.class);
+    get("/v1/voters", "List the registry's voters", VotersView.class);
+    post("/v1/voters", "Set the voters", VotersRequest.class, VoterPolicyView.class);
+    get("/v1/tunnels", "List tunnels", TunnelsView.class);
+    get("/v1/keys", "Get key status and rotation progress", KeysView.class);
     operation("/v1/keys/gossip/rotate", "post", "Rotate the gossip key", null, RotationView.class);
     operation(
         "/v1/keys/tunnels/rotate",
@@ -118,38 +119,39 @@ final class OpenApiTest {
         "Rotate the tunnel keys of all hosts",
         null,
         TunnelRotationView.class);
-    read("/v1/leases", "Who holds which addresses", LeasesView.class);
-    read("/v1/ipam/check", "How full networks are, and what does not fit", IpamCheckView.class);
-    get("/v1/registry", "The registry, whole, for a backup", RegistryCopyView.class);
+    read("/v1/leases", "List address block leases", LeasesView.class);
+    read("/v1/ipam/check", "Check address usage and consistency", IpamCheckView.class);
+    get("/v1/registry", "Back up the registry", RegistryCopyView.class);
     var changes =
         get(
                 "/v1/registry/changes",
-                "What has changed in the registry after an index",
+                "List registry changes after an index",
                 RegistryChangesView.class)
             .putArray("parameters");
     changes.add(parameter("after", "query", "integer", false));
     changes.add(parameter("wait", "query", "integer", false));
     post("/v1/labels", "Change this host's labels", LabelsRequest.class, LabelsView.class);
-    post("/v1/event", "Fire a user's event", FireRequest.class, FiredView.class);
-    post("/v1/query", "Ask the members", QueryRequest.class, QueryView.class);
-    read("/v1/networks", "The overlay networks", NetworksView.class);
+    post("/v1/event", "Broadcast a user event", FireRequest.class, FiredView.class);
+    post("/v1/query", "Send a query to members", QueryRequest.class, QueryView.class);
+    read("/v1/networks", "List networks", NetworksView.class);
     post("/v1/networks", "Create a network", CreateNetworkRequest.class, NetworkView.class);
     delete("/v1/networks/{network}", "Remove a network", NetworkView.class);
-    get("/v1/endpoints", "The endpoints of all hosts", EndpointsView.class);
+    get("/v1/endpoints", "List the endpoints of all hosts", EndpointsView.class);
     post("/v1/endpoints", "Attach an endpoint", AttachRequest.class, EndpointView.class);
     delete("/v1/endpoints/{endpoint}", "Detach an endpoint", EndpointView.class);
-    operation("/v1/ca/rotate", "post", "Replace the CA", null, CaRotationView.class);
-    read("/v1/services", "The services' addresses", ServicesView.class);
-    post("/v1/services", "Give a service an address", ServiceRequest.class, ServiceView.class);
+    operation("/v1/ca/rotate", "post", "Rotate the CA", null, CaRotationView.class);
+    read("/v1/services", "List services", ServicesView.class);
+    post("/v1/services", "Assign an address to a service", ServiceRequest.class, ServiceView.class);
     delete("/v1/services/{service}", "Remove a service", ServiceView.class);
-    read("/v1/policies", "The network policies", PoliciesView.class);
-    post("/v1/policies", "Make or replace a policy", PolicyView.class, PolicyView.class);
+    read("/v1/policies", "List network policies", PoliciesView.class);
+    post("/v1/policies", "Create or replace a policy", PolicyView.class, PolicyView.class);
     delete("/v1/policies/{policy}", "Remove a policy", RemovedPolicyView.class);
-    post("/v1/tokens", "Make a join token", TokenRequest.class, TokenView.class);
-    node("/v1/nodes/{node}/remove", "Take out a host that will not come back", RemovedView.class);
-    node("/v1/nodes/{node}/revoke", "Shut a host out for good", RevokedView.class);
+    post("/v1/tokens", "Create a join token", TokenRequest.class, TokenView.class);
+    node("/v1/nodes/{node}/remove", "Remove a failed host", RemovedView.class);
+    node("/v1/nodes/{node}/revoke", "Permanently revoke a host", RevokedView.class);
     post("/v1/leave", "Leave the cluster", LeaveRequest.class, LeftView.class);
-    ObjectNode events = get("/v1/events", "Events; a stream with follow", EventsView.class);
+    ObjectNode events =
+        get("/v1/events", "List events, or stream them with follow", EventsView.class);
     var parameters = events.putArray("parameters");
     parameters.add(parameter("from", "query", "integer", false));
     parameters.add(parameter("follow", "query", "boolean", false));
@@ -207,7 +209,8 @@ final class OpenApiTest {
     }
     ObjectNode responses = operation.putObject("responses");
     content(responses.putObject("200").put("description", "Done"), answer);
-    content(responses.putObject("default").put("description", "Not done"), ErrorView.class);
+    content(
+        responses.putObject("default").put("description", "The request failed"), ErrorView.class);
     return operation;
   }
 

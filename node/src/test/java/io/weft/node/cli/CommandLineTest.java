@@ -146,7 +146,7 @@ final class CommandLineTest {
             """
             NETWORK  SUBNET        BLOCKS  LEASED  QUARANTINED  FENCED  FREE  ENDPOINTS  ADDRESSES
             blue     10.32.0.0/16  256     1       0            0       255   2          2
-            nothing found
+            no problems found
             """);
     json("network", "create", "crowded");
     assertThat(weft("ipam", "check")).isEqualTo(1);
@@ -157,8 +157,8 @@ final class CommandLineTest {
               mend: do it
             full: crowded: all?[2J
               mend: wait
-            2 findings; the registry is out of reach: this is how it stood at index 41, \
-            and hosts may only be cut off from this one
+            2 findings; the registry is unreachable: results are as of index 41, \
+            and missing hosts may only be partitioned from this one
             """);
     assertThat(weft("ipam", "check", "-o", "json")).isEqualTo(1);
     assertThat(keys(new ObjectMapper().readTree(out).at("/findings/0")))
@@ -184,7 +184,7 @@ final class CommandLineTest {
   @Test
   void aRotationTellsEachStepOnceAndEndsWhenTheNewKeyIsTheOnlyOne() throws Exception {
     assertThat(weft("keys", "rotate", "--gossip", "--no-wait")).isZero();
-    assertThat(out).isEqualTo("gossip key 2 is being installed; 'weft keys' shows how it goes\n");
+    assertThat(out).isEqualTo("gossip key 2 is being installed; check progress with 'weft keys'\n");
     assertThat(weft("keys", "rotate", "--gossip")).isEqualTo(5);
     assertThat(err).isEqualTo("weft: a rotation to gossip key 2 is under way\n");
     while (!json("keys").at("/gossip/phase").asText().equals("steady")) {
@@ -194,11 +194,10 @@ final class CommandLineTest {
     assertThat(out)
         .startsWith("gossip key 3 is installed\ngossip key 3 is installed; waiting for n2\n")
         .endsWith(
-            "gossip key 3 is used, the former one still accepted\ngossip key 3 is the only one\n");
+            "gossip key 3 is active, the previous key is still accepted\ngossip key 3 is now the only key\n");
     assertThat(json("keys", "rotate", "--gossip").at("/gossip/epoch").asInt()).isEqualTo(4);
     assertThat(weft("keys", "rotate")).isEqualTo(2);
-    assertThat(err)
-        .isEqualTo("weft: say which keys are to be rotated: --gossip, --tunnels, or both\n");
+    assertThat(err).isEqualTo("weft: specify which keys to rotate: --gossip, --tunnels, or both\n");
   }
 
   @Test
@@ -209,8 +208,8 @@ final class CommandLineTest {
     assertThat(out).containsPattern("tunnel .* rotating");
     assertThat(weft("keys", "rotate", "--tunnels")).isZero();
     assertThat(out)
-        .startsWith("tunnel keys that are new: 1\nnot waited for, as there is no link")
-        .endsWith(": n3; new keys follow\n");
+        .startsWith("tunnel keys that are new: 1\nskipped peers with no link")
+        .endsWith(": n3; they get new keys once connected\n");
     assertThat(json("keys").at("/tunnels/0/rotation").asLong()).isEqualTo(2);
     assertThat(weft("keys")).isZero();
     assertThat(out).doesNotContain("rotating");
@@ -268,7 +267,7 @@ final class CommandLineTest {
     assertThat(out.lines().map(line -> line.replaceAll("^\\d  [^ ]*  ", "")))
         .hasSize(3)
         .first()
-        .isEqualTo("all that there is:");
+        .isEqualTo("snapshot:");
     assertThat(out).contains("network blue  10.", "network green  10.");
     assertThat(weft("registry", "watch", "--after", "1", "-o", "json")).isEqualTo(5);
     JsonNode entry = new ObjectMapper().readTree(out);
@@ -281,7 +280,7 @@ final class CommandLineTest {
   @Test
   void anEventOfAUserIsFiredAndShownWithWhatItCarries() throws Exception {
     assertThat(weft("event", "deploy", "v1.2")).isZero();
-    assertThat(out).isEqualTo("event deploy is on its way (ltime 1)\n");
+    assertThat(out).isEqualTo("event deploy sent (ltime 1)\n");
     assertThat(weft("events")).isZero();
     assertThat(out)
         .isEqualTo(

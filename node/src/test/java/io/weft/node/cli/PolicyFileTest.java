@@ -36,14 +36,14 @@ class PolicyFileTest {
   void aSlipThatWouldAllowMoreIsRefusedWithItsLine() {
     String rule = HEAD + "allow:\n- ";
     assertRefused(rule + "form: {app: web}", "f:5: unknown key 'form'");
-    assertRefused(rule + "from:\n  ports: [icmp]", "f:5: 'from' is labels");
-    assertRefused(rule + "ports: []", "f:5: 'ports' is a list");
+    assertRefused(rule + "from:\n  ports: [icmp]", "f:5: 'from' must be labels");
+    assertRefused(rule + "ports: []", "f:5: 'ports' must be a list");
     assertRefused(rule + "ports: [80]", "f:5: '80' is no port");
     assertRefused(rule + "ports: [tcp/9-1]", "f:5: 'tcp/9-1': ports are from");
     assertRefused(rule + "cidr: 10.0.0.1/8", "f:5: 10.0.0.1/8 has bits set");
-    assertRefused(rule + "from: {cidr: 10.0.0.0/8}", "f:5: 'cidr' is no label");
+    assertRefused(rule + "from: {cidr: 10.0.0.0/8}", "f:5: 'cidr' is not a label");
     assertRefused(rule + "{from: {}, cidr: 10.0.0.0/8}", "f:5: a rule has 'from' or 'cidr'");
-    assertRefused(rule, "f:5: 'allow' is a list");
+    assertRefused(rule, "f:5: 'allow' must be a list");
   }
 
   @Test
@@ -52,6 +52,6 @@ class PolicyFileTest {
     assertRefused("name: db", "f:1: a key is missing: add a line like 'network: blue'");
     assertRefused(HEAD + "select: {}", "f:4: no YAML: Duplicate");
     assertRefused(HEAD + "allow: [", "f:4: no YAML");
-    assertRefused(HEAD + "---\n" + HEAD, "f:5: a second document");
+    assertRefused(HEAD + "---\n" + HEAD, "f:5: found a second document");
   }
 }

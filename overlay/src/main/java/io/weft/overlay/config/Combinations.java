@@ -35,7 +35,8 @@ final class Combinations {
           new ConfigError(
               blameFirst ? first.origin() : second.origin(),
               blameFirst ? a : b,
-              "%s is %s's port too; choose another".formatted(first.text(), blameFirst ? b : a)));
+              "%s is already used by %s; choose another port"
+                  .formatted(first.text(), blameFirst ? b : a)));
     }
   }
 
@@ -63,7 +64,7 @@ final class Combinations {
   private static Setting get(SortedMap<String, Setting> settings, String path) {
     @Nullable Setting setting = settings.get(path);
     if (setting == null) {
-      throw new AssertionError("every key has a default: " + path);
+      throw new AssertionError("no default for key " + path);
     }
     return setting;
   }

@@ -79,7 +79,7 @@ final class ConfigBuilder {
   private Object value(String path) {
     @Nullable Setting setting = settings.get(path);
     if (setting == null) {
-      throw new AssertionError("every key has a default: " + path);
+      throw new AssertionError("no default for key " + path);
     }
     return setting.value();
   }

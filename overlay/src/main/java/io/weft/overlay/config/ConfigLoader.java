@@ -60,7 +60,7 @@ public final class ConfigLoader {
   public static WeftConfig defaults() {
     return switch (load("", null, Map.of(), Map.of())) {
       case Valid valid -> valid.config().config();
-      case Invalid invalid -> throw new AssertionError("a default is wrong: " + invalid.errors());
+      case Invalid invalid -> throw new AssertionError("invalid default: " + invalid.errors());
     };
   }
 
@@ -101,7 +101,7 @@ public final class ConfigLoader {
                 new ConfigError(
                     new Origin.Variable(name),
                     "",
-                    "sets no known key" + Nearest.hint(name, byVariable.keySet())));
+                    "does not match a known key" + Nearest.hint(name, byVariable.keySet())));
           }
         });
   }
@@ -128,8 +128,8 @@ public final class ConfigLoader {
             origin,
             path,
             Schema.sections().contains(path)
-                ? "is a section: its keys stand below it, indented"
-                : "is no known key" + Nearest.hint(path, Schema.pathsAndSections())));
+                ? "is a section: indent its keys below it"
+                : "is not a known key" + Nearest.hint(path, Schema.pathsAndSections())));
   }
 
   private void set(ConfigKey key, List<String> items, Origin origin) {
@@ -147,7 +147,7 @@ public final class ConfigLoader {
     for (String path : Schema.paths()) {
       Setting setting = settings.get(path);
       if (setting == null) {
-        throw new AssertionError("every key has a default: " + path);
+        throw new AssertionError("no default for key " + path);
       }
       entries.add(new Entry(path, setting.text(), setting.origin()));
     }

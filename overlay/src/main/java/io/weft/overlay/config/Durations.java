@@ -52,6 +52,6 @@ public final class Durations {
         return millis / unit.millis() + unit.name();
       }
     }
-    throw new AssertionError("every number is whole in milliseconds");
+    throw new AssertionError("duration is not a whole number of milliseconds");
   }
 }

@@ -43,222 +43,228 @@ final class Schema {
       List.of(
           key(
               "name",
-              name("the host's own name", "[A-Za-z0-9][A-Za-z0-9._-]{0,62}"),
+              name("the system hostname", "[A-Za-z0-9][A-Za-z0-9._-]{0,62}"),
               "",
-              "What people call this host; a label only. Empty: the host's own name."),
+              "Display name of this host. Empty: the system hostname."),
           key(
               "cluster",
               clusterName(),
               "weft",
-              "The cluster's name; set once, by `weft init`. It keeps two clusters apart. Where it is"
-                  + " set on a further host, `weft join` and the agent insist on it."),
+              "Cluster name, set once by `weft init`; keeps clusters separate. If set on another host,"
+                  + " `weft join` and the agent require it to match."),
           key(
               "dataDir",
               ABSOLUTE_PATH,
               "/var/lib/weft",
-              "Where identity, registry and endpoints are kept; mode 0700."),
-          key(
-              "socket",
-              ABSOLUTE_PATH,
-              "/run/weft/weft.sock",
-              "The Unix socket of the agent's API."),
+              "Directory for the identity, registry and endpoint state; mode 0700."),
+          key("socket", ABSOLUTE_PATH, "/run/weft/weft.sock", "Unix socket of the agent API."),
           key(
               "advertise",
               address(),
               "",
-              "The address that peers reach this host at, where its tunnels end. Empty: found from"
-                  + " the route to the seeds, and anew when the host has another."),
+              "Address that peers use to reach this host, and its tunnel endpoint. Empty: detected"
+                  + " from the route to the seeds, and updated when the host's address changes."),
           key(
               "bind",
               new ValueType.Address("the same as advertise"),
               "",
-              "Behind a NAT: this host's own address, to which the NAT passes on what comes for"
-                  + " advertise. ESP then goes in UDP."),
+              "Behind NAT: the local address that the advertised address is forwarded to. Enables UDP"
+                  + " encapsulation of ESP."),
           key(
               "driver",
               new Choice(List.of("auto", "kernel", "user", "clear")),
               "auto",
-              "The data plane: ESP in the kernel, in the agent, or (clear) no encryption at all."),
+              "Data plane driver: ESP in the kernel, ESP in userspace, or no encryption (clear)."),
           key(
               "underlayMtu",
-              new Size(MIN_UNDERLAY_MTU, MAX_UNDERLAY_MTU, "the link's own"),
+              new Size(MIN_UNDERLAY_MTU, MAX_UNDERLAY_MTU, "the interface's MTU"),
               "0B",
-              "The largest packet that the network between the hosts carries."),
+              "MTU of the network between the hosts."),
           new ConfigKey(
               "seeds",
               new Texts(SEED, MAX_SEEDS),
               List.of(),
-              "Members to look for at start, beside those known from before."),
+              "Members to contact at startup, in addition to previously known members."),
           new ConfigKey(
               "labels",
               new Pairs(RecordLimits.MAX_HOST_LABELS, RecordLimits.MAX_HOST_LABEL_BYTES),
               List.of(),
-              "This member's labels, such as a region."),
+              "Labels of this host, such as its region."),
           key("gossip.port", port(), "7940", "UDP and TCP port for gossip and links."),
           duration(
               "gossip.probeInterval",
               "1s",
               50,
               MINUTE,
-              "One member is probed in each interval, and up to twenty more where one answered nobody."),
+              "Interval between failure detector probes. Each interval probes one member, and up to"
+                  + " twenty more after a member fails all probes."),
           duration(
               "gossip.probeTimeout",
               "500ms",
               10,
               MINUTE,
-              "After so long without an answer, others are asked to probe; once the round trip is"
-                  + " known, after three of them, at least 100 ms."),
-          number("gossip.indirectProbes", "3", 0, 16, "How many others are asked."),
+              "Time to wait for an ack before probing indirectly. Once the round-trip time is known,"
+                  + " three round trips are used, at least 100 ms."),
+          number(
+              "gossip.indirectProbes", "3", 0, 16, "Number of members used for an indirect probe."),
           number(
               "gossip.suspicionMultiplier",
               "4",
               1,
               32,
-              "The shortest suspicion that fewer than three share: so many probe intervals, times"
-                  + " log10 of the members. What three have found is believed after 2.5 intervals."),
+              "Minimum suspicion timeout in probe intervals, scaled by log10 of the cluster size. A"
+                  + " suspicion shared by three members times out after 2.5 intervals."),
           number(
               "gossip.suspicionMaxMultiplier",
               "3",
               1,
               32,
-              "How many times longer a suspicion lasts that nobody confirms."),
+              "Multiplier for the timeout of an unconfirmed suspicion."),
           number(
               "gossip.localHealthMax",
               "4",
               0,
               16,
-              "How far a node's own bad health may stretch its probes, and thin them out."),
+              "Limit on how far poor local health extends a node's probe timeout and interval"
+                  + " (Lifeguard)."),
           duration(
               "gossip.gossipInterval",
               "200ms",
               10,
               MINUTE,
-              "News go out in each interval while there are any."),
+              "Interval between gossip rounds while updates are pending."),
           number(
               "gossip.gossipNodes",
               "3",
               1,
               16,
-              "To how many members each time; twice as many while records queue up."),
+              "Number of members to gossip to per round; doubled while records are backlogged."),
           number(
               "gossip.retransmitMultiplier",
               "4",
               1,
               16,
-              "News are repeated so many times log10 of the members."),
+              "Retransmissions of each update, scaled by log10 of the cluster size."),
           duration(
               "gossip.syncInterval",
               "10s",
               100,
               HOUR,
-              "One random member is compared with in each interval."),
+              "Interval between anti-entropy exchanges with a random member."),
           key(
               "gossip.datagramBudget",
               new Size(600, 1400, ""),
               "1200B",
-              "The largest gossip datagram before encryption."),
+              "Maximum size of a gossip datagram before encryption."),
           duration(
               "gossip.deadRetention",
               "1d",
               MINUTE,
               30 * DAY,
-              "How long a member that left is remembered; failed ones are never forgotten."),
+              "Retention time for members that left. Failed members are retained indefinitely."),
           duration(
               "gossip.tombstone",
               "1h",
               MINUTE,
               30 * DAY,
-              "How long the deletion of a record is remembered."),
+              "Retention time for tombstones of deleted records."),
           duration(
               "gossip.superseded",
               "30s",
               100,
               HOUR,
-              "How long the records of a member's last life stay after the last of its new ones came."),
+              "How long records from a member's previous generation are kept after its last new record"
+                  + " arrives."),
           duration(
               "gossip.reconnectMin",
               "500ms",
               10,
               HOUR,
-              "A lost link is tried again after a random part of this, then of twice this, ..."),
+              "Initial reconnect backoff for a lost link. Doubles after each attempt, with full jitter."),
           duration(
               "gossip.reconnectMax",
               "10s",
               10,
               HOUR,
-              "... and up to this; of several identities at one address, for all but the last, times their number."),
+              "Maximum reconnect backoff. If several identities share an address, it is multiplied by"
+                  + " their number for all but the latest."),
           duration(
               "gossip.deadProbeMax",
               "3s",
               10,
               HOUR,
-              "The longest pause between two probes of a failed member or a seed."),
+              "Maximum interval between probes of a failed member or a seed."),
           duration(
-              "gossip.leaveLinger", "1s", 10, MINUTE, "How long a leaving node goes on saying so."),
+              "gossip.leaveLinger",
+              "1s",
+              10,
+              MINUTE,
+              "How long a leaving node keeps announcing its departure."),
           duration(
               "gossip.refutationHold",
               "30s",
               0,
               10 * MINUTE,
-              "A member that is called failed again and again while it hears little itself stays"
-                  + " out until it has heard well for so long, but no longer than 120 times that. 0s: it is back"
-                  + " at once, always."),
+              "Flap damping: a member with poor connectivity that is repeatedly declared failed stays"
+                  + " out until it has been stable for this long, and at most 120 times this long. 0s"
+                  + " disables damping."),
           key("admin.port", port(), "7941", "TCP port on loopback for metrics and health."),
           key("esp.port", port(), "7942", "UDP port for ESP in UDP (RFC 3948)."),
           key(
               "esp.alwaysUdp",
               new Flag(),
               "false",
-              "Whether ESP goes in UDP also between two kernel hosts, for a firewall that"
-                  + " drops IP protocol 50; it is enough that one of the two says so."),
+              "Encapsulate ESP in UDP even between two `kernel` hosts, for firewalls that drop IP"
+                  + " protocol 50. Applies if either host enables it."),
           key(
               "esp.crypto",
               new Choice(List.of("auto", "ipsec-mb", "openssl", "jdk")),
               "auto",
-              "Whose AES-GCM the `user` driver takes. auto: the library that is measured to be faster"
-                  + " at the start, and the JDK's where there is none."),
+              "AES-GCM implementation for the `user` driver. auto: the library that measures fastest"
+                  + " at startup, or the JDK if none is installed."),
           key(
               "esp.offloads",
               new Choice(List.of("all", "udp", "none")),
               "all",
-              "Where the `user` driver has the kernel carry several packets as one: everywhere, on"
-                  + " its socket only, or nowhere; for a kernel or a card that does it wrong."),
+              "Segmentation and receive offloads for the `user` driver: everywhere, on its socket"
+                  + " only, or off. Reduce this to work around a faulty kernel or NIC."),
           number(
               "esp.queues",
               "0",
               0,
               64,
-              "How many threads of the `user` driver share the peers. 0: half of the processors, at"
-                  + " most 8. With the `kernel` driver from Linux 6.13 on: how many processors send under"
-                  + " associations of their own. 0: all, at most 8; 1: none."),
+              "`user` driver: number of encryption threads (0: half the CPUs, at most 8). `kernel`"
+                  + " driver on Linux 6.13 or later: number of CPUs with their own outbound security"
+                  + " associations (0: all, at most 8; 1: none)."),
           key(
               "esp.detached",
               new Flag(),
               "true",
-              "Whether the `user` driver encrypts in a process of its own, which carries frames on"
-                  + " while the agent is down. Of no use in a container that ends with the agent."),
+              "Run the `user` driver's encryptor as a separate process, so traffic keeps flowing while"
+                  + " the agent is down. Has no benefit in a container that exits with the agent."),
           key(
               "vxlan.port",
               port(),
               "7943",
-              "UDP port of VXLAN; only ever inside ESP. Must be the same on all hosts."),
+              "UDP port for VXLAN, used only inside ESP. Must be the same on all hosts."),
           duration(
               "raft.electionTimeout",
               "1s",
               200,
               MINUTE,
-              "Without a sign of the leader for so long, a voter stands for election."),
+              "Time without contact from the leader before a voter starts an election."),
           duration(
               "registry.quarantine",
               "10m",
               LEAST_QUARANTINE,
               30 * DAY,
-              "How long a released or fenced address block rests; set once, by `weft init`."),
+              "Quarantine period before a released or fenced address block is reused; set once by"
+                  + " `weft init`."),
           key(
               "log.level",
               new Choice(List.of("error", "warn", "info", "debug", "trace")),
               "info",
-              "How much is logged."));
+              "Log level."));
 
   private Schema() {}
 
@@ -320,6 +326,6 @@ final class Schema {
   }
 
   private static ValueType address() {
-    return new ValueType.Address("found by itself");
+    return new ValueType.Address("detected automatically");
   }
 }

@@ -157,7 +157,7 @@ sealed interface ValueType {
         return new Read.Bad("'" + text + "' is not allowed");
       }
       return address.isAnyLocalAddress() || address.isMulticastAddress()
-          ? new Read.Bad(text + " is no single host's")
+          ? new Read.Bad(text + " is not a unicast address")
           : new Read.Good(text);
     }
 
@@ -172,7 +172,7 @@ sealed interface ValueType {
     @Override
     public Read read(List<String> items) {
       if (items.size() > most) {
-        return new Read.Bad("%d are too many".formatted(items.size()));
+        return new Read.Bad("too many entries (%d)".formatted(items.size()));
       }
       List<String> values = new ArrayList<>();
       for (String item : items) {
@@ -197,7 +197,7 @@ sealed interface ValueType {
     @Override
     public Read read(List<String> items) {
       if (items.size() > most) {
-        return new Read.Bad("%d are too many".formatted(items.size()));
+        return new Read.Bad("too many entries (%d)".formatted(items.size()));
       }
       SortedMap<String, String> pairs = new TreeMap<>();
       for (String item : items) {
@@ -212,8 +212,7 @@ sealed interface ValueType {
 
     @Override
     public String allowed() {
-      return "at most %d pairs of a key and a value, of at most %d bytes"
-          .formatted(most, mostBytes);
+      return "at most %d key-value pairs, of at most %d bytes".formatted(most, mostBytes);
     }
   }
 }

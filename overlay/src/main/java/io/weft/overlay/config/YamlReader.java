@@ -35,7 +35,7 @@ final class YamlReader {
       YamlFault fault = YamlFault.of(e, text);
       reader.error(fault.line(), "", fault.words());
     } catch (IOException e) {
-      throw new AssertionError("text in memory does not fail to be read", e);
+      throw new AssertionError("unexpected I/O error on in-memory text", e);
     }
     return reader.found;
   }
@@ -54,12 +54,12 @@ final class YamlReader {
       return;
     }
     if (first != JsonToken.START_OBJECT) {
-      error(line(parser), "", "a configuration is lines of 'key: value'");
+      error(line(parser), "", "the configuration must consist of 'key: value' lines");
       return;
     }
     section(parser, "", 0);
     if (parser.nextToken() != null) {
-      error(line(parser), "", "a second document; a configuration is one");
+      error(line(parser), "", "found a second document; only one is allowed");
     }
   }
 
@@ -100,7 +100,7 @@ final class YamlReader {
       error(line, key.path(), "has no value; it must be " + key.type().allowed());
       return;
     } else if (parser.isCurrentAlias()) {
-      error(line, key.path(), "aliases are not taken; write the value out");
+      error(line, key.path(), "aliases are not supported; write the value out");
       return;
     } else {
       items.addAll(key.itemsOf(parser.getText()));
