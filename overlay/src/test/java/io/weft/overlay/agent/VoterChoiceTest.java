@@ -1,24 +1,21 @@
 package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.overlay.agent.VoterChoice.Candidate;
 import io.weft.overlay.agent.VoterChoice.Standing;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Assume;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /** Who should vote, in any cluster of up to twelve hosts. */
@@ -82,72 +79,59 @@ class VoterChoiceTest {
     return IntStream.rangeClosed(1, count).mapToObj(n -> host(n, Standing.FIT, "", "")).toList();
   }
 
-  @Provide
-  Arbitrary<Cluster> clusters() {
-    Arbitrary<Standing> standings =
-        Arbitraries.frequencyOf(
-            net.jqwik.api.Tuple.of(4, Arbitraries.of(Standing.FIT)),
-            net.jqwik.api.Tuple.of(3, Arbitraries.of(Standing.class)));
-    Arbitrary<String> regions = Arbitraries.of("", "eu", "us", "asia");
-    Arbitrary<String> zones = Arbitraries.of("", "a", "b");
-    Arbitrary<Candidate> one =
-        Combinators.combine(standings, regions, zones).as((s, r, z) -> host(0, s, r, z));
-    Arbitrary<List<Candidate>> hosts =
-        one.list()
-            .ofMinSize(1)
-            .ofMaxSize(MOST_HOSTS)
-            .map(
-                drawn -> {
-                  List<Candidate> numbered = new ArrayList<>();
-                  drawn.forEach(
-                      h ->
-                          numbered.add(
-                              host(numbered.size() + 1, h.standing(), h.region(), h.zone())));
-                  return numbered;
-                });
-    Arbitrary<List<Integer>> voters =
-        Arbitraries.integers()
-            .between(1, MOST_HOSTS + 2)
-            .list()
-            .uniqueElements()
-            .ofMinSize(1)
-            .ofMaxSize(7);
-    Arbitrary<VoterPolicy> policies =
-        Arbitraries.frequencyOf(
-            net.jqwik.api.Tuple.of(4, Arbitraries.of(VoterPolicy.AUTOMATIC)),
-            net.jqwik.api.Tuple.of(
-                1, Arbitraries.of(1, 3, 5, 7).map(n -> new VoterPolicy(n, 60_000, List.of()))),
-            net.jqwik.api.Tuple.of(
-                1,
-                Arbitraries.of(ids(1), ids(1, 2, 3), ids(2, 4, 6), ids(1, 3, 5, 7, 9))
-                    .map(VoterPolicy.AUTOMATIC::pinnedTo)));
-    return Combinators.combine(hosts, voters, policies)
-        .as(
-            (h, v, p) ->
-                new Cluster(
-                    h,
-                    v.stream().map(VoterChoiceTest::id).sorted().toList(),
-                    h.getFirst().id(),
-                    p));
+  private static Gen<Cluster> clusters() {
+    Gen<Standing> standings =
+        Gen.frequency(Gen.of(Standing.FIT).weight(4), Gen.of(Standing.values()).weight(3));
+    Gen<String> regions = Gen.of("", "eu", "us", "asia");
+    Gen<String> zones = Gen.of("", "a", "b");
+    Gen<NodeId> voterIds =
+        Gen.of(
+            IntStream.rangeClosed(1, MOST_HOSTS + 2)
+                .mapToObj(VoterChoiceTest::id)
+                .toArray(NodeId[]::new));
+    Gen<VoterPolicy> policies =
+        Gen.frequency(
+            Gen.of(VoterPolicy.AUTOMATIC).weight(4),
+            Gen.of(1, 3, 5, 7).map(n -> new VoterPolicy(n, 60_000, List.of())).weight(1),
+            Gen.of(ids(1), ids(1, 2, 3), ids(2, 4, 6), ids(1, 3, 5, 7, 9))
+                .map(VoterPolicy.AUTOMATIC::pinnedTo)
+                .weight(1));
+    return s -> {
+      List<Candidate> hosts =
+          IntStream.rangeClosed(1, Gen.ints(1, MOST_HOSTS).next(s))
+              .mapToObj(n -> host(n, standings.next(s), regions.next(s), zones.next(s)))
+              .toList();
+      int voterCount = Gen.ints(1, 7).next(s);
+      TreeSet<NodeId> voters = new TreeSet<>();
+      while (voters.size() < voterCount) {
+        voters.add(voterIds.next(s));
+      }
+      return new Cluster(hosts, List.copyOf(voters), hosts.getFirst().id(), policies.next(s));
+    };
   }
 
-  @Property(tries = 500)
-  void thereIsAnOddNumberOfThem(@ForAll("clusters") Cluster cluster, @ForAll boolean settled) {
-    Assume.that(cluster.standing(Standing.FIT) > 0);
+  @PropertyTest(tries = 500)
+  void thereIsAnOddNumberOfThem(Inputs inputs) {
+    Cluster cluster = inputs.get("cluster", clusters());
+    boolean settled = inputs.get("settled", Gen.booleans());
+    assumeTrue(cluster.standing(Standing.FIT) > 0);
     assertThat(cluster.next(settled).size() % 2).isEqualTo(1);
   }
 
-  @Property(tries = 500)
-  void ofSeveralAMajorityStaysUnlessThereIsOnlyOneLeft(
-      @ForAll("clusters") Cluster cluster, @ForAll boolean settled) {
+  @PropertyTest(tries = 500)
+  void ofSeveralAMajorityStaysUnlessThereIsOnlyOneLeft(Inputs inputs) {
+    Cluster cluster = inputs.get("cluster", clusters());
+    boolean settled = inputs.get("settled", Gen.booleans());
     List<NodeId> next = cluster.next(settled);
-    Assume.that(next.size() > 1);
+    assumeTrue(next.size() > 1);
     long stay = cluster.voters().stream().filter(next::contains).count();
     assertThat(stay).isGreaterThanOrEqualTo(Math.min(next.size(), cluster.voters().size() / 2 + 1));
   }
 
-  @Property(tries = 500)
-  void nobodyNewVotesWhoIsNotThere(@ForAll("clusters") Cluster cluster, @ForAll boolean settled) {
+  @PropertyTest(tries = 500)
+  void nobodyNewVotesWhoIsNotThere(Inputs inputs) {
+    Cluster cluster = inputs.get("cluster", clusters());
+    boolean settled = inputs.get("settled", Gen.booleans());
     for (NodeId voter : cluster.next(settled)) {
       assertThat(
               cluster.voters().contains(voter)
@@ -157,10 +141,11 @@ class VoterChoiceTest {
     }
   }
 
-  @Property(tries = 500)
-  void whileAVoterIsAwayNothingChangesThatNeedNot(@ForAll("clusters") Cluster drawn) {
+  @PropertyTest(tries = 500)
+  void whileAVoterIsAwayNothingChangesThatNeedNot(Inputs inputs) {
+    Cluster drawn = inputs.get("drawn", clusters());
     Cluster cluster = drawn.allWell().settled();
-    Assume.that(cluster.voters().size() > 1);
+    assumeTrue(cluster.voters().size() > 1);
     for (NodeId away : cluster.voters()) {
       List<Candidate> hosts =
           cluster.hosts().stream()
@@ -176,11 +161,12 @@ class VoterChoiceTest {
     }
   }
 
-  @Property(tries = 500)
-  void whatIsWellSettlesAndEachBetterChoiceChangesOneVoter(@ForAll("clusters") Cluster drawn) {
+  @PropertyTest(tries = 500)
+  void whatIsWellSettlesAndEachBetterChoiceChangesOneVoter(Inputs inputs) {
+    Cluster drawn = inputs.get("drawn", clusters());
     Cluster cluster = drawn.allWell();
     cluster = cluster.with(cluster.next(false));
-    Assume.that(cluster.next(false).equals(cluster.voters()));
+    assumeTrue(cluster.next(false).equals(cluster.voters()));
     for (List<NodeId> next = cluster.next(true);
         !next.equals(cluster.voters());
         next = cluster.next(true)) {
@@ -209,10 +195,11 @@ class VoterChoiceTest {
     return counts.values().stream().mapToLong(n -> Math.min(n, size / 2)).sum() >= size;
   }
 
-  @Property(tries = 500)
-  void noRegionAndNoZoneHoldsAMajorityWhereThatIsPossible(@ForAll("clusters") Cluster drawn) {
+  @PropertyTest(tries = 500)
+  void noRegionAndNoZoneHoldsAMajorityWhereThatIsPossible(Inputs inputs) {
+    Cluster drawn = inputs.get("drawn", clusters());
     Cluster cluster = drawn.allWell().settled();
-    Assume.that(cluster.policy().pinned().isEmpty() && cluster.voters().size() > 1);
+    assumeTrue(cluster.policy().pinned().isEmpty() && cluster.voters().size() > 1);
     int size = cluster.voters().size();
     if (possible(cluster, size, Candidate::region)) {
       assertThat(most(cluster, cluster.voters(), Candidate::region)).isLessThanOrEqualTo(size / 2);

@@ -19,16 +19,12 @@ import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
 import io.weft.overlay.registry.RegistryCommand.RevokeHost;
 import io.weft.overlay.registry.RegistryState;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tuple;
 
 /** What holds after any commands, as long as all hosts keep to them. */
 class AddressCheckPropertyTest {
@@ -38,33 +34,29 @@ class AddressCheckPropertyTest {
   /** A command, and the time that passes after it. */
   record Step(RegistryCommand command, long passesMillis) {}
 
-  @Provide
-  Arbitrary<List<Step>> steps() {
-    Arbitrary<Integer> hosts = Arbitraries.integers().between(1, HOSTS);
-    Arbitrary<String> networks = Arbitraries.of("blue", "red");
-    Arbitrary<RegistryCommand> leases =
-        Combinators.combine(networks, hosts, Arbitraries.of(true, false))
-            .as((n, h, further) -> new LeaseBlock(n, Cluster.host(h), List.of(), further));
-    Arbitrary<RegistryCommand> others =
-        Arbitraries.oneOf(
+  private static Gen<List<Step>> steps() {
+    Gen<Integer> hosts = Gen.ints(1, HOSTS);
+    Gen<String> networks = Gen.of("blue", "red");
+    Gen<RegistryCommand> leases =
+        s ->
+            new LeaseBlock(
+                networks.next(s), Cluster.host(hosts.next(s)), List.of(), Gen.booleans().next(s));
+    Gen<RegistryCommand> others =
+        Gen.oneOf(
             hosts.map(h -> new RegisterHost(Cluster.host(h), "host" + h)),
             hosts.map(h -> new ReleaseHost(Cluster.host(h))),
             hosts.map(h -> new FenceHost(Cluster.host(h))),
-            Arbitraries.of(new RevokeHost(Cluster.host(HOSTS)), new RemoveNetwork("red")));
-    Arbitrary<Long> passes =
-        Arbitraries.oneOf(
-            Arbitraries.longs().between(0, 100),
-            Arbitraries.longs().between(0, 2 * Cluster.QUARANTINE_MILLIS));
-    return Combinators.combine(
-            Arbitraries.frequencyOf(Tuple.of(3, leases), Tuple.of(1, others)), passes)
-        .as(Step::new)
-        .list()
-        .ofMaxSize(40);
+            Gen.of(new RevokeHost(Cluster.host(HOSTS)), new RemoveNetwork("red")));
+    Gen<Long> passes = Gen.oneOf(Gen.longs(0, 100), Gen.longs(0, 2 * Cluster.QUARANTINE_MILLIS));
+    Gen<Step> steps =
+        s -> new Step(Gen.frequency(leases.weight(3), others.weight(1)).next(s), passes.next(s));
+    return steps.lists(0, 40);
   }
 
-  @Property(tries = 500)
+  @PropertyTest(tries = 500)
   void where_every_host_keeps_to_its_blocks_only_full_networks_are_found_and_all_of_them(
-      @ForAll("steps") List<Step> steps) throws Exception {
+      Inputs inputs) throws Exception {
+    List<Step> steps = inputs.get("steps", steps());
     Cluster cluster = new Cluster(HOSTS);
     cluster.network("blue", "10.32.0.0/28").network("red", "10.33.0.0/28");
     for (Step step : steps) {

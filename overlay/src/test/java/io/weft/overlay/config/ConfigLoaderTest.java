@@ -6,13 +6,13 @@ import io.weft.gossip.GossipConfig;
 import io.weft.overlay.config.ConfigResult.Invalid;
 import io.weft.overlay.config.ConfigResult.Valid;
 import io.weft.overlay.config.EffectiveConfig.Entry;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.LongRange;
+import org.junit.jupiter.api.Test;
 
 class ConfigLoaderTest {
   private static EffectiveConfig good(
@@ -35,7 +35,7 @@ class ConfigLoaderTest {
     return bad(text, Map.of(), Map.of());
   }
 
-  @Example
+  @Test
   void every_key_has_a_default() {
     WeftConfig config = ConfigLoader.defaults();
     assertThat(config.gossip().tuning()).isEqualTo(GossipConfig.defaults());
@@ -44,14 +44,14 @@ class ConfigLoaderTest {
     assertThat(config.vxlan().port()).isEqualTo(7943);
   }
 
-  @Example
+  @Test
   void an_empty_file_is_the_defaults() {
     for (String empty : List.of("", "# nothing\n", "gossip:\n")) {
       assertThat(good(empty, Map.of(), Map.of()).config()).isEqualTo(ConfigLoader.defaults());
     }
   }
 
-  @Example
+  @Test
   void flags_come_before_variables_and_those_before_the_file_and_each_value_knows_its_origin() {
     EffectiveConfig config =
         good(
@@ -86,7 +86,7 @@ class ConfigLoaderTest {
         .toString();
   }
 
-  @Example
+  @Test
   void all_errors_are_said_at_once_with_line_key_range_and_the_key_that_was_meant() {
     List<String> errors =
         bad(
@@ -127,7 +127,7 @@ class ConfigLoaderTest {
             e -> assertThat(e).startsWith("--set raft.electionTimeout:").contains("has no unit"));
   }
 
-  @Example
+  @Test
   void impossible_combinations_are_refused() {
     assertThat(bad("gossip: {port: 7942}"))
         .singleElement()
@@ -142,7 +142,7 @@ class ConfigLoaderTest {
     assertThat(bad("gossip: {reconnectMin: 20s}")).hasSize(1);
   }
 
-  @Example
+  @Test
   void what_is_no_yaml_or_of_a_wrong_shape_is_one_clear_error() {
     assertThat(bad("cluster: [")).singleElement().asString().contains("no YAML");
     assertThat(bad("seeds: [a\ncluster: b\n"))
@@ -171,14 +171,15 @@ class ConfigLoaderTest {
     assertThat(bad("name: &x a\ncluster: *x")).singleElement().asString().contains("aliases");
   }
 
-  @Property(tries = 1_000)
-  void any_text_is_read_or_refused_and_never_throws(@ForAll String text) {
+  @PropertyTest(tries = 1_000)
+  void any_text_is_read_or_refused_and_never_throws(Inputs inputs) {
+    String text = inputs.get("text", Gen.strings(0, 255));
     assertThat(ConfigLoader.load("f", text, Map.of(), Map.of())).isNotNull();
   }
 
-  @Property
-  void durations_survive_their_way_as_text(
-      @ForAll @LongRange(min = 0, max = 1L << 40) long millis) {
+  @PropertyTest
+  void durations_survive_their_way_as_text(Inputs inputs) {
+    long millis = inputs.get("millis", Gen.longs(0, 1L << 40));
     assertThat(Durations.read(Durations.format(millis), 0, 1L << 40))
         .isEqualTo(new ValueType.Read.Good(millis));
   }

@@ -3,17 +3,16 @@ package io.weft.overlay.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.List;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Test;
 
 class AddressBlockTest {
-  @Example
+  @Test
   void blocks_are_counted_from_the_lowest() {
     AddressBlock subnet = AddressBlock.parse("10.32.0.0/16");
     assertThat(subnet.block(24, BigInteger.valueOf(255)))
@@ -23,7 +22,7 @@ class AddressBlockTest {
         .hasToString("fd00::2:0:0:0/80");
   }
 
-  @Example
+  @Test
   void a_wrong_block_is_answered_with_the_mend() {
     assertThatThrownBy(() -> AddressBlock.parse("10.32.0.1/16"))
         .isInstanceOf(InvalidAddressException.class)
@@ -34,7 +33,7 @@ class AddressBlockTest {
     }
   }
 
-  @Example
+  @Test
   void the_first_free_block_is_the_lowest() {
     AddressBlock pool = AddressBlock.parse("10.0.0.0/30");
     AddressBlock first = AddressBlock.parse("10.0.0.0/31");
@@ -43,8 +42,9 @@ class AddressBlockTest {
     assertThat(BlockPool.lowestFree(pool, 31, b -> true)).isEmpty();
   }
 
-  @Property
-  void addresses_survive_their_way_as_text_and_bytes(@ForAll @Size(16) byte[] bytes) {
+  @PropertyTest
+  void addresses_survive_their_way_as_text_and_bytes(Inputs inputs) {
+    byte[] bytes = inputs.get("bytes", Gen.bytes(16, 16));
     IpAddress address = IpAddress.ofBytes(bytes);
     assertThat(address.toBytes()).isEqualTo(bytes);
     assertThat(new IpAddress(128, address.value())).isEqualTo(address);
@@ -53,9 +53,11 @@ class AddressBlockTest {
     }
   }
 
-  @Property
-  void a_block_contains_just_the_addresses_from_its_base_to_its_last(
-      @ForAll int address, @ForAll @IntRange(max = 32) int length, @ForAll int other) {
+  @PropertyTest
+  void a_block_contains_just_the_addresses_from_its_base_to_its_last(Inputs inputs) {
+    int address = inputs.get("address", Gen.ints());
+    int length = inputs.get("length", Gen.ints(0, 32));
+    int other = inputs.get("other", Gen.ints());
     AddressBlock block = AddressBlock.around(ipv4(address), length);
     IpAddress ip = ipv4(other);
     boolean within = ip.compareTo(block.base()) >= 0 && ip.compareTo(block.last()) <= 0;
@@ -67,7 +69,7 @@ class AddressBlockTest {
     return new IpAddress(32, BigInteger.valueOf(Integer.toUnsignedLong(bits)));
   }
 
-  @Example
+  @Test
   void text_is_canonical() throws Exception {
     assertThat(IpAddress.of(InetAddress.ofLiteral("fd00:0:0:1:0:0:0:1")))
         .hasToString("fd00:0:0:1::1");

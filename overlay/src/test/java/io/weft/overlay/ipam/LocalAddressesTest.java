@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.overlay.ipam.LocalAddresses.UnavailableException;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class LocalAddressesTest {
   private static final AddressBlock SUBNET = AddressBlock.parse("10.32.0.0/28");
@@ -26,7 +27,7 @@ class LocalAddressesTest {
     return LocalAddresses.pick(SUBNET, BLOCKS, taken, wanted == null ? null : ip(wanted));
   }
 
-  @Example
+  @Test
   void every_address_but_the_subnet_s_first_and_last_is_given_and_then_it_says_what_is_full()
       throws Exception {
     SortedSet<IpAddress> taken = new TreeSet<>();
@@ -39,7 +40,7 @@ class LocalAddressesTest {
         .hasMessageContaining("10.32.0.12/30");
   }
 
-  @Example
+  @Test
   void an_address_that_is_asked_for_is_checked() throws Exception {
     SortedSet<IpAddress> taken = new TreeSet<>(List.of(ip("10.32.0.2")));
     assertThat(pick(taken, "10.32.0.13")).isEqualTo(ip("10.32.0.13"));
@@ -51,13 +52,13 @@ class LocalAddressesTest {
     }
   }
 
-  @Example
+  @Test
   void a_host_without_a_block_is_told_so() {
     assertThatThrownBy(() -> LocalAddresses.pick(SUBNET, List.of(), new TreeSet<>(), null))
         .hasMessageContaining("holds no block");
   }
 
-  @Example
+  @Test
   void all_blocks_are_a_ring_so_that_what_was_given_back_is_given_last() throws Exception {
     SortedSet<IpAddress> taken = new TreeSet<>();
     IpAddress last = null;
@@ -81,9 +82,9 @@ class LocalAddressesTest {
         .isEqualTo(ip("10.32.0.12"));
   }
 
-  @Property
-  void what_is_given_is_free_and_lies_in_the_blocks_INV_IPAM_1(@ForAll List<Boolean> moves)
-      throws Exception {
+  @PropertyTest
+  void what_is_given_is_free_and_lies_in_the_blocks_INV_IPAM_1(Inputs inputs) throws Exception {
+    List<Boolean> moves = inputs.get("moves", Gen.booleans().lists(0, 255));
     SortedSet<IpAddress> taken = new TreeSet<>();
     for (boolean attach : moves) {
       if (!attach && !taken.isEmpty()) {

@@ -2,46 +2,38 @@ package io.weft.overlay.ipam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 
 /** What finds free blocks at once answers as if it had looked at each block. */
 class TakenBlocksPropertyTest {
   private static final int BLOCK_LENGTH = 28;
 
-  @Provide
-  Arbitrary<AddressBlock> pools() {
+  private static Gen<AddressBlock> pools() {
     // The last of each family too: nothing comes after it.
-    return Arbitraries.of("10.0.0.0/24", "255.255.255.0/24", "10.0.0.0/28")
-        .map(AddressBlock::parse);
+    return Gen.of("10.0.0.0/24", "255.255.255.0/24", "10.0.0.0/28").map(AddressBlock::parse);
   }
 
   /** Blocks in and around the pools, of other lengths too, and some of IPv6. */
-  @Provide
-  Arbitrary<List<AddressBlock>> blocks() {
-    Arbitrary<IpAddress> addresses =
-        Combinators.combine(
-                Arbitraries.of("9.255.255.0", "10.0.0.0", "10.0.1.0", "255.255.255.0", "a00::"),
-                Arbitraries.integers().between(0, 255))
-            .as((base, offset) -> IpAddress.parse(base).plus(offset));
-    return Combinators.combine(addresses, Arbitraries.integers().between(22, 32))
-        .as(AddressBlock::around)
-        .list()
-        .ofMaxSize(12);
+  private static Gen<List<AddressBlock>> blocks() {
+    Gen<IpAddress> bases =
+        Gen.of("9.255.255.0", "10.0.0.0", "10.0.1.0", "255.255.255.0", "a00::")
+            .map(IpAddress::parse);
+    Gen<IpAddress> addresses = s -> bases.next(s).plus(Gen.ints(0, 255).next(s));
+    Gen<AddressBlock> blocks =
+        s -> AddressBlock.around(addresses.next(s), Gen.ints(22, 32).next(s));
+    return blocks.lists(0, 12);
   }
 
-  @Property
-  void the_lowest_free_block_is_the_first_that_overlaps_nothing(
-      @ForAll("pools") AddressBlock pool,
-      @ForAll("blocks") List<AddressBlock> some,
-      @ForAll("blocks") List<AddressBlock> others) {
+  @PropertyTest
+  void the_lowest_free_block_is_the_first_that_overlaps_nothing(Inputs inputs) {
+    AddressBlock pool = inputs.get("pool", pools());
+    List<AddressBlock> some = inputs.get("some", blocks());
+    List<AddressBlock> others = inputs.get("others", blocks());
     List<AddressBlock> all = new ArrayList<>(some);
     all.addAll(others);
     Optional<AddressBlock> plain =
@@ -50,9 +42,10 @@ class TakenBlocksPropertyTest {
         .isEqualTo(plain);
   }
 
-  @Property
-  void what_is_freed_is_free_and_the_rest_stays_taken(
-      @ForAll("pools") AddressBlock pool, @ForAll List<Boolean> frees) {
+  @PropertyTest
+  void what_is_freed_is_free_and_the_rest_stays_taken(Inputs inputs) {
+    AddressBlock pool = inputs.get("pool", pools());
+    List<Boolean> frees = inputs.get("frees", Gen.booleans().lists(0, 255));
     TakenRanges ranges = new TakenRanges();
     List<AddressBlock> held = new ArrayList<>();
     for (boolean free : frees) {
@@ -69,11 +62,11 @@ class TakenBlocksPropertyTest {
     }
   }
 
-  @Property
-  void a_bag_says_whether_any_of_its_blocks_overlaps(
-      @ForAll("blocks") List<AddressBlock> in,
-      @ForAll("blocks") List<AddressBlock> out,
-      @ForAll("blocks") List<AddressBlock> asked) {
+  @PropertyTest
+  void a_bag_says_whether_any_of_its_blocks_overlaps(Inputs inputs) {
+    List<AddressBlock> in = inputs.get("in", blocks());
+    List<AddressBlock> out = inputs.get("out", blocks());
+    List<AddressBlock> asked = inputs.get("asked", blocks());
     BlockBag bag = new BlockBag();
     in.forEach(bag::add);
     out.forEach(bag::add);

@@ -3,6 +3,9 @@ package io.weft.overlay.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import java.net.InetAddress;
@@ -11,12 +14,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 
 /** What holds for any members with any claims. */
 class PlannerPropertyTest {
@@ -25,18 +22,17 @@ class PlannerPropertyTest {
   /** Host {@code host} (1 is this one) claims an address of network {@code network}. */
   record Claim(int host, String network, int block, int last, MemberState state, long fence) {}
 
-  @Provide
-  Arbitrary<List<Claim>> claims() {
-    return Combinators.combine(
-            Arbitraries.integers().between(1, HOSTS),
-            Arbitraries.of("a", "b"),
-            Arbitraries.integers().between(0, HOSTS + 2),
-            Arbitraries.integers().between(1, 3),
-            Arbitraries.of(MemberState.class),
-            Arbitraries.longs().between(0, 3))
-        .as(Claim::new)
-        .list()
-        .ofMaxSize(25);
+  private static Gen<List<Claim>> claims() {
+    Gen<Claim> claims =
+        s ->
+            new Claim(
+                Gen.ints(1, HOSTS).next(s),
+                Gen.of("a", "b").next(s),
+                Gen.ints(0, HOSTS + 2).next(s),
+                Gen.ints(1, 3).next(s),
+                Gen.of(MemberState.values()).next(s),
+                Gen.longs(0, 3).next(s));
+    return claims.lists(0, 25);
   }
 
   private static World world(List<Claim> claims) {
@@ -54,9 +50,10 @@ class PlannerPropertyTest {
     return world;
   }
 
-  @Property(tries = 400)
-  void the_order_of_the_inputs_makes_no_difference(
-      @ForAll("claims") List<Claim> claims, @ForAll long seed) {
+  @PropertyTest(tries = 400)
+  void the_order_of_the_inputs_makes_no_difference(Inputs inputs) {
+    List<Claim> claims = inputs.get("claims", claims());
+    long seed = inputs.get("seed", Gen.seeds());
     PlannerInput input = world(claims).input();
     List<PlannedPeer> peers = new ArrayList<>(input.peers());
     Collections.shuffle(peers, new Random(seed));
@@ -76,9 +73,10 @@ class PlannerPropertyTest {
     assertThat(Planner.plan(shuffled)).isEqualTo(Planner.plan(input));
   }
 
-  @Property(tries = 400)
+  @PropertyTest(tries = 400)
   void an_address_and_a_mac_lead_to_one_place_and_only_to_members_that_are_present_INV_NET_2(
-      @ForAll("claims") List<Claim> claims) {
+      Inputs inputs) {
+    List<Claim> claims = inputs.get("claims", claims());
     World world = world(claims);
     TreeSet<String> present = new TreeSet<>();
     world
@@ -104,9 +102,9 @@ class PlannerPropertyTest {
     }
   }
 
-  @Property(tries = 400)
-  void no_address_of_a_leased_block_leads_to_any_but_its_holder_INV_IPAM_1(
-      @ForAll("claims") List<Claim> claims) {
+  @PropertyTest(tries = 400)
+  void no_address_of_a_leased_block_leads_to_any_but_its_holder_INV_IPAM_1(Inputs inputs) {
+    List<Claim> claims = inputs.get("claims", claims());
     World world = world(claims);
     for (DesiredNetwork network : world.plan().desired().networks()) {
       for (RemoteEndpoint remote : network.remotes()) {

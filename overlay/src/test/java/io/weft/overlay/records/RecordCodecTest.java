@@ -2,6 +2,9 @@ package io.weft.overlay.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.desired.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
@@ -9,10 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.LongRange;
+import org.junit.jupiter.api.Test;
 
 class RecordCodecTest {
   private static final String ID = "0123456789abcdef";
@@ -24,7 +24,7 @@ class RecordCodecTest {
 
   private static final InetAddress IP = InetAddress.ofLiteral("10.32.0.1");
 
-  @Example
+  @Test
   void records_survive_their_way_as_bytes() {
     EndpointRecord endpoint = endpoint(ID, 9, List.of(IP, InetAddress.ofLiteral("fd00::1")));
     assertThat(RecordCodec.endpoint("ep/" + ID, RecordCodec.encode(endpoint)))
@@ -42,7 +42,7 @@ class RecordCodecTest {
     assertThat(RecordCodec.host(RecordCodec.encode(host))).isEqualTo(new Parsed.Valid<>(host));
   }
 
-  @Example
+  @Test
   void a_wish_for_more_peers_than_a_record_names_is_one_for_all() {
     List<InetAddress> peers =
         IntStream.rangeClosed(0, RecordLimits.MAX_UDP_PEERS)
@@ -61,7 +61,7 @@ class RecordCodecTest {
                 IP, 7942, DriverKind.KERNEL, udp, 1400, "", 0, HostRecord.HeldKeys.UNKNOWN)));
   }
 
-  @Example
+  @Test
   void what_does_not_fit_is_malformed() {
     for (EndpointRecord bad :
         List.of(
@@ -91,22 +91,26 @@ class RecordCodecTest {
         .isInstanceOf(Parsed.Malformed.class);
   }
 
-  @Property(tries = 3_000)
-  void reading_any_bytes_gives_a_result_and_never_throws(@ForAll byte[] bytes) {
+  @PropertyTest(tries = 3_000)
+  void reading_any_bytes_gives_a_result_and_never_throws(Inputs inputs) {
+    byte[] bytes = inputs.get("bytes", Gen.bytes(0, 255));
     assertThat(RecordCodec.endpoint("ep/" + ID, bytes)).isNotNull();
     assertThat(RecordCodec.host(bytes)).isNotNull();
   }
 
-  @Property
-  void a_truncated_or_changed_record_never_throws(@ForAll byte noise, @ForAll int at) {
+  @PropertyTest
+  void a_truncated_or_changed_record_never_throws(Inputs inputs) {
+    byte noise =
+        inputs.get("noise", Gen.ints(Byte.MIN_VALUE, Byte.MAX_VALUE).map(Integer::byteValue));
+    int at = inputs.get("at", Gen.ints());
     byte[] bytes = RecordCodec.encode(endpoint(ID, 9, List.of(IP)));
     bytes[Math.floorMod(at, bytes.length)] ^= noise;
     assertThat(RecordCodec.endpoint("ep/" + ID, bytes)).isNotNull();
   }
 
-  @Property
-  void macs_are_locally_administered_unicast_and_the_same_each_time(
-      @ForAll @LongRange(min = 0) long number) {
+  @PropertyTest
+  void macs_are_locally_administered_unicast_and_the_same_each_time(Inputs inputs) {
+    long number = inputs.get("number", Gen.longs(0, Long.MAX_VALUE));
     String id = "%016x".formatted(number);
     MacAddress mac = EndpointMac.of(id);
     assertThat(mac.octets()[0] & 0x03).isEqualTo(0x02);

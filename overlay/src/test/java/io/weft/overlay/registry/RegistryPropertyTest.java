@@ -22,17 +22,13 @@ import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
 import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
 import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
 import io.weft.overlay.registry.RegistryCommand.UseToken;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.Tuple;
 
 /** What holds after any sequence of commands. */
 class RegistryPropertyTest {
@@ -42,33 +38,34 @@ class RegistryPropertyTest {
   /** A command, the time that passes before it, and the key that it may share with another. */
   record Step(RegistryCommand command, long passesMillis, int key) {}
 
-  @Provide
-  Arbitrary<List<Step>> steps() {
-    Arbitrary<Integer> hosts = Arbitraries.integers().between(1, HOSTS);
-    Arbitrary<String> networks = Arbitraries.of("a", "b", "c");
-    Arbitrary<Boolean> flags = Arbitraries.of(true, false);
-    Arbitrary<RegistryCommand> leases =
-        Combinators.combine(networks, hosts, flags)
-            .as((n, h, more) -> new LeaseBlock(n, Commands.host(h), List.of(), more));
-    Arbitrary<RegistryCommand> creates =
+  private static Gen<List<Step>> steps() {
+    Gen<Integer> hosts = Gen.ints(1, HOSTS);
+    Gen<String> networks = Gen.of("a", "b", "c");
+    Gen<Boolean> flags = Gen.booleans();
+    Gen<RegistryCommand> leases =
+        s ->
+            new LeaseBlock(
+                networks.next(s), Commands.host(hosts.next(s)), List.of(), flags.next(s));
+    Gen<RegistryCommand> creates =
         networks.map(
             n ->
                 new CreateNetwork(
                     n, null, n.equals("c") ? Commands.block("fd00:9::/64") : null, 0, 0, 18));
-    Arbitrary<RegistryCommand> reserving =
-        Arbitraries.of(
+    Gen<RegistryCommand> reserving =
+        Gen.of(
             new CreateNetwork("b", Commands.block("10.99.0.0/16"), null, 0, 0, 18)
                 .reserving(Commands.block("10.99.64.0/30")));
-    Arbitrary<RegistryCommand> addresses =
-        Combinators.combine(hosts, Arbitraries.integers().between(0, 4))
-            .as((h, a) -> new LeaseAddress("b", Commands.host(h), RESERVED.plus(a)));
-    Arbitrary<RegistryCommand> departures =
-        Arbitraries.oneOf(
+    Gen<RegistryCommand> addresses =
+        s ->
+            new LeaseAddress(
+                "b", Commands.host(hosts.next(s)), RESERVED.plus(Gen.ints(0, 4).next(s)));
+    Gen<RegistryCommand> departures =
+        Gen.oneOf(
             hosts.map(h -> new RegisterHost(Commands.host(h), "h" + h)),
             hosts.map(h -> new ReleaseHost(Commands.host(h))),
             hosts.map(h -> new FenceHost(Commands.host(h))));
-    Arbitrary<RegistryCommand> others =
-        Arbitraries.oneOf(
+    Gen<RegistryCommand> others =
+        Gen.oneOf(
             networks.map(RemoveNetwork::new),
             networks.map(n -> new CreateService(n, "b", null)),
             networks.map(RemoveService::new),
@@ -77,51 +74,48 @@ class RegistryPropertyTest {
             hosts.map(
                 h -> new SetVoterPolicy(new VoterPolicy(0, 60_000, List.of(Commands.host(h))))),
             hosts.map(h -> new StoreWrappedCaKey(Commands.host(h), Commands.HASH, 0)),
-            Arbitraries.of(new CreateToken("t", Commands.HASH, 1L << 40, 3)),
-            Arbitraries.of(new RevokeHost(Commands.host(HOSTS))),
+            Gen.of(new CreateToken("t", Commands.HASH, 1L << 40, 3)),
+            Gen.of(new RevokeHost(Commands.host(HOSTS))),
             keys());
-    Arbitrary<RegistryCommand> commands =
-        Arbitraries.frequencyOf(
-            Tuple.of(8, leases),
-            Tuple.of(6, departures),
-            Tuple.of(1, creates),
-            Tuple.of(1, reserving),
-            Tuple.of(3, addresses),
-            Tuple.of(2, others));
+    Gen<RegistryCommand> commands =
+        Gen.frequency(
+            leases.weight(8),
+            departures.weight(6),
+            creates.weight(1),
+            reserving.weight(1),
+            addresses.weight(3),
+            others.weight(2));
     // Mostly little, and now and then just short of a quarantine, or just over one.
     long quarantine = Commands.QUARANTINE_MILLIS;
-    Arbitrary<Long> passes =
-        Arbitraries.frequencyOf(
-            Tuple.of(8, Arbitraries.longs().between(0, 100)),
-            Tuple.of(2, Arbitraries.longs().between(quarantine - 1_000, quarantine - 1)),
-            Tuple.of(1, Arbitraries.longs().between(quarantine, quarantine + 1_000)),
-            Tuple.of(1, Arbitraries.longs().between(-2_000, 0)));
-    return Combinators.combine(commands, passes, Arbitraries.integers().between(1, 2_000))
-        .as(Step::new)
-        .list()
-        .ofMaxSize(60);
+    Gen<Long> passes =
+        Gen.frequency(
+            Gen.longs(0, 100).weight(8),
+            Gen.longs(quarantine - 1_000, quarantine - 1).weight(2),
+            Gen.longs(quarantine, quarantine + 1_000).weight(1),
+            Gen.longs(-2_000, 0).weight(1));
+    Gen<Step> steps = s -> new Step(commands.next(s), passes.next(s), Gen.ints(1, 2_000).next(s));
+    return steps.lists(0, 60);
   }
 
   /** Commands of rotations, in any order and for any epoch near the present one. */
-  private static Arbitrary<RegistryCommand> keys() {
-    Arbitrary<Integer> epochs = Arbitraries.integers().between(1, 6);
-    Arbitrary<Integer> prints = Arbitraries.integers().between(1, 3);
-    return Arbitraries.oneOf(
-        Combinators.combine(epochs, prints)
-            .as((e, p) -> new InstallGossipKey(e, Commands.fingerprint(p))),
+  private static Gen<RegistryCommand> keys() {
+    Gen<Integer> epochs = Gen.ints(1, 6);
+    Gen<Integer> prints = Gen.ints(1, 3);
+    return Gen.oneOf(
+        s -> new InstallGossipKey(epochs.next(s), Commands.fingerprint(prints.next(s))),
         epochs.map(UseGossipKey::new),
         epochs.map(RemoveGossipKey::new),
-        Arbitraries.just(new BeginTunnelEpoch()));
+        Gen.of(new BeginTunnelEpoch()));
   }
 
-  @Provide
-  Arbitrary<List<RegistryCommand>> rotations() {
-    return keys().list().ofMaxSize(60);
+  private static Gen<List<RegistryCommand>> rotations() {
+    return keys().lists(0, 60);
   }
 
-  @Property(tries = 500)
+  @PropertyTest(tries = 500)
   void the_key_that_seals_is_accepted_epochs_only_rise_and_none_is_given_twice_INV_SEC_3(
-      @ForAll("rotations") List<RegistryCommand> rotations) throws Exception {
+      Inputs inputs) throws Exception {
+    List<RegistryCommand> rotations = inputs.get("rotations", rotations());
     Commands commands = started();
     TreeMap<Integer, Blob> everGiven = new TreeMap<>();
     for (RegistryCommand command : rotations) {
@@ -166,8 +160,9 @@ class RegistryPropertyTest {
     }
   }
 
-  @Property(tries = 500)
-  void whoTakesEachChangeHasWhatTheRegistryHas(@ForAll("steps") List<Step> steps) {
+  @PropertyTest(tries = 500)
+  void whoTakesEachChangeHasWhatTheRegistryHas(Inputs inputs) {
+    List<Step> steps = inputs.get("steps", steps());
     Commands commands = started();
     TreeMap<String, Object> copy = new TreeMap<>();
     RegistryChange.all(commands.state).forEach(change -> take(copy, change));
@@ -192,9 +187,10 @@ class RegistryPropertyTest {
     commands.apply(RegistryCodec.encode(Commands.key(1_000L + step.key()), step.command()));
   }
 
-  @Property(tries = 300)
-  void a_snapshot_taken_anywhere_continues_as_the_original_would(
-      @ForAll("steps") List<Step> steps, @ForAll("cuts") int cut) throws Exception {
+  @PropertyTest(tries = 300)
+  void a_snapshot_taken_anywhere_continues_as_the_original_would(Inputs inputs) throws Exception {
+    List<Step> steps = inputs.get("steps", steps());
+    int cut = inputs.get("cut", cuts());
     Commands original = started();
     Commands restored = started();
     for (int i = 0; i < steps.size(); i++) {
@@ -209,14 +205,13 @@ class RegistryPropertyTest {
     assertThat(restored.state.leases()).isEqualTo(original.state.leases());
   }
 
-  @Provide
-  Arbitrary<Integer> cuts() {
-    return Arbitraries.integers().between(0, 59);
+  private static Gen<Integer> cuts() {
+    return Gen.ints(0, 59);
   }
 
-  @Property(tries = 300)
-  void no_block_has_two_live_holders_and_blocks_are_disjoint_INV_IPAM_1(
-      @ForAll("steps") List<Step> steps) {
+  @PropertyTest(tries = 300)
+  void no_block_has_two_live_holders_and_blocks_are_disjoint_INV_IPAM_1(Inputs inputs) {
+    List<Step> steps = inputs.get("steps", steps());
     Commands commands = started();
     for (Step step : steps) {
       run(commands, step);
@@ -236,9 +231,9 @@ class RegistryPropertyTest {
   /** What was last known of a block in use, and until when it may not change hands. */
   private record Past(Lease lease, long notBeforeMillis) {}
 
-  @Property(tries = 300)
-  void no_block_changes_hands_before_its_quarantine_is_over_INV_IPAM_2(
-      @ForAll("steps") List<Step> steps) {
+  @PropertyTest(tries = 300)
+  void no_block_changes_hands_before_its_quarantine_is_over_INV_IPAM_2(Inputs inputs) {
+    List<Step> steps = inputs.get("steps", steps());
     Commands commands = started();
     SortedMap<String, Past> past = new TreeMap<>();
     for (Step step : steps) {
@@ -269,8 +264,9 @@ class RegistryPropertyTest {
     }
   }
 
-  @Property(tries = 300)
-  void networks_never_share_a_vni_or_an_id_or_overlap(@ForAll("steps") List<Step> steps) {
+  @PropertyTest(tries = 300)
+  void networks_never_share_a_vni_or_an_id_or_overlap(Inputs inputs) {
+    List<Step> steps = inputs.get("steps", steps());
     Commands commands = started();
     for (Step step : steps) {
       run(commands, step);
@@ -285,16 +281,18 @@ class RegistryPropertyTest {
     }
   }
 
-  @Property(tries = 300)
-  void commands_survive_their_way_as_bytes(@ForAll("steps") List<Step> steps) throws Exception {
+  @PropertyTest(tries = 300)
+  void commands_survive_their_way_as_bytes(Inputs inputs) throws Exception {
+    List<Step> steps = inputs.get("steps", steps());
     for (Step step : steps) {
       byte[] bytes = RegistryCodec.encode(Commands.key(step.key()), step.command());
       assertThat(RegistryCodec.decode(bytes).command()).isEqualTo(step.command());
     }
   }
 
-  @Property(tries = 2_000)
-  void bytes_of_any_kind_are_answered_and_change_nothing_but_the_clock(@ForAll byte[] bytes) {
+  @PropertyTest(tries = 2_000)
+  void bytes_of_any_kind_are_answered_and_change_nothing_but_the_clock(Inputs inputs) {
+    byte[] bytes = inputs.get("bytes", Gen.bytes(0, 255));
     Commands commands = started();
     List<Network> networks = commands.state.networks();
     commands.index++;

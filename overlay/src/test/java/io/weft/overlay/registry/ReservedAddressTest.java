@@ -12,13 +12,12 @@ import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
 import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
 import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -155,9 +154,9 @@ class ReservedAddressTest {
   }
 
   /** Who was granted it and did not give it back is its only holder, in whatever order all come. */
-  @Property(tries = 500)
-  void itHasOneHolderAtATime_INV_IPAM_1(
-      @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 11) Integer> steps) {
+  @PropertyTest(tries = 500)
+  void itHasOneHolderAtATime_INV_IPAM_1(Inputs inputs) {
+    List<Integer> steps = inputs.get("steps", Gen.ints(0, 11).lists(0, 40));
     ReservedAddressTest fresh = new ReservedAddressTest();
     TreeMap<Integer, Long> fences = new TreeMap<>();
     @Nullable Integer holder = null;

@@ -6,17 +6,14 @@ import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.BlockPool;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.NetworkTable.Retired;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 
 /** The tables answer from their indexes what going through all of them would give. */
 class TablesPropertyTest {
@@ -24,34 +21,29 @@ class TablesPropertyTest {
   private static final int BLOCK_LENGTH = 28;
   private static final int HOSTS = 3;
 
-  @Provide
-  Arbitrary<List<Lease>> leases() {
-    Arbitrary<AddressBlock> blocks =
-        Arbitraries.longs()
-            .between(0, 15)
-            .map(n -> AddressBlock.around(SUBNET.base().plus(n * 16), BLOCK_LENGTH));
-    return Combinators.combine(
-            Arbitraries.of("net-1", "net-10", "net-2"),
-            blocks,
-            Arbitraries.integers().between(1, HOSTS),
-            Arbitraries.of(LeaseState.class),
-            Arbitraries.longs().between(1, 40))
-        .as(
-            (network, block, host, state, until) ->
-                new Lease(
-                    network,
-                    "of " + network,
-                    block,
-                    Commands.host(host),
-                    until,
-                    state,
-                    state == LeaseState.LEASED ? 0 : until))
-        .list()
-        .ofMaxSize(40);
+  private static Gen<List<Lease>> leases() {
+    Gen<AddressBlock> blocks =
+        Gen.longs(0, 15).map(n -> AddressBlock.around(SUBNET.base().plus(n * 16), BLOCK_LENGTH));
+    Gen<Lease> leases =
+        s -> {
+          String network = Gen.of("net-1", "net-10", "net-2").next(s);
+          LeaseState state = Gen.of(LeaseState.values()).next(s);
+          long until = Gen.longs(1, 40).next(s);
+          return new Lease(
+              network,
+              "of " + network,
+              blocks.next(s),
+              Commands.host(Gen.ints(1, HOSTS).next(s)),
+              until,
+              state,
+              state == LeaseState.LEASED ? 0 : until);
+        };
+    return leases.lists(0, 40);
   }
 
-  @Property
-  void leases(@ForAll("leases") List<Lease> puts) {
+  @PropertyTest
+  void leases(Inputs inputs) {
+    List<Lease> puts = inputs.get("puts", leases());
     LeaseTable table = new LeaseTable();
     TreeMap<String, Lease> plain = new TreeMap<>();
     long now = 0;
@@ -102,8 +94,9 @@ class TablesPropertyTest {
   }
 
   /** Which of a few networks is made, or removed if it is there. */
-  @Property
-  void networks(@ForAll List<@net.jqwik.api.constraints.IntRange(max = 9) Integer> turns) {
+  @PropertyTest
+  void networks(Inputs inputs) {
+    List<Integer> turns = inputs.get("turns", Gen.ints(0, 9).lists(0, 255));
     NetworkTable table = new NetworkTable();
     TreeMap<String, Network> there = new TreeMap<>();
     TreeMap<String, Retired> gone = new TreeMap<>();
