@@ -224,7 +224,8 @@ final class AgentViews {
         subnet6 == null ? null : subnet6.toString(),
         Math.min(n.mtu(), options.innerMtu()),
         n.hostBlockLength(),
-        reserved == null ? null : reserved.toString());
+        reserved == null ? null : reserved.toString(),
+        n.kind().text());
   }
 
   List<EndpointView> endpoints(HostCore core) {

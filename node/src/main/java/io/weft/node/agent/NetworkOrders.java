@@ -9,6 +9,7 @@ import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,15 +36,24 @@ final class NetworkOrders {
                 orZero(request.vni()),
                 orZero(request.mtu()),
                 orZero(request.hostBlock()))
-            .reserving(block("reserved", request.reserved()));
+            .reserving(block("reserved", request.reserved()))
+            .ofKind(kind(request.kind()));
     Integer mtu = request.mtu();
     if (mtu != null && mtu > options.innerMtu()) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "MTU %d is more than this host's tunnels carry (%d); give at most that, or none"
+          "MTU %d exceeds this host's tunnel MTU (%d); lower it or omit it"
               .formatted(mtu, options.innerMtu()));
     }
     return calls.submit(command).thenApply(this::networkOf);
+  }
+
+  private static NetworkKind kind(@Nullable String text) {
+    return text == null
+        ? NetworkKind.OVERLAY
+        : NetworkKind.of(text)
+            .orElseThrow(
+                () -> new ApiException(ErrorKind.USAGE, "kind must be overlay, internal or pool"));
   }
 
   private static int orZero(@Nullable Integer value) {

@@ -1,6 +1,8 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.NetworksView;
@@ -23,10 +25,10 @@ import picocli.CommandLine.Parameters;
 final class NetworkCommand extends CommandGroup {
   @Command(
       name = "create",
-      description = "Create a network; what is not given is chosen.",
+      description = "Create a network; omitted settings are chosen automatically.",
       footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16 --host-block 24"})
   static final class Create extends AgentCall<NetworkView> {
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
 
     @Option(names = "--subnet", paramLabel = "CIDR", description = "IPv4 subnet.")
@@ -51,14 +53,27 @@ final class NetworkCommand extends CommandGroup {
         names = "--reserve",
         paramLabel = "CIDR",
         description =
-            "Part of the subnet whose addresses are only given to who asks for one, on any host"
+            "Range of the subnet to reserve for static addresses, usable on any host"
                 + " ('weft attach --ip').")
     private @Nullable String reserved;
 
+    @Option(names = "--internal", description = "Give endpoints no route out of the network.")
+    private boolean internal;
+
+    @Option(
+        names = "--pool",
+        description =
+            "Allocate addresses only, for Docker's macvlan and bridge networks (--ipam-driver weft).")
+    private boolean pool;
+
     @Override
     NetworkView ask(ApiClient client) {
+      if (internal && pool) {
+        throw new ApiException(ErrorKind.USAGE, "--internal and --pool are mutually exclusive");
+      }
+      String kind = internal ? "internal" : pool ? "pool" : null;
       return client.createNetwork(
-          new CreateNetworkRequest(name, subnet, subnet6, vni, mtu, hostBlock, reserved));
+          new CreateNetworkRequest(name, subnet, subnet6, vni, mtu, hostBlock, reserved, kind));
     }
 
     @Override
@@ -72,7 +87,7 @@ final class NetworkCommand extends CommandGroup {
       description = "Remove a network that has no endpoints.",
       footer = {"", "Example:", "  weft network rm blue"})
   static final class Remove extends AgentCall<NetworkView> {
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
 
     @Override

@@ -62,10 +62,18 @@ final class QueryCommands {
   }
 
   static String networks(List<NetworkView> networks) {
-    Table table = new Table("NAME", "VNI", "SUBNET", "SUBNET6", "MTU", "HOST-BLOCK", "RESERVED");
+    Table table =
+        new Table("NAME", "VNI", "SUBNET", "SUBNET6", "MTU", "HOST-BLOCK", "RESERVED", "KIND");
     for (NetworkView n : networks) {
       table.row(
-          n.name(), n.vni(), n.subnet(), n.subnet6(), n.mtu(), "/" + n.hostBlock(), n.reserved());
+          n.name(),
+          n.vni(),
+          n.subnet(),
+          n.subnet6(),
+          n.mtu(),
+          "/" + n.hostBlock(),
+          n.reserved(),
+          n.kind());
     }
     return table.format();
   }

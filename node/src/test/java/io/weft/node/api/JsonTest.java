@@ -47,7 +47,7 @@ class JsonTest {
   void aWrongBodyIsToldInTheWordsOfJson() {
     assertThat(told("{\"name\":\"blue\",\"vni\":\"7\"}")).endsWith("'vni' must be a whole number");
     assertThat(told("{\"name\":5}")).endsWith("'name' must be a text");
-    assertThat(told("{\"colour\":1}")).contains("no key 'colour', only hostBlock, mtu, name");
+    assertThat(told("{\"colour\":1}")).contains("no key 'colour', only hostBlock, kind, mtu, name");
     assertThat(told("{\"name\":\n oops")).contains("not JSON (line 2, column");
     assertThat(told("[]")).endsWith("one object, with nothing after it");
   }

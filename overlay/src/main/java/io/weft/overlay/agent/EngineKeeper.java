@@ -2,6 +2,7 @@ package io.weft.overlay.agent;
 
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
@@ -182,7 +183,8 @@ final class EngineKeeper {
             context.self,
             identity.name(),
             founding.wrappedCaKey(),
-            founding.quarantineMillis()),
+            founding.quarantineMillis(),
+            FeatureLevel.SUPPORTED),
         new Ignored<>(() -> genesisAsked = false));
   }
 

@@ -18,7 +18,7 @@ final class OpenOutcome {
           "'weft networks' shows if it is gone, and asking again does no harm";
       case RegistryCommand.ApplyPolicy _, RegistryCommand.RemovePolicy _ ->
           "'weft policy ls' shows if it is so, and asking again does no harm";
-      case RegistryCommand.LeaseBlock _ ->
+      case RegistryCommand.LeaseBlock _, RegistryCommand.LeaseBlockAt _ ->
           "'weft leases' shows if this host got a block, and asking again does no harm";
       case RegistryCommand.LeaseAddress _ ->
           "'weft leases' shows if this host got the address, and asking again does no harm";
@@ -37,6 +37,7 @@ final class OpenOutcome {
           "'weft keys' shows if a rotation is under way, and asking again cannot make two";
       case RegistryCommand.RevokeToken _,
           RegistryCommand.Barrier _,
+          RegistryCommand.RaiseFeatureLevel _,
           RegistryCommand.FollowCa _,
           RegistryCommand.CreateGenesis _,
           RegistryCommand.RegisterHost _,

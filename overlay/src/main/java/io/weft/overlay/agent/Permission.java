@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -44,6 +45,7 @@ final class Permission {
           case RegistryCommand.ApplyPolicy c -> active;
           case RegistryCommand.RemovePolicy c -> active;
           case RegistryCommand.LeaseBlock c -> active && c.host().equals(from);
+          case RegistryCommand.LeaseBlockAt c -> active && c.host().equals(from);
           case RegistryCommand.LeaseAddress c -> active && c.host().equals(from);
           case RegistryCommand.ReleaseAddress c -> c.host().equals(from);
           case RegistryCommand.ReleaseHost c -> c.host().equals(from);
@@ -67,9 +69,10 @@ final class Permission {
           case RegistryCommand.ReclaimBlocks c -> active && c.host().equals(from);
           case RegistryCommand.CreateGenesis c -> false;
           case RegistryCommand.RestoreState c -> false;
+          case RegistryCommand.RaiseFeatureLevel c -> false;
         };
     return allowed
-        ? null
+        ? FeatureLevel.refusal(asked, view.featureLevel())
         : "host %s may not ask for %s"
             .formatted(from.shortForm(), asked.getClass().getSimpleName());
   }

@@ -7,6 +7,7 @@ import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
@@ -116,6 +117,11 @@ final class Registrar {
                       .formatted(aloneMillis / 1_000, unreachable())
                   + " try again when one is, or see 'weft registry recover --help' if it never"
                   + " will be"));
+      return;
+    }
+    String gated = FeatureLevel.refusal(command, mirror.view().featureLevel());
+    if (gated != null) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, gated));
       return;
     }
     byte[] key = new byte[RegistryLimits.IDEMPOTENCY_KEY_BYTES];

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Tells the operator what the registry has decided. */
 final class RegistryEvents {
@@ -34,7 +35,12 @@ final class RegistryEvents {
           context.event("policy-applied", c.policy().name(), "to network " + c.policy().network());
       case RegistryCommand.RemovePolicy c ->
           context.event("policy-removed", c.name(), "by request");
-      case RegistryCommand.LeaseBlock c -> leases(context, c, done);
+      case RegistryCommand.LeaseBlock c -> leases(context, done, _ -> true);
+      case RegistryCommand.LeaseBlockAt c ->
+          leases(context, done, lease -> lease.block().contains(c.address()));
+      case RegistryCommand.RaiseFeatureLevel c ->
+          context.event(
+              "feature-level-raised", "level " + c.level(), "all active hosts support it");
       case RegistryCommand.LeaseAddress c ->
           context.event(
               "lease-granted",
@@ -109,14 +115,14 @@ final class RegistryEvents {
   }
 
   private static void leases(
-      HostContext context, RegistryCommand.LeaseBlock command, CommandResult.Done done) {
+      HostContext context, CommandResult.Done done, Predicate<Lease> requested) {
     if (done.answer() instanceof CommandResult.LeaseAnswer answer) {
-      for (Lease lease : answer.leases()) {
+      for (Lease lease : answer.leases().stream().filter(requested).toList()) {
         context.event(
             "lease-granted",
             lease.block().toString(),
             "%s to %s, fence %d"
-                .formatted(command.network(), command.host().shortForm(), lease.fence()));
+                .formatted(lease.networkName(), lease.holder().shortForm(), lease.fence()));
       }
     }
   }

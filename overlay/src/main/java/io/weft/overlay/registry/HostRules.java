@@ -35,6 +35,7 @@ final class HostRules {
       return Refusals.invalid("the quarantine is from 0 to 30 days");
     }
     data.cluster = c.cluster();
+    data.featureLevel = c.featureLevel();
     data.caCertificate = c.caCertificateDer();
     data.quarantineMillis = c.quarantineMillis();
     data.wrappedCaKeys.put(c.host(), c.wrappedCaKey());

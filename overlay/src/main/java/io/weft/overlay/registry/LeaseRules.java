@@ -5,6 +5,7 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
+import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
 import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRules {
   /** How many holders a refusal names. */
   private static final int MAX_NAMED = 4;
+
+  private static final String BLOCKS_ON_HOLD = "blocks that seem free may be in use; retry in %d s";
 
   private LeaseRules() {}
 
@@ -47,6 +50,65 @@ final class LeaseRules {
     return new Done(new LeaseAnswer(data.heldBy(c.host(), network.id())));
   }
 
+  static CommandResult leaseAt(RegistryData data, LeaseBlockAt c) {
+    Refused bad = Refusals.activeHost(data, c.host());
+    if (bad != null) {
+      return bad;
+    }
+    Network network = data.networks.named(c.network());
+    if (network == null) {
+      return Refusals.noNetwork(c.network());
+    }
+    AddressBlock subnet = c.address().isIpv6() ? network.subnet6() : network.subnet();
+    if (subnet == null || !subnet.contains(c.address())) {
+      return Refusals.invalid(
+          "%s is outside network '%s'; 'weft network ls' shows its subnets"
+              .formatted(c.address(), network.name()));
+    }
+    AddressBlock block = network.leasedWith(c.address());
+    if (network.reserves(block) || !network.mayLease(block)) {
+      return Refusals.invalid(
+          "%s is in a host block that overlaps the reserved range %s; use a reserved address or another block"
+              .formatted(c.address(), network.reserved()));
+    }
+    Lease known = data.leases.at(network.id(), c.address()).orElse(null);
+    if (known == null) {
+      if (data.isYoung()) {
+        return Refusals.young(data, BLOCKS_ON_HOLD);
+      }
+      if (data.leases.size() >= RegistryLimits.MAX_LEASES) {
+        return Refusals.leaseLimit();
+      }
+      data.leases.put(newLease(data, network, block, c.host()));
+    } else if (known.state() != LeaseState.LEASED || !known.holder().equals(c.host())) {
+      return unavailable(data, c, known);
+    }
+    return new Done(new LeaseAnswer(data.heldBy(c.host(), network.id())));
+  }
+
+  private static Refused unavailable(RegistryData data, LeaseBlockAt c, Lease lease) {
+    String holder = nameOf(data, lease.holder());
+    String cause =
+        lease.state() == LeaseState.LEASED
+            ? "is leased to host %s; run the container there".formatted(holder)
+            : "was leased to host %s and is quarantined; retry in %d s"
+                .formatted(holder, Math.ceilDiv(lease.reusableAtMillis() - data.timeMillis, 1000));
+    // Only IPv4 addresses can be reserved.
+    String alternative =
+        c.address().isIpv6()
+            ? "choose an address in another block"
+            : "create the network with --reserve for addresses that any host can use";
+    return new Refused(
+        RefusalCode.CONFLICT,
+        "%s is in block %s, which %s, or %s"
+            .formatted(c.address(), lease.block(), cause, alternative));
+  }
+
+  static Lease newLease(RegistryData data, Network network, AddressBlock block, NodeId host) {
+    return new Lease(
+        network.id(), network.name(), block, host, data.sequence, LeaseState.LEASED, 0);
+  }
+
   /** Adds what the host lacks in one family to {@code granted}. */
   private static @Nullable Refused grant(
       RegistryData data,
@@ -63,8 +125,7 @@ final class LeaseRules {
       return null;
     }
     if (data.isYoung()) {
-      return Refusals.young(
-          data, "blocks that seem free may be in use: new ones are given in %d s again");
+      return Refusals.young(data, BLOCKS_ON_HOLD);
     }
     List<AddressBlock> avoid = new ArrayList<>(c.avoid());
     AddressBlock reserved = network.reserved();
@@ -86,18 +147,9 @@ final class LeaseRules {
                   data.quarantineMillis / 1000));
     }
     if (data.leases.size() + granted.size() >= RegistryLimits.MAX_LEASES) {
-      return new Refused(
-          RefusalCode.LIMIT, "there are %d leases already".formatted(data.leases.size()));
+      return Refusals.leaseLimit();
     }
-    granted.add(
-        new Lease(
-            network.id(),
-            network.name(),
-            block.get(),
-            c.host(),
-            data.sequence,
-            LeaseState.LEASED,
-            0));
+    granted.add(newLease(data, network, block.get(), c.host()));
     return null;
   }
 
@@ -180,19 +232,10 @@ final class LeaseRules {
         continue;
       }
       if (known == null && data.leases.size() >= RegistryLimits.MAX_LEASES) {
-        return new Refused(
-            RefusalCode.LIMIT, "there are %d leases already".formatted(data.leases.size()));
+        return Refusals.leaseLimit();
       }
       if (known == null || !known.holder().equals(c.host()) || known.state() != LeaseState.LEASED) {
-        data.leases.put(
-            new Lease(
-                network.id(),
-                network.name(),
-                block,
-                c.host(),
-                data.sequence,
-                LeaseState.LEASED,
-                0));
+        data.leases.put(newLease(data, network, block, c.host()));
       }
     }
     // Only these: a host may hold thousands, and answers are remembered.

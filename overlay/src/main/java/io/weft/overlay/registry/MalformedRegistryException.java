@@ -1,11 +1,36 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.consensus.ReplicaHaltedException;
+
 /** Bytes that are no command, result or snapshot of this format; the message says why. */
 public final class MalformedRegistryException extends Exception {
   private static final long serialVersionUID = 1L;
 
+  private final boolean unsupported;
+
   /** With the cause in one line. */
   public MalformedRegistryException(String message) {
+    this(message, false);
+  }
+
+  private MalformedRegistryException(String message, boolean unsupported) {
     super(message);
+    this.unsupported = unsupported;
+  }
+
+  static MalformedRegistryException unsupported(String cause) {
+    return new MalformedRegistryException(cause + "; upgrade Weft on this host", true);
+  }
+
+  /** Whether the bytes come from a newer build, rather than being corrupt. */
+  public boolean isUnsupported() {
+    return unsupported;
+  }
+
+  /** Stops the replica if the bytes come from a newer build. */
+  public void haltIfUnsupported() {
+    if (unsupported) {
+      throw new ReplicaHaltedException(String.valueOf(getMessage()));
+    }
   }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostBlockLength6 prefix length of one host's IPv6 block, 0 without IPv6
  * @param reserved a part of {@code subnet} that no host's block has an address of, or null: each
  *     address in it is leased by itself, to the host whose endpoint asks for it
+ * @param kind what it provides to its endpoints
  */
 public record Network(
     String name,
@@ -25,7 +26,32 @@ public record Network(
     int mtu,
     int hostBlockLength,
     int hostBlockLength6,
-    @Nullable AddressBlock reserved) {
+    @Nullable AddressBlock reserved,
+    NetworkKind kind) {
+
+  /** An overlay network. */
+  public Network(
+      String name,
+      String id,
+      int vni,
+      AddressBlock subnet,
+      @Nullable AddressBlock subnet6,
+      int mtu,
+      int hostBlockLength,
+      int hostBlockLength6,
+      @Nullable AddressBlock reserved) {
+    this(
+        name,
+        id,
+        vni,
+        subnet,
+        subnet6,
+        mtu,
+        hostBlockLength,
+        hostBlockLength6,
+        reserved,
+        NetworkKind.OVERLAY);
+  }
 
   /** Whether all of the block lies in the reserved part. */
   public boolean reserves(AddressBlock block) {

@@ -82,7 +82,8 @@ final class NetworkRules {
             c.mtu() != 0 ? c.mtu() : RegistryLimits.DEFAULT_MTU,
             blockLength,
             subnet6 == null ? 0 : subnet6.length() + RegistryLimits.HOST_BITS_IPV6,
-            reserved);
+            reserved,
+            c.kind());
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
   }

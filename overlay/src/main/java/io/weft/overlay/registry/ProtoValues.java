@@ -1,6 +1,9 @@
 package io.weft.overlay.registry;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.InvalidAddressException;
 import io.weft.overlay.ipam.IpAddress;
@@ -68,6 +71,21 @@ final class ProtoValues {
       return new AddressBlock(ip(block.getIp()), block.getLength());
     } catch (InvalidAddressException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Refuses unknown fields at any depth: dropping one could turn a policy rule into allow-all. */
+  static void requireKnownFields(String what, Message parsed, byte[] bytes)
+      throws MalformedRegistryException {
+    Message known;
+    try {
+      known = DiscardUnknownFieldsParser.wrap(parsed.getParserForType()).parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError("these bytes were parsed before", e);
+    }
+    if (known.getSerializedSize() != parsed.getSerializedSize()) {
+      throw MalformedRegistryException.unsupported(
+          "a registry " + what + " has a field that this build does not know");
     }
   }
 }

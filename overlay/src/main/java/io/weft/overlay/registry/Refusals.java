@@ -96,4 +96,11 @@ final class Refusals {
         RefusalCode.HOST_REVOKED,
         "host %s was revoked; it needs a new identity to join again".formatted(id.shortForm()));
   }
+
+  static Refused leaseLimit() {
+    return new Refused(
+        RefusalCode.LIMIT,
+        "the limit of %d leases is reached; remove unused networks or hosts"
+            .formatted(RegistryLimits.MAX_LEASES));
+  }
 }

@@ -15,6 +15,8 @@ import io.weft.overlay.registry.RegistryCommand.FollowCa;
 import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
+import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
+import io.weft.overlay.registry.RegistryCommand.RaiseFeatureLevel;
 import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
 import io.weft.overlay.registry.RegistryCommand.RegisterHost;
 import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
@@ -82,6 +84,17 @@ public final class RegistryCodec {
               .setHost(ProtoValues.node(c.host()))
               .addAllAvoid(c.avoid().stream().map(ProtoValues::block).toList())
               .setAdditional(c.additional());
+      case LeaseBlockAt c ->
+          envelope
+              .getLeaseBlockAtBuilder()
+              .setNetwork(c.network())
+              .setHost(ProtoValues.node(c.host()))
+              .setIp(ProtoValues.ip(c.address()));
+      case RaiseFeatureLevel c ->
+          envelope
+              .getRaiseFeatureLevelBuilder()
+              .setLevel(c.level())
+              .setHostsDigest(ProtoValues.bytes(c.hostsDigest()));
       case LeaseAddress c ->
           envelope
               .getLeaseAddressBuilder()
@@ -177,6 +190,7 @@ public final class RegistryCodec {
         .setHostName(c.hostName())
         .setWrappedCaKey(ProtoValues.bytes(c.wrappedCaKey()))
         .setQuarantineMillis(c.quarantineMillis())
+        .setFeatureLevel(FeatureLevel.encode(c.featureLevel()))
         .build();
   }
 
@@ -186,6 +200,7 @@ public final class RegistryCodec {
             .setName(c.name())
             .setVni(c.vni())
             .setMtu(c.mtu())
+            .setKind(StateCodec.kind(c.kind()))
             .setHostBlockLength(c.hostBlockLength())
             .addAllAvoid(c.avoid().stream().map(ProtoValues::block).toList());
     if (c.subnet() != null) {
@@ -219,6 +234,7 @@ public final class RegistryCodec {
           "an idempotency key of %d bytes in place of %d"
               .formatted(key.size(), RegistryLimits.IDEMPOTENCY_KEY_BYTES));
     }
+    ProtoValues.requireKnownFields("command", envelope, bytes);
     return new Envelope(key, envelope.getSentAfter(), body(envelope));
   }
 
@@ -235,6 +251,16 @@ public final class RegistryCodec {
       case APPLY_POLICY -> new ApplyPolicy(PolicyCodec.decode(envelope.getApplyPolicy()));
       case REMOVE_POLICY -> new RemovePolicy(envelope.getRemovePolicy().getName());
       case LEASE_BLOCK -> leaseBlock(envelope.getLeaseBlock());
+      case LEASE_BLOCK_AT -> {
+        var c = envelope.getLeaseBlockAt();
+        yield new LeaseBlockAt(
+            c.getNetwork(), ProtoValues.node(c.getHost()), ProtoValues.ip(c.getIp()));
+      }
+      case RAISE_FEATURE_LEVEL -> {
+        var c = envelope.getRaiseFeatureLevel();
+        yield new RaiseFeatureLevel(
+            FeatureLevel.decode(c.getLevel()), ProtoValues.blob(c.getHostsDigest()));
+      }
       case LEASE_ADDRESS -> {
         var c = envelope.getLeaseAddress();
         yield new LeaseAddress(
@@ -311,8 +337,7 @@ public final class RegistryCodec {
             blocks(c.getBlocksList()),
             c.getFence());
       }
-      case BODY_NOT_SET ->
-          throw new MalformedRegistryException("a command of a kind that this version has not");
+      case BODY_NOT_SET -> throw new MalformedRegistryException("the command is empty");
     };
   }
 
@@ -324,7 +349,8 @@ public final class RegistryCodec {
         ProtoValues.node(c.getHost()),
         c.getHostName(),
         ProtoValues.blob(c.getWrappedCaKey()),
-        c.getQuarantineMillis());
+        c.getQuarantineMillis(),
+        FeatureLevel.supported(FeatureLevel.decode(c.getFeatureLevel())));
   }
 
   private static CreateNetwork createNetwork(io.weft.overlay.registry.proto.CreateNetwork c)
@@ -337,7 +363,8 @@ public final class RegistryCodec {
         c.getMtu(),
         c.getHostBlockLength(),
         blocks(c.getAvoidList()),
-        c.hasReserved() ? ProtoValues.block(c.getReserved()) : null);
+        c.hasReserved() ? ProtoValues.block(c.getReserved()) : null,
+        StateCodec.kind(c.getKind()));
   }
 
   private static LeaseBlock leaseBlock(io.weft.overlay.registry.proto.LeaseBlock c)

@@ -19,6 +19,7 @@ public sealed interface RegistryCommand {
    * @param host the first host, which becomes the first wanted voter
    * @param wrappedCaKey the CA's private key, sealed to the first host's identity key
    * @param quarantineMillis how long a released or fenced block rests; for the whole cluster
+   * @param featureLevel the initial {@link FeatureLevel}
    */
   record CreateGenesis(
       String cluster,
@@ -26,8 +27,30 @@ public sealed interface RegistryCommand {
       NodeId host,
       String hostName,
       Blob wrappedCaKey,
-      long quarantineMillis)
-      implements RegistryCommand {}
+      long quarantineMillis,
+      int featureLevel)
+      implements RegistryCommand {
+    /** At the base feature level. */
+    public CreateGenesis(
+        String cluster,
+        Blob caCertificateDer,
+        NodeId host,
+        String hostName,
+        Blob wrappedCaKey,
+        long quarantineMillis) {
+      this(
+          cluster,
+          caCertificateDer,
+          host,
+          hostName,
+          wrappedCaKey,
+          quarantineMillis,
+          FeatureLevel.BASE);
+    }
+  }
+
+  /** Raises the cluster's feature level; see {@link FeatureLevel#raiseTo}. */
+  record RaiseFeatureLevel(int level, Blob hostsDigest) implements RegistryCommand {}
 
   /**
    * A host that is a member by certificate makes itself known, or comes back, or is renamed. One
@@ -56,11 +79,25 @@ public sealed interface RegistryCommand {
       int mtu,
       int hostBlockLength,
       List<AddressBlock> avoid,
-      @Nullable AddressBlock reserved)
+      @Nullable AddressBlock reserved,
+      NetworkKind kind)
       implements RegistryCommand {
     /** Copies the list. */
     public CreateNetwork {
       avoid = List.copyOf(avoid);
+    }
+
+    /** An overlay network. */
+    public CreateNetwork(
+        String name,
+        @Nullable AddressBlock subnet,
+        @Nullable AddressBlock subnet6,
+        int vni,
+        int mtu,
+        int hostBlockLength,
+        List<AddressBlock> avoid,
+        @Nullable AddressBlock reserved) {
+      this(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, NetworkKind.OVERLAY);
     }
 
     /** With nothing to avoid, and nothing reserved. */
@@ -76,12 +113,19 @@ public sealed interface RegistryCommand {
 
     /** The same with these blocks to avoid. */
     public CreateNetwork avoiding(List<AddressBlock> blocks) {
-      return new CreateNetwork(name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved);
+      return new CreateNetwork(
+          name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind);
     }
 
     /** The same with this part of the subnet reserved. */
     public CreateNetwork reserving(@Nullable AddressBlock part) {
-      return new CreateNetwork(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part);
+      return new CreateNetwork(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind);
+    }
+
+    /** The same with another kind. */
+    public CreateNetwork ofKind(NetworkKind other) {
+      return new CreateNetwork(
+          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, other);
     }
 
     /** With everything chosen by the registry. */
@@ -113,6 +157,12 @@ public sealed interface RegistryCommand {
       avoid = List.copyOf(avoid);
     }
   }
+
+  /**
+   * Leases the host block (IPv4 or IPv6) that contains the address, unless the host holds it
+   * already. The response lists all of the host's leases in the network.
+   */
+  record LeaseBlockAt(String network, NodeId host, IpAddress address) implements RegistryCommand {}
 
   /**
    * Leases one address of a network's reserved part to the host, for an endpoint that asks for it.

@@ -28,6 +28,8 @@ final class RegistryData {
 
   long quarantineMillis;
 
+  int featureLevel = FeatureLevel.BASE;
+
   /** See {@link RegistryView#era}. */
   long era;
 

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.consensus.StateMachine;
 
 /** The registry as the replicated log drives it. One thread at a time. */
@@ -22,7 +23,7 @@ public final class RegistryMachine implements StateMachine {
   }
 
   /**
-   * @throws IllegalStateException when the snapshot is of another version or damaged: a host that
+   * @throws ReplicaHaltedException when the snapshot is of another version or damaged: a host that
    *     went on without the state would answer wrongly, so it must not go on
    */
   @Override
@@ -34,7 +35,7 @@ public final class RegistryMachine implements StateMachine {
     try {
       state = RegistryState.restore(snapshot);
     } catch (MalformedRegistryException e) {
-      throw new IllegalStateException(e.getMessage(), e);
+      throw new ReplicaHaltedException(String.valueOf(e.getMessage()));
     }
   }
 }

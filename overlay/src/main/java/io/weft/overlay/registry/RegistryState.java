@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
@@ -16,6 +17,8 @@ import io.weft.overlay.registry.RegistryCommand.FollowCa;
 import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
+import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
+import io.weft.overlay.registry.RegistryCommand.RaiseFeatureLevel;
 import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
 import io.weft.overlay.registry.RegistryCommand.RegisterHost;
 import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
@@ -59,23 +62,35 @@ public final class RegistryState implements RegistryView {
   }
 
   /**
-   * Applies one entry of the log. Never throws for what the bytes hold: that gives a {@link
-   * Refused}. A command whose idempotency key was seen gives the answer that it got then.
+   * Applies one entry of the log. A corrupt or invalid command gives a {@link Refused}. A command
+   * whose idempotency key was seen gives the answer that it got then.
    *
    * @param index of the entry in the log; rising
    * @param timeMillis the leader's time in the entry; where it goes back, the largest seen counts
    * @return an encoded {@link CommandResult}, see {@link ResultCodec}
+   * @throws ReplicaHaltedException if the entry needs a newer build
    */
   public byte[] apply(long index, long timeMillis, byte[] command) {
-    data.advance(index, timeMillis);
     RegistryCodec.Envelope envelope;
     try {
       envelope = RegistryCodec.decode(command);
+      if (envelope.command() instanceof RaiseFeatureLevel raise
+          && FeatureLevel.takesEffect(data, raise)) {
+        FeatureLevel.supported(raise.level());
+      }
     } catch (MalformedRegistryException e) {
+      e.haltIfUnsupported();
+      data.advance(index, timeMillis);
       return ResultCodec.encode(Refusals.invalid(String.valueOf(e.getMessage())));
     }
-    if (envelope.command() instanceof Barrier) {
-      return ResultCodec.encode(apply(envelope.command())); // it may come twice: not remembered
+    data.advance(index, timeMillis);
+    String gated = FeatureLevel.refusal(envelope.command(), data.featureLevel);
+    if (gated != null) {
+      return ResultCodec.encode(new Refused(RefusalCode.WRONG_PHASE, gated));
+    }
+    // Both are idempotent. A refused raise must also leave no trace: level 1 builds skip it.
+    if (envelope.command() instanceof Barrier || envelope.command() instanceof RaiseFeatureLevel) {
+      return ResultCodec.encode(apply(envelope.command()));
     }
     Blob before = data.remembered.get(envelope.key());
     if (before != null) {
@@ -101,12 +116,14 @@ public final class RegistryState implements RegistryView {
     return switch (command) {
       case Barrier c -> new Done(new Nothing());
       case CreateGenesis c -> HostRules.genesis(data, c);
+      case RaiseFeatureLevel c -> FeatureLevel.raise(data, c);
       case RegisterHost c -> HostRules.register(data, c);
       case CreateNetwork c -> NetworkRules.create(data, c);
       case RemoveNetwork c -> NetworkRules.remove(data, c);
       case ApplyPolicy c -> PolicyRules.apply(data, c.policy());
       case RemovePolicy c -> PolicyRules.remove(data, c.name());
       case LeaseBlock c -> LeaseRules.lease(data, c);
+      case LeaseBlockAt c -> LeaseRules.leaseAt(data, c);
       case LeaseAddress c -> ReservedRules.lease(data, c);
       case ReleaseAddress c -> ReservedRules.release(data, c);
       case ReleaseHost c -> HostRules.release(data, c);
@@ -144,6 +161,7 @@ public final class RegistryState implements RegistryView {
         }
         data = begun;
       } catch (MalformedRegistryException e) {
+        e.haltIfUnsupported();
         data.restoring.reset();
         return Refusals.invalid(String.valueOf(e.getMessage()));
       }
@@ -169,9 +187,9 @@ public final class RegistryState implements RegistryView {
     return new RegistryState(SnapshotCodec.decode(snapshot));
   }
 
-  /** SHA-256 of the snapshot in hex: two hosts compare it to see that they agree. */
+  /** SHA-256 of the state in hex; equal on all replicas at the same index, whatever their build. */
   public String stateHash() {
-    return hash(snapshot());
+    return hash(SnapshotCodec.encodeComparable(data));
   }
 
   static String hash(byte[] snapshot) {
@@ -190,6 +208,11 @@ public final class RegistryState implements RegistryView {
   @Override
   public String cluster() {
     return data.cluster;
+  }
+
+  @Override
+  public int featureLevel() {
+    return data.featureLevel;
   }
 
   @Override

@@ -14,6 +14,9 @@ public interface RegistryView {
   /** The cluster's name; empty before it is created. */
   String cluster();
 
+  /** The cluster's {@link FeatureLevel}. */
+  int featureLevel();
+
   /**
    * Which of the registry's lives this is. 0 since the cluster was founded; each recovery and each
    * restore begins a new era with a new log, whose indexes are all above this number, and so above

@@ -55,18 +55,9 @@ final class ReservedRules {
       return Refusals.young(data, "an address that seems free may be in use: try again in %d s");
     }
     if (known == null && data.leases.size() >= RegistryLimits.MAX_LEASES) {
-      return new Refused(
-          RefusalCode.LIMIT, "there are %d leases already".formatted(data.leases.size()));
+      return Refusals.leaseLimit();
     }
-    Lease lease =
-        new Lease(
-            network.id(),
-            network.name(),
-            network.leasedWith(c.address()),
-            c.host(),
-            data.sequence,
-            LeaseState.LEASED,
-            0);
+    Lease lease = LeaseRules.newLease(data, network, network.leasedWith(c.address()), c.host());
     data.leases.put(lease);
     return new Done(new LeaseAnswer(List.of(lease)));
   }

@@ -26,14 +26,29 @@ final class SnapshotCodec {
   private static final int FORMAT_WITH_POLICIES = 4;
 
   /** With the epoch of the tunnel keys. */
-  private static final int LAST_FORMAT = 5;
+  private static final int FORMAT_WITH_TUNNEL_EPOCH = 5;
+
+  /** With a feature level above 1. From here on, the level identifies the content. */
+  private static final int LAST_FORMAT = 6;
 
   private SnapshotCodec() {}
 
   static byte[] encode(RegistryData data) {
+    return build(data).build().toByteArray();
+  }
+
+  /** Omits the cached results, whose error messages may differ between builds. */
+  static byte[] encodeComparable(RegistryData data) {
+    Snapshot.Builder snapshot = build(data);
+    snapshot.getRememberedBuilderList().forEach(Remembered.Builder::clearResult);
+    return snapshot.build().toByteArray();
+  }
+
+  private static Snapshot.Builder build(RegistryData data) {
     Snapshot.Builder snapshot =
         Snapshot.newBuilder()
             .setFormatVersion(formatOf(data))
+            .setFeatureLevel(FeatureLevel.encode(data.featureLevel))
             .setEra(data.era)
             .setTunnelEpoch(data.tunnelEpoch)
             .setRestUntilMillis(data.restUntilMillis)
@@ -77,12 +92,15 @@ final class SnapshotCodec {
     if (!data.voterPolicy.equals(VoterPolicy.AUTOMATIC)) {
       snapshot.setVoterPolicy(StateCodec.voterPolicy(data.voterPolicy));
     }
-    return snapshot.build().toByteArray();
+    return snapshot;
   }
 
   private static int formatOf(RegistryData data) {
-    if (data.tunnelEpoch != 0) {
+    if (data.featureLevel > FeatureLevel.BASE) {
       return LAST_FORMAT;
+    }
+    if (data.tunnelEpoch != 0) {
+      return FORMAT_WITH_TUNNEL_EPOCH;
     }
     if (data.policyRevision != 0 || !data.services.isEmpty() || data.caRotation.number() > 0) {
       return FORMAT_WITH_POLICIES;
@@ -106,12 +124,17 @@ final class SnapshotCodec {
       throw new MalformedRegistryException("no snapshot of the registry: " + e.getMessage());
     }
     int format = snapshot.getFormatVersion();
-    if (format < FIRST_FORMAT || format > LAST_FORMAT) {
-      throw new MalformedRegistryException(
+    if (format < FIRST_FORMAT) {
+      throw new MalformedRegistryException("the registry snapshot has no valid format version");
+    }
+    if (format > LAST_FORMAT) {
+      throw MalformedRegistryException.unsupported(
           "a registry snapshot of format %d; this version of Weft reads formats %d to %d"
               .formatted(format, FIRST_FORMAT, LAST_FORMAT));
     }
     RegistryData data = new RegistryData();
+    data.featureLevel = FeatureLevel.supported(FeatureLevel.decode(snapshot.getFeatureLevel()));
+    ProtoValues.requireKnownFields("snapshot", snapshot, bytes);
     data.sequence = snapshot.getSequence();
     data.timeMillis = snapshot.getTimeMillis();
     data.era = snapshot.getEra();

@@ -21,6 +21,7 @@ final class StateCodec {
             .setVni(n.vni())
             .setSubnet(ProtoValues.block(n.subnet()))
             .setMtu(n.mtu())
+            .setKind(kind(n.kind()))
             .setHostBlockLength(n.hostBlockLength())
             .setHostBlockLength6(n.hostBlockLength6());
     if (n.subnet6() != null) {
@@ -43,7 +44,26 @@ final class StateCodec {
         n.getMtu(),
         n.getHostBlockLength(),
         n.getHostBlockLength6(),
-        n.hasReserved() ? ProtoValues.block(n.getReserved()) : null);
+        n.hasReserved() ? ProtoValues.block(n.getReserved()) : null,
+        kind(n.getKind()));
+  }
+
+  static io.weft.overlay.registry.proto.NetworkKind kind(NetworkKind kind) {
+    return switch (kind) {
+      case OVERLAY -> io.weft.overlay.registry.proto.NetworkKind.NETWORK_KIND_OVERLAY;
+      case INTERNAL -> io.weft.overlay.registry.proto.NetworkKind.NETWORK_KIND_INTERNAL;
+      case POOL -> io.weft.overlay.registry.proto.NetworkKind.NETWORK_KIND_POOL;
+    };
+  }
+
+  static NetworkKind kind(io.weft.overlay.registry.proto.NetworkKind kind)
+      throws MalformedRegistryException {
+    return switch (kind) {
+      case NETWORK_KIND_OVERLAY -> NetworkKind.OVERLAY;
+      case NETWORK_KIND_INTERNAL -> NetworkKind.INTERNAL;
+      case NETWORK_KIND_POOL -> NetworkKind.POOL;
+      case UNRECOGNIZED -> throw MalformedRegistryException.unsupported("unknown network kind");
+    };
   }
 
   static io.weft.overlay.registry.proto.Lease lease(Lease l) {
@@ -69,8 +89,9 @@ final class StateCodec {
           case LEASE_STATE_LEASED -> LeaseState.LEASED;
           case LEASE_STATE_QUARANTINED -> LeaseState.QUARANTINED;
           case LEASE_STATE_FENCED -> LeaseState.FENCED;
-          case LEASE_STATE_UNSPECIFIED, UNRECOGNIZED ->
-              throw new MalformedRegistryException("a lease in no known state");
+          case LEASE_STATE_UNSPECIFIED ->
+              throw new MalformedRegistryException("a lease has no state");
+          case UNRECOGNIZED -> throw MalformedRegistryException.unsupported("unknown lease state");
         };
     return new Lease(
         l.getNetworkId(),
@@ -104,8 +125,9 @@ final class StateCodec {
           case HOST_STATE_LEFT -> io.weft.overlay.registry.HostState.LEFT;
           case HOST_STATE_FENCED -> io.weft.overlay.registry.HostState.FENCED;
           case HOST_STATE_REVOKED -> io.weft.overlay.registry.HostState.REVOKED;
-          case HOST_STATE_UNSPECIFIED, UNRECOGNIZED ->
-              throw new MalformedRegistryException("a host in no known state");
+          case HOST_STATE_UNSPECIFIED ->
+              throw new MalformedRegistryException("a host has no state");
+          case UNRECOGNIZED -> throw MalformedRegistryException.unsupported("unknown host state");
         };
     return new Host(ProtoValues.node(h.getId()), h.getName(), state, h.getSinceMillis());
   }

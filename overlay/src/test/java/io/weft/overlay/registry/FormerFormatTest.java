@@ -73,11 +73,11 @@ class FormerFormatTest {
   @Test
   void aLaterFormatIsRefusedAndSaysWhichAreRead() throws Exception {
     byte[] later =
-        Snapshot.parseFrom(formerSnapshot()).toBuilder().setFormatVersion(6).build().toByteArray();
+        Snapshot.parseFrom(formerSnapshot()).toBuilder().setFormatVersion(7).build().toByteArray();
     assertThatThrownBy(() -> RegistryState.restore(later))
         .isInstanceOf(MalformedRegistryException.class)
-        .hasMessageContaining("format 6")
-        .hasMessageContaining("1 to 5");
+        .hasMessageContaining("format 7")
+        .hasMessageContaining("1 to 6");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostBlock prefix length of the address block that each host leases
  * @param reserved CIDR: the part of {@code subnet} whose addresses are only had by asking for them,
  *     on any host, or null
+ * @param kind "overlay", "internal" (no route out) or "pool" (addresses only)
  */
 public record NetworkView(
     String name,
@@ -20,4 +22,23 @@ public record NetworkView(
     @Nullable String subnet6,
     int mtu,
     int hostBlock,
-    @Nullable String reserved) {}
+    @Nullable String reserved,
+    String kind) {
+  /** Older agents send no kind. */
+  public NetworkView {
+    kind = Objects.requireNonNullElse(kind, "overlay");
+  }
+
+  /** An overlay network. */
+  public NetworkView(
+      String name,
+      String id,
+      int vni,
+      @Nullable String subnet,
+      @Nullable String subnet6,
+      int mtu,
+      int hostBlock,
+      @Nullable String reserved) {
+    this(name, id, vni, subnet, subnet6, mtu, hostBlock, reserved, "overlay");
+  }
+}

@@ -1,6 +1,7 @@
 package io.weft.overlay.registry.atomix;
 
 import io.atomix.storage.StorageException;
+import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.raft.RaftRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,6 +47,7 @@ final class GuardedRuntime implements RaftRuntime {
       }
       fault |=
           t instanceof Error
+              || t instanceof ReplicaHaltedException
               || t instanceof IOException
               || t instanceof UncheckedIOException
               || t instanceof StorageException;

@@ -11,7 +11,10 @@ import io.atomix.primitive.session.SessionId;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.weft.overlay.consensus.ConsensusListener;
+import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.consensus.StateMachine;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +30,16 @@ final class RegistryService implements PrimitiveService {
 
   private final StateMachine machine;
   private final ConsensusListener listener;
+  private final Consumer<ReplicaHaltedException> stopEngine;
+  private @Nullable ReplicaHaltedException halted;
   private long appliedIndex;
   private long timeMillis;
 
-  RegistryService(StateMachine machine, ConsensusListener listener) {
+  RegistryService(
+      StateMachine machine,
+      ConsensusListener listener,
+      Consumer<ReplicaHaltedException> stopEngine) {
+    this.stopEngine = stopEngine;
     this.machine = machine;
     this.listener = listener;
   }
@@ -46,7 +55,7 @@ final class RegistryService implements PrimitiveService {
   @Override
   public byte[] apply(Commit<byte[]> commit) {
     OperationId operation = commit.operation();
-    if (!operation.equals(LogCodec.APPLY) || commit.index() <= appliedIndex) {
+    if (halted != null || !operation.equals(LogCodec.APPLY) || commit.index() <= appliedIndex) {
       return new byte[] {BROKE};
     }
     appliedIndex = commit.index();
@@ -55,6 +64,9 @@ final class RegistryService implements PrimitiveService {
     byte[] result;
     try {
       result = machine.apply(appliedIndex, timeMillis, command);
+    } catch (ReplicaHaltedException e) {
+      halt(e);
+      return new byte[] {BROKE};
     } catch (RuntimeException e) {
       // The same on every voter, so the log can go on; whoever submitted it is told.
       LOG.error("the state machine failed on the command at index {}", appliedIndex, e);
@@ -68,6 +80,9 @@ final class RegistryService implements PrimitiveService {
 
   @Override
   public void backup(BackupOutput output) {
+    if (halted != null) {
+      throw halted; // a snapshot would compact away the entry that was not applied
+    }
     byte[] state = machine.snapshot();
     output.writeLong(appliedIndex);
     output.writeLong(timeMillis);
@@ -83,10 +98,21 @@ final class RegistryService implements PrimitiveService {
     if (index <= appliedIndex) {
       return; // our own snapshot, which Atomix installs again over the state it was made of
     }
-    machine.restore(state);
+    try {
+      machine.restore(state);
+    } catch (ReplicaHaltedException e) {
+      halt(e);
+      throw e;
+    }
     appliedIndex = index;
     timeMillis = Math.max(timeMillis, time);
     listener.restored(index, state);
+  }
+
+  /** Atomix catches what a service throws and continues, so the engine is stopped from here. */
+  private void halt(ReplicaHaltedException cause) {
+    halted = cause;
+    stopEngine.accept(cause);
   }
 
   @Override

@@ -70,7 +70,7 @@ final class Voter {
     calls =
         new Calls(runtime, new Patience(config.requestTimeoutMillis(), this::waitFor), this::send);
     peers = new Peers(calls, runtime, this::othersAreInTerm);
-    RegistryService service = new RegistryService(machine, listener);
+    RegistryService service = new RegistryService(machine, listener, runtime::check);
     service.reset();
     RegistryType type = new RegistryType(service);
     raft =

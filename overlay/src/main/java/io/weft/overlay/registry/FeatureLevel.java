@@ -1,0 +1,98 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Nothing;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
+import io.weft.overlay.registry.RegistryCommand.RaiseFeatureLevel;
+import java.io.ByteArrayOutputStream;
+import java.util.Collection;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feature levels keep a command out of the log until every replica applies it the same way. See
+ * docs/operations/upgrade.md.
+ */
+public final class FeatureLevel {
+  /** The level of builds that advertise none. */
+  public static final int BASE = 1;
+
+  /** The highest level that this build supports. */
+  public static final int SUPPORTED = 2;
+
+  private record Requirement(int level, String feature) {}
+
+  private FeatureLevel() {}
+
+  /** Every new command, field, enum value or raised limit needs a case here. */
+  private static Requirement requirement(RegistryCommand command) {
+    return switch (command) {
+      case CreateNetwork c when c.kind() != NetworkKind.OVERLAY ->
+          new Requirement(2, "network kind '" + c.kind().text() + "'");
+      case LeaseBlockAt _ -> new Requirement(2, "an address outside this host's blocks");
+      default -> new Requirement(BASE, "this command");
+    };
+  }
+
+  /** The lowest cluster level that allows the command. */
+  public static int requiredBy(RegistryCommand command) {
+    return requirement(command).level();
+  }
+
+  /** Why a cluster at this level does not allow the command, or null if it does. */
+  public static @Nullable String refusal(RegistryCommand command, int clusterLevel) {
+    Requirement required = requirement(command);
+    return required.level() <= clusterLevel
+        ? null
+        : "%s requires feature level %d, but the cluster is at level %d"
+            .formatted(required.feature(), required.level(), clusterLevel);
+  }
+
+  /** A command that raises the level only if the active hosts are still those of this view. */
+  public static RaiseFeatureLevel raiseTo(int level, RegistryView view) {
+    return new RaiseFeatureLevel(level, activeDigest(view.hosts()));
+  }
+
+  /** Reads a level from a protobuf field, where absent means {@link #BASE}. */
+  public static int decode(int field) {
+    return Math.clamp(Integer.toUnsignedLong(field), BASE, Integer.MAX_VALUE);
+  }
+
+  /** Omits the base level, so that level 1 data is identical to what level 1 builds write. */
+  static int encode(int level) {
+    return level == BASE ? 0 : level;
+  }
+
+  static int supported(int level) throws MalformedRegistryException {
+    if (level > SUPPORTED) {
+      throw MalformedRegistryException.unsupported(
+          "the registry is at feature level %d, but this build supports up to level %d"
+              .formatted(level, SUPPORTED));
+    }
+    return level;
+  }
+
+  static boolean takesEffect(RegistryData data, RaiseFeatureLevel c) {
+    return c.level() > data.featureLevel
+        && c.hostsDigest().equals(activeDigest(data.hosts.values()));
+  }
+
+  static CommandResult raise(RegistryData data, RaiseFeatureLevel c) {
+    if (!takesEffect(data, c)) {
+      return new Refused(
+          RefusalCode.CONFLICT, "the feature level or the active hosts changed since the check");
+    }
+    data.featureLevel = c.level();
+    return new Done(new Nothing());
+  }
+
+  private static Blob activeDigest(Collection<Host> hosts) {
+    ByteArrayOutputStream ids = new ByteArrayOutputStream();
+    hosts.stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .forEach(host -> ids.writeBytes(host.id().bytes()));
+    return Blob.of(HexFormat.of().parseHex(RegistryState.hash(ids.toByteArray())));
+  }
+}

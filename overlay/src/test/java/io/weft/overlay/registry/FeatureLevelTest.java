@@ -1,0 +1,127 @@
+package io.weft.overlay.registry;
+
+import static io.weft.overlay.registry.Commands.host;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.UnknownFieldSet;
+import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
+import io.weft.overlay.registry.RegistryCommand.RegisterHost;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.proto.Snapshot;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FeatureLevelTest {
+  private static final UnknownFieldSet UNKNOWN =
+      UnknownFieldSet.newBuilder()
+          .addField(999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+          .build();
+  private static final CreateNetwork POOL = CreateNetwork.named("a").ofKind(NetworkKind.POOL);
+
+  private final Commands commands = Commands.cluster(2);
+
+  private Snapshot.Builder snapshot() throws Exception {
+    return Snapshot.parseFrom(commands.state.snapshot()).toBuilder();
+  }
+
+  private static Command.Builder command() {
+    return Command.newBuilder().setIdempotencyKey(ByteString.copyFrom(Commands.key(99)));
+  }
+
+  @Test
+  void newFeaturesWaitForTheLevel() throws Exception {
+    for (RegistryCommand gated :
+        List.of(POOL, new LeaseBlockAt("a", host(1), IpAddress.parse("10.32.0.9")))) {
+      assertThat(commands.refused(gated).message()).contains("requires feature level 2");
+    }
+    assertThat(snapshot().getFormatVersion()).isEqualTo(1);
+
+    commands.done(FeatureLevel.raiseTo(2, commands.state));
+    commands.done(POOL);
+    commands.refused(FeatureLevel.raiseTo(1, commands.state));
+    assertThat(snapshot().getFormatVersion()).isEqualTo(6);
+    RegistryState restored = RegistryState.restore(commands.state.snapshot());
+    assertThat(restored.featureLevel()).isEqualTo(2);
+    assertThat(restored.network("a").map(Network::kind)).contains(NetworkKind.POOL);
+  }
+
+  @Test
+  void aRaiseThatRacesWithAJoinHasTheEffectOfASkippedEntry() throws Exception {
+    RegistryCommand raise = FeatureLevel.raiseTo(FeatureLevel.SUPPORTED + 1, commands.state);
+    commands.done(new RegisterHost(host(3), "host3"));
+    RegistryState skipping = RegistryState.restore(commands.state.snapshot());
+    commands.refused(raise);
+    skipping.apply(commands.index, commands.timeMillis, new byte[0]);
+    assertThat(commands.state.snapshot()).isEqualTo(skipping.snapshot());
+  }
+
+  @Test
+  void anUnknownCommandFieldValueOrLevelHaltsTheReplica() {
+    Command.Builder source = command();
+    source.getApplyPolicyBuilder().addAllowBuilder().setUnknownFields(UNKNOWN);
+    Command.Builder kind = command();
+    kind.getCreateNetworkBuilder().setName("a").setKindValue(99);
+    byte[] before = commands.state.snapshot();
+    for (byte[] entry :
+        List.of(
+            command().setUnknownFields(UNKNOWN).build().toByteArray(),
+            source.build().toByteArray(),
+            kind.build().toByteArray(),
+            RegistryCodec.encode(
+                Commands.key(99),
+                FeatureLevel.raiseTo(FeatureLevel.SUPPORTED + 1, commands.state)))) {
+      assertThatThrownBy(() -> commands.apply(entry))
+          .isInstanceOf(ReplicaHaltedException.class)
+          .hasMessageContaining("upgrade Weft");
+      assertThat(commands.state.snapshot()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aNewerSnapshotHaltsTheReplica() throws Exception {
+    Snapshot.Builder nested = snapshot();
+    nested.getHostsBuilder(0).setUnknownFields(UNKNOWN);
+    for (Snapshot.Builder newer :
+        List.of(
+            nested,
+            snapshot().setFormatVersion(99),
+            snapshot().setFeatureLevel(FeatureLevel.SUPPORTED + 1))) {
+      assertThatThrownBy(() -> new RegistryMachine().restore(newer.build().toByteArray()))
+          .isInstanceOf(ReplicaHaltedException.class)
+          .hasMessageContaining("upgrade Weft");
+    }
+  }
+
+  @Test
+  void theStateHashIgnoresTheWordingOfCachedResults() throws Exception {
+    Snapshot.Builder other = snapshot();
+    other.getRememberedBuilder(0).setResult(ByteString.copyFromUtf8("reworded"));
+    assertThat(RegistryState.restore(other.build().toByteArray()).stateHash())
+        .isEqualTo(commands.state.stateHash());
+    other.getHostsBuilder(0).setName("renamed");
+    assertThat(RegistryState.restore(other.build().toByteArray()).stateHash())
+        .isNotEqualTo(commands.state.stateHash());
+  }
+
+  @Test
+  void aSchemaChangeNeedsAGate() {
+    var schema = Command.getDescriptor().getFile();
+    int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
+    assertThat(fields(schema.getMessageTypes()) + values)
+        .as(
+            "registry.proto changed: add a case to FeatureLevel.requirement, then update this count")
+        .isEqualTo(213);
+  }
+
+  private static int fields(List<Descriptor> types) {
+    return types.stream()
+        .mapToInt(type -> type.getFields().size() + fields(type.getNestedTypes()))
+        .sum();
+  }
+}
