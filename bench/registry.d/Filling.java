@@ -1,8 +1,8 @@
 package io.weft.node.agent;
 
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.Refusal;
-import io.weft.overlay.agent.Reply;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;

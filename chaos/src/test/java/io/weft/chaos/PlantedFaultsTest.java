@@ -150,8 +150,8 @@ final class PlantedFaultsTest {
             "addresses",
             Mutant.of(
                 "an address in use counts as free, and a restart forgets which was given last",
-                new DoesNothing(OVERLAY + "agent.EndpointDesk", "addTaken"),
-                new DoesNothing(OVERLAY + "agent.AddressDesk", "lastGiven")),
+                new DoesNothing(OVERLAY + "endpoint.EndpointTable", "addTaken"),
+                new DoesNothing(OVERLAY + "endpoint.AddressRing", "lastGiven")),
             "addresses",
             "kill:one",
             busy,

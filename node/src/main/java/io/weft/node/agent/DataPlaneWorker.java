@@ -3,8 +3,8 @@ package io.weft.node.agent;
 import static java.util.stream.Collectors.toSet;
 
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.PlanFailure;
-import io.weft.overlay.agent.WireOrder;
+import io.weft.overlay.endpoint.PlanFailure;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.driver.ApplyFailure;

@@ -2,10 +2,10 @@ package io.weft.node.agent;
 
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
-import io.weft.overlay.agent.AttachOrder;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.LocalEndpoint;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Set;

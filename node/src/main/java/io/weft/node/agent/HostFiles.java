@@ -3,7 +3,7 @@ package io.weft.node.agent;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.agent.HostOptions.SavedRegistry;
 import io.weft.overlay.agent.KnownPeer;
-import io.weft.overlay.agent.LocalState;
+import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.atomix.EraLogs;
 import io.weft.security.files.SecretFiles;

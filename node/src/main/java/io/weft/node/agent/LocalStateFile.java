@@ -4,11 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weft.overlay.agent.LastGiven;
-import io.weft.overlay.agent.LocalEndpoint;
-import io.weft.overlay.agent.LocalState;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.overlay.endpoint.LastGiven;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -53,7 +57,17 @@ final class LocalStateFile {
         .put("network", endpoint.networkName())
         .put("netns", endpoint.netns())
         .put("ifName", endpoint.ifName())
-        .put("wired", endpoint.wired());
+        .put("wired", endpoint.stage().isPublished())
+        .put("stage", endpoint.stage().name())
+        .put("dns", endpoint.options().dns())
+        .put("defaultRoute", endpoint.options().defaultRoute());
+    Owner owner = endpoint.owner();
+    node.putObject("owner")
+        .put("runtime", owner.runtime().name())
+        .put("id", owner.id())
+        .put("slot", owner.slot());
+    record.aliases().forEach(node.putArray("aliases")::add);
+    record.ports().stream().map(PortRange::toString).forEach(node.putArray("ports")::add);
     ArrayNode ips = node.putArray("ips");
     record.ips().forEach(ip -> ips.add(ip.getHostAddress()));
     ObjectNode labels = node.putObject("labels");
@@ -90,7 +104,7 @@ final class LocalStateFile {
     node.path("ips").forEach(ip -> ips.add(InetAddress.ofLiteral(ip.asText())));
     TreeMap<String, String> labels = new TreeMap<>();
     node.path("labels").properties().forEach(e -> labels.put(e.getKey(), e.getValue().asText()));
-    return new LocalEndpoint(
+    EndpointRecord record =
         new EndpointRecord(
             node.path("id").asText(),
             node.path("name").asText(),
@@ -99,11 +113,27 @@ final class LocalStateFile {
             ips,
             MacAddress.parse(node.path("mac").asText()),
             labels,
-            node.path("fence").asLong()),
-        node.path("network").asText(),
-        node.path("netns").asText(),
-        node.path("ifName").asText(),
-        node.path("wired").asBoolean());
+            node.path("fence").asLong(),
+            node.path("aliases").valueStream().map(JsonNode::asText).toList(),
+            node.path("ports").valueStream().map(port -> PortRange.parse(port.asText())).toList());
+    String network = node.path("network").asText();
+    String netns = node.path("netns").asText();
+    String ifName = node.path("ifName").asText();
+    JsonNode owner = node.path("owner");
+    if (owner.isMissingNode()) { // written by 0.1.0
+      return new LocalEndpoint(record, network, netns, ifName, node.path("wired").asBoolean());
+    }
+    return new LocalEndpoint(
+        record,
+        network,
+        netns,
+        ifName,
+        Stage.valueOf(node.path("stage").asText()),
+        new Owner(
+            Owner.Kind.valueOf(owner.path("runtime").asText()),
+            owner.path("id").asText(),
+            owner.path("slot").asText()),
+        new EndpointOptions(node.path("dns").asBoolean(), node.path("defaultRoute").asBoolean()));
   }
 
   /** Of the content without white space, which people may change. */

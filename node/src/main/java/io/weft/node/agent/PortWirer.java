@@ -1,6 +1,6 @@
 package io.weft.node.agent;
 
-import io.weft.overlay.agent.WireOrder;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.ApplyReport;
 

@@ -1,7 +1,7 @@
 package io.weft.node.agent;
 
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.WireOrder;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
@@ -10,14 +10,18 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.filter.PortFilters;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Makes endpoints' interfaces as veth pairs in this host's kernel, and keeps their filters. */
 final class VethWirer implements PortWirer {
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final PortWiring wiring;
   private final PortFilters filters;
   private final Consumer<HostInput> inputs;
   private List<ApplyFailure> told = List.of();
+  private long sweptNanos = System.nanoTime();
 
   VethWirer(PortWiring wiring, PortFilters filters, Consumer<HostInput> inputs) {
     this.wiring = wiring;
@@ -27,6 +31,10 @@ final class VethWirer implements PortWirer {
 
   @Override
   public void attach(WireOrder order) {
+    if (order.netns().isEmpty()) {
+      wiring.create(order.ifName(), order.endpointId(), order.mac(), order.mtu());
+      return;
+    }
     wiring.attach(
         Path.of(order.netns()),
         order.ifName(),
@@ -55,6 +63,7 @@ final class VethWirer implements PortWirer {
 
   @Override
   public ApplyReport filter(DesiredState desired) {
+    sweep(desired);
     ApplyReport report = filters.apply(desired.filters(), desired.settled().byDefault());
     for (ApplyFailure failure : report.failures()) {
       if (!told.contains(failure)) {
@@ -63,5 +72,20 @@ final class VethWirer implements PortWirer {
     }
     told = report.failures();
     return report;
+  }
+
+  /** Reports endpoints whose veth pair went away with their namespace. */
+  private void sweep(DesiredState desired) {
+    long now = System.nanoTime();
+    if (now - sweptNanos < SWEEP_NANOS) {
+      return;
+    }
+    sweptNanos = now;
+    List<String> ids =
+        desired.networks().stream()
+            .flatMap(network -> network.ports().stream())
+            .map(LocalPort::endpointId)
+            .toList();
+    wiring.missing(ids).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
   }
 }

@@ -1,6 +1,8 @@
 package io.weft.overlay.agent;
 
 import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
@@ -26,7 +28,7 @@ final class Comeback {
   private final HostContext context;
   private final RegistryMirror mirror;
   private final Registrar registrar;
-  private final EndpointDesk endpoints;
+  private final EndpointController endpoints;
   private final Departure departure;
   private final Consumer<GossipInput> gossip;
   private boolean removed;
@@ -37,7 +39,7 @@ final class Comeback {
       HostContext context,
       RegistryMirror mirror,
       Registrar registrar,
-      EndpointDesk endpoints,
+      EndpointController endpoints,
       Departure departure,
       Consumer<GossipInput> gossip) {
     this.context = context;

@@ -1,9 +1,13 @@
 package io.weft.overlay.agent;
 
 import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.endpoint.Detachments;
+import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.function.Consumer;
@@ -47,7 +51,7 @@ final class Departure {
   private final RegistryMirror mirror;
   private final Registrar registrar;
   private final Consumer<GossipInput> gossip;
-  private final EndpointDesk endpoints;
+  private final EndpointController endpoints;
   private Phase phase = Phase.STAYING;
   private long emptyDeadlineNanos = Long.MAX_VALUE;
   private long handoverDeadlineNanos = Long.MAX_VALUE;
@@ -60,7 +64,7 @@ final class Departure {
       RegistryMirror mirror,
       Registrar registrar,
       Consumer<GossipInput> gossip,
-      EndpointDesk endpoints) {
+      EndpointController endpoints) {
     this.context = context;
     this.voters = voters;
     this.mirror = mirror;

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
@@ -9,6 +11,8 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +35,7 @@ final class Holdings {
   private final HostContext context;
   private final RegistryMirror mirror;
   private final Registrar registrar;
-  private final EndpointDesk endpoints;
+  private final EndpointController endpoints;
   private boolean asked;
   private long lookNanos = Long.MIN_VALUE;
 
@@ -42,7 +46,10 @@ final class Holdings {
   private long era;
 
   Holdings(
-      HostContext context, RegistryMirror mirror, Registrar registrar, EndpointDesk endpoints) {
+      HostContext context,
+      RegistryMirror mirror,
+      Registrar registrar,
+      EndpointController endpoints) {
     this.context = context;
     this.mirror = mirror;
     this.registrar = registrar;

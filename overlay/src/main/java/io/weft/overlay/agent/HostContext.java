@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.endpoint.LocalState;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import java.util.Objects;

@@ -13,6 +13,8 @@ import io.weft.gossip.link.PeerLink;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
@@ -21,6 +23,8 @@ import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeyring;
@@ -69,7 +73,7 @@ public final class HostCore {
   private final Outcasts outcasts;
   private final Takeover takeover;
   private final PlanDesk plans;
-  private final EndpointDesk endpoints;
+  private final EndpointController endpoints;
   private final JoinDesk joins;
   private final Holdings holdings;
   private final Departure departure;
@@ -171,7 +175,10 @@ public final class HostCore {
     outcasts = new Outcasts(context, mirror, directory, links, tunnels, this::gossipStep);
     takeover = new Takeover(context, directory, mirror, tunnels);
     plans = new PlanDesk(context, directory, mirror, tunnels, takeover);
-    endpoints = new EndpointDesk(context, mirror, registrar, plans, this::gossipStep);
+    endpoints =
+        new EndpointController(
+            new EndpointContext(context, mirror, registrar, plans, this::gossipStep),
+            options.local());
     holdings = new Holdings(context, mirror, registrar, endpoints);
     joins =
         new JoinDesk(context, directory, links, voters, mirror, registrar, authority, keyringDesk);
@@ -253,6 +260,8 @@ public final class HostCore {
       case HostInput.FireEvent e -> users.fire(e);
       case HostInput.ChangeLabels c -> users.changeLabels(c, gossip.self().labels());
       case HostInput.Ask a -> users.ask(a);
+      case HostInput.EndpointStep s -> endpoints.handle(s.request());
+      case HostInput.Vanished v -> endpoints.vanished(v.endpointId());
       case HostInput.Attach a -> endpoints.attach(a.order(), a.reply());
       case HostInput.Detach d -> endpoints.detach(d.idOrName(), d.reply());
       case HostInput.Leave l -> leave(l.reply());
@@ -535,6 +544,11 @@ public final class HostCore {
   /** This host's endpoints. */
   public List<LocalEndpoint> localEndpoints() {
     return endpoints.all();
+  }
+
+  /** This host's endpoints in every stage, published or not. */
+  public List<LocalEndpoint> allocations() {
+    return endpoints.known();
   }
 
   /** The endpoints of all hosts that are present, this one included, by host. */

@@ -2,6 +2,8 @@ package io.weft.overlay.agent;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;

@@ -5,9 +5,14 @@ import io.weft.gossip.QueryFilter;
 import io.weft.gossip.QueryResult;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
@@ -158,6 +163,12 @@ public sealed interface HostInput {
    * Put this CA in the place of the present one; asked of a voter, answered when that has begun.
    */
   record RotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) implements HostInput {}
+
+  /** One step in an endpoint's lifecycle. */
+  record EndpointStep(EndpointRequest request) implements HostInput {}
+
+  /** An endpoint's veth pair has disappeared from the kernel. */
+  record Vanished(String endpointId) implements HostInput {}
 
   /** Make an endpoint on this host. */
   record Attach(AttachOrder order, Reply<LocalEndpoint> reply) implements HostInput {}

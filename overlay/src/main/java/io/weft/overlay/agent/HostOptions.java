@@ -2,6 +2,7 @@ package io.weft.overlay.agent;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.registry.Blob;
 import io.weft.security.identity.NodeIdentity;

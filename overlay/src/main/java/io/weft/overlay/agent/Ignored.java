@@ -1,5 +1,8 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+
 /** For commands that are looked at again anyway: whatever came of it, go on. */
 record Ignored<T>(Runnable after) implements Reply<T> {
   @Override

@@ -9,6 +9,8 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.keyring.GossipKeys;

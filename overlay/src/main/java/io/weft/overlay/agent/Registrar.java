@@ -12,6 +12,8 @@ import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.endpoint.EndpointController;
+
 /**
  * A release of this host's blocks was asked for, and no answer came: it may have taken effect, or
  * may yet. No address of them was in use any more when it was asked for, and until this is known
@@ -18,7 +20,7 @@ final class ReleaseDoubt {
 
   private final HostContext context;
   private final Registrar registrar;
-  private final EndpointDesk endpoints;
+  private final EndpointController endpoints;
   private boolean open;
 
   /** No voter has the release before its engine any more. */
@@ -29,7 +31,7 @@ final class ReleaseDoubt {
   /** Rises with each release: what is learnt of an earlier one says nothing of a later one. */
   private long round;
 
-  ReleaseDoubt(HostContext context, Registrar registrar, EndpointDesk endpoints) {
+  ReleaseDoubt(HostContext context, Registrar registrar, EndpointController endpoints) {
     this.context = context;
     this.registrar = registrar;
     this.endpoints = endpoints;

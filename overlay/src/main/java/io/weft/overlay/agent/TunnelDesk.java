@@ -10,6 +10,7 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.security.tunnel.KeyExchange;
 import io.weft.security.tunnel.SaKeys;

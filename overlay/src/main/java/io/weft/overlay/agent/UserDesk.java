@@ -8,6 +8,8 @@ import io.weft.gossip.UserEvent;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -92,8 +92,20 @@ final class NetworkPlan {
     }
     remotes.sort(REMOTE_ORDER);
     List<LocalPort> ports =
-        network.endpoints().stream().map(e -> new LocalPort(e.id(), e.mac())).distinct().toList();
+        network.endpoints().stream()
+            .filter(e -> !awaitsFilter(e))
+            .map(e -> new LocalPort(e.id(), e.mac()))
+            .distinct()
+            .toList();
     return new DesiredNetwork(network.vni(), mtu(innerMtu), ports, remotes, List.copyOf(floodTo));
+  }
+
+  /** A filter lives in the endpoint's namespace, so the port stays closed until there is one. */
+  private boolean awaitsFilter(EndpointRecord endpoint) {
+    return input.namespaces().apply(endpoint.id()).isEmpty()
+        && network.known().stream()
+            .flatMap(known -> input.registry().policiesOf(known).stream())
+            .anyMatch(policy -> policy.select().matches(endpoint.labels()));
   }
 
   /**
@@ -110,7 +122,9 @@ final class NetworkPlan {
     for (EndpointRecord endpoint : network.endpoints()) {
       LocalPort port = new LocalPort(endpoint.id(), endpoint.mac());
       String netns = input.namespaces().apply(endpoint.id());
-      filters.add(new PortFilter(port, netns, revision, policies.allowed(endpoint)));
+      if (!netns.isEmpty()) {
+        filters.add(new PortFilter(port, netns, revision, policies.allowed(endpoint)));
+      }
     }
     return filters;
   }

@@ -1,6 +1,7 @@
 package io.weft.overlay.records;
 
 import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.desired.PortRange;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.TreeMap;
  * @param ips its addresses in the network, sorted as given
  * @param mac see {@link EndpointMac}
  * @param fence the highest fence of the leases that its addresses came from
+ * @param aliases further DNS names
+ * @param ports what it listens on, for SRV records
  */
 public record EndpointRecord(
     String id,
@@ -27,7 +30,9 @@ public record EndpointRecord(
     List<InetAddress> ips,
     MacAddress mac,
     SortedMap<String, String> labels,
-    long fence) {
+    long fence,
+    List<String> aliases,
+    List<PortRange> ports) {
 
   /** What the keys of endpoint records begin with. */
   public static final String KEY_PREFIX = "ep/";
@@ -36,11 +41,26 @@ public record EndpointRecord(
   public EndpointRecord {
     ips = List.copyOf(ips);
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    aliases = List.copyOf(aliases);
+    ports = List.copyOf(ports);
+  }
+
+  /** One without aliases or ports. */
+  public EndpointRecord(
+      String id,
+      String name,
+      String networkId,
+      int vni,
+      List<InetAddress> ips,
+      MacAddress mac,
+      SortedMap<String, String> labels,
+      long fence) {
+    this(id, name, networkId, vni, ips, mac, labels, fence, List.of(), List.of());
   }
 
   /** The same under another fence. */
   public EndpointRecord fencedBy(long other) {
-    return new EndpointRecord(id, name, networkId, vni, ips, mac, labels, other);
+    return new EndpointRecord(id, name, networkId, vni, ips, mac, labels, other, aliases, ports);
   }
 
   /** The key under which it is gossiped. */

@@ -8,6 +8,7 @@ import io.weft.overlay.records.proto.Endpoint;
 import io.weft.overlay.records.proto.Host;
 import io.weft.overlay.records.proto.Label;
 import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.desired.PortRange;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -39,7 +40,9 @@ public final class RecordCodec {
             .setNetworkId(e.networkId())
             .setVni(e.vni())
             .setMac(ByteString.copyFrom(e.mac().octets()))
-            .setFence(e.fence());
+            .setFence(e.fence())
+            .addAllAliases(e.aliases());
+    e.ports().forEach(port -> proto.addPorts(port.toString()));
     e.ips().forEach(ip -> proto.addIps(ByteString.copyFrom(ip.getAddress())));
     e.labels().forEach((k, v) -> proto.addLabels(Label.newBuilder().setKey(k).setValue(v)));
     return proto.build().toByteArray();
@@ -97,7 +100,21 @@ public final class RecordCodec {
             ips,
             MacAddress.of(proto.getMac().toByteArray()),
             labels,
-            proto.getFence()));
+            proto.getFence(),
+            proto.getAliasesList(),
+            ports(proto)));
+  }
+
+  private static List<PortRange> ports(Endpoint proto) {
+    List<PortRange> ports = new ArrayList<>();
+    for (String port : proto.getPortsList()) {
+      try {
+        ports.add(PortRange.parse(port));
+      } catch (IllegalArgumentException _) {
+        // A later release may know more protocols; the endpoint stays reachable.
+      }
+    }
+    return ports;
   }
 
   private static Optional<String> check(String key, Endpoint proto) {
@@ -125,6 +142,11 @@ public final class RecordCodec {
         || proto.getNetworkId().isEmpty()
         || proto.getNetworkId().length() > RecordLimits.MAX_TEXT) {
       return Optional.of("an endpoint's name or network id is missing or too long");
+    }
+    if (proto.getAliasesCount() > RecordLimits.MAX_ALIASES
+        || proto.getPortsCount() > RecordLimits.MAX_PORTS
+        || proto.getAliasesList().stream().anyMatch(a -> a.length() > RecordLimits.MAX_TEXT)) {
+      return Optional.of("an endpoint's aliases or ports exceed the limits");
     }
     for (Label label : proto.getLabelsList()) {
       if (label.getKey().length() > RecordLimits.MAX_TEXT

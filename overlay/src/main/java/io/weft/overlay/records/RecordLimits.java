@@ -16,6 +16,12 @@ public final class RecordLimits {
   /** Addresses of one endpoint. */
   public static final int MAX_ADDRESSES = 16;
 
+  /** DNS aliases of one endpoint. */
+  public static final int MAX_ALIASES = 64;
+
+  /** Advertised ports of one endpoint. */
+  public static final int MAX_PORTS = 16;
+
   /** Labels of one endpoint. */
   public static final int MAX_LABELS = 64;
 

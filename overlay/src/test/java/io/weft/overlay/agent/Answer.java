@@ -1,5 +1,7 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for a reply and checks that there is exactly one. */

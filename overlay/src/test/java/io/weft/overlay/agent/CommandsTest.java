@@ -15,6 +15,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.RegisterHost;
+import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

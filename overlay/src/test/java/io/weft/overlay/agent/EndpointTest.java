@@ -2,9 +2,14 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.Detachments;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;

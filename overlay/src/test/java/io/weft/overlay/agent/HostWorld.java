@@ -7,6 +7,8 @@ import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;

@@ -9,6 +9,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.request.Refusal;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.security.keyring.KeyringFile;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;

@@ -2,6 +2,9 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.ReservedAddresses;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Lease;
@@ -81,7 +84,7 @@ class ReservedEndpointTest {
   void whatACrashLeftOverIsGivenBack() {
     world.submit(1, new LeaseAddress("blue", world.get(2).id, IpAddress.parse(WEB)));
     assertThat(leases()).hasSize(1);
-    world.run(ReservedDesk.LOOK_MILLIS + ReservedDesk.RETRY_MILLIS);
+    world.run(ReservedAddresses.LOOK_MILLIS + ReservedAddresses.RETRY_MILLIS);
     assertThat(leases()).isEmpty();
   }
 
@@ -103,7 +106,7 @@ class ReservedEndpointTest {
     Answer<LocalEndpoint> detached = world.detaching(1, other.record().id());
     LocalEndpoint endpoint = world.await(wanted).granted();
     world.await(detached).granted();
-    world.run(2 * ReservedDesk.LOOK_MILLIS);
+    world.run(2 * ReservedAddresses.LOOK_MILLIS);
     assertThat(ip(endpoint)).isEqualTo("10.41.255.5");
     assertThat(
             world
@@ -119,7 +122,7 @@ class ReservedEndpointTest {
     world.get(1).crash();
     world.get(1).restart();
     world.until("the engine is back", () -> world.leader() != null);
-    world.run(2 * ReservedDesk.LOOK_MILLIS);
+    world.run(2 * ReservedAddresses.LOOK_MILLIS);
     assertThat(world.get(1).core().localEndpoints()).containsExactly(web);
     assertThat(leases()).hasSize(1);
   }

@@ -6,6 +6,8 @@ import io.weft.gossip.testing.CheapSigner;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.MalformedRegistryException;

@@ -8,6 +8,7 @@ import io.weft.gossip.Member;
 import io.weft.gossip.QueryFilter;
 import io.weft.gossip.QueryResult;
 import io.weft.gossip.UserEvent;
+import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

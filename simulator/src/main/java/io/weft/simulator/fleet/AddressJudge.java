@@ -1,7 +1,7 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.LocalEndpoint;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Lease;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.PlanFailure;
-import io.weft.overlay.agent.WireOrder;
+import io.weft.overlay.endpoint.PlanFailure;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.List;
 import java.util.random.RandomGenerator;

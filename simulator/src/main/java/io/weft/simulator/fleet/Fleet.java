@@ -2,11 +2,11 @@ package io.weft.simulator.fleet;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
-import io.weft.overlay.agent.Refusal;
-import io.weft.overlay.agent.Reply;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.network.Fabric;

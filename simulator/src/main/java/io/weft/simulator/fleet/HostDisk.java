@@ -2,7 +2,7 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.agent.KnownPeer;
-import io.weft.overlay.agent.LocalState;
+import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
 import io.weft.raft.LogClock;
 import io.weft.raft.store.testing.MemoryDisk;

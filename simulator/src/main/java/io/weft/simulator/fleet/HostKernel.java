@@ -1,7 +1,7 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.agent.PlanFailure;
-import io.weft.overlay.agent.WireOrder;
+import io.weft.overlay.endpoint.PlanFailure;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.MacAddress;

@@ -1,14 +1,14 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.agent.AttachOrder;
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.LocalEndpoint;
-import io.weft.overlay.agent.Refusal;
-import io.weft.overlay.agent.Reply;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.Work;
 import java.net.InetAddress;

@@ -42,8 +42,8 @@ class MutantsTest {
         Arguments.of(
             Mutant.of(
                 "an address in use counts as free, and a restart forgets which was given last",
-                new DoesNothing(overlay + "agent.EndpointDesk", "addTaken"),
-                new DoesNothing(overlay + "agent.AddressDesk", "lastGiven")),
+                new DoesNothing(overlay + "endpoint.EndpointTable", "addTaken"),
+                new DoesNothing(overlay + "endpoint.AddressRing", "lastGiven")),
             "INV-IPAM-1",
             5),
         Arguments.of(

@@ -47,7 +47,7 @@ class RegistryMutantsTest {
             Mutant.of(
                 "a host does not look whether the blocks that it gave back are fenced",
                 new StoreIsLost(
-                    "io.weft.overlay.agent.EndpointDesk", "releaseAsked", "releaseAsked")),
+                    "io.weft.overlay.endpoint.EndpointTable", "releaseAsked", "releaseAsked")),
             "leaves-unheard",
             "INV-IPAM-2",
             20),

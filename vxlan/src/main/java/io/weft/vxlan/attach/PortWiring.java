@@ -16,6 +16,7 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -105,6 +106,37 @@ public final class PortWiring {
     } catch (MissingCapabilityException e) {
       throw new WiringException(WiringException.Kind.NOT_PERMITTED, message(e), e);
     }
+  }
+
+  /**
+   * Creates an endpoint's veth pair, down and with both ends in the host's namespace, for a runtime
+   * that moves and configures the far end itself. Replaces the pair of an interrupted attempt.
+   *
+   * @throws WiringException with one line that says what is wrong
+   */
+  public void create(String ifName, String endpointId, MacAddress mac, int mtu) {
+    detach(endpointId);
+    String port = DeviceNames.port(endpointId);
+    try {
+      host.change(
+          new KernelChange.CreateVeth(
+              new VethSpec(
+                  port, ALIAS + endpointId, mtu, ifName, mac, VethSpec.SAME_NAMESPACE, GSO_BYTES)));
+    } catch (KernelException e) {
+      throw wiring("create " + port, e);
+    }
+  }
+
+  /** Those of these endpoints whose veth pair does not exist. */
+  public List<String> missing(List<String> endpointIds) {
+    if (endpointIds.isEmpty()) {
+      return List.of();
+    }
+    Set<String> present = Set.copyOf(attached());
+    // A dump can skip a link while others change, so each absence is confirmed.
+    return endpointIds.stream()
+        .filter(id -> !present.contains(id) && host.link(DeviceNames.port(id)).isEmpty())
+        .toList();
   }
 
   private static void setUpInside(Kernel inside, String ifName, List<IpPrefix> prefixes) {

@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import io.weft.gossip.core.OwnerQuota;
 import io.weft.overlay.ipam.InvalidAddressException;
@@ -6,6 +6,7 @@ import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.request.Refusal;
 import io.weft.vxlan.desired.DeviceNames;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ final class OrderCheck {
   /** Digits of the id that name the endpoint's device, and the endpoint itself if nothing else. */
   static final int DEVICE_DIGITS = RecordLimits.MIN_ENDPOINT_ID_DIGITS;
 
-  private static final int NAME_DIGITS = 12;
   private static final Pattern ID =
       Pattern.compile(
           "[0-9a-f]{%d,%d}".formatted(DEVICE_DIGITS, RecordLimits.MAX_ENDPOINT_ID_DIGITS));
@@ -26,12 +26,8 @@ final class OrderCheck {
 
   private OrderCheck() {}
 
-  /** What people call it. */
-  static String nameOf(AttachOrder order) {
-    String name = order.name();
-    return name != null
-        ? name
-        : order.id().substring(0, Math.min(NAME_DIGITS, order.id().length()));
+  static boolean isName(String name) {
+    return name.length() <= RecordLimits.MAX_TEXT && NAME.matcher(name).matches();
   }
 
   /** The address that is asked for, or null for any. */
@@ -42,23 +38,11 @@ final class OrderCheck {
 
   /** What is wrong with the order itself, or null. */
   static @Nullable Refusal invalid(AttachOrder order) {
-    if (!ID.matcher(order.id()).matches()) {
-      return new Refusal(
-          Refusal.Kind.INVALID,
-          "the endpoint's id '%s' is not %d to %d lowercase hexadecimal digits"
-              .formatted(order.id(), DEVICE_DIGITS, RecordLimits.MAX_ENDPOINT_ID_DIGITS));
-    }
-    String name = order.name();
-    if (name != null && (name.length() > RecordLimits.MAX_TEXT || !NAME.matcher(name).matches())) {
-      return new Refusal(
-          Refusal.Kind.INVALID,
-          "an endpoint's name is 1 to %d letters, digits, '.', '_' or '-', a letter or digit first"
-              .formatted(RecordLimits.MAX_TEXT));
-    }
+
     if (!DeviceNames.isInterfaceName(order.ifName())) {
       return new Refusal(
           Refusal.Kind.INVALID,
-          "'%s' is no interface name: 1 to %d characters without '/', ':' and spaces"
+          "'%s' is not a valid interface name: use 1 to %d characters without '/', ':' and spaces"
               .formatted(order.ifName(), DeviceNames.MAX_LENGTH));
     }
     try {
@@ -66,8 +50,31 @@ final class OrderCheck {
     } catch (InvalidAddressException e) {
       return new Refusal(Refusal.Kind.INVALID, String.valueOf(e.getMessage()));
     }
-    if (order.labels().size() > RecordLimits.MAX_LABELS
-        || order.labels().entrySet().stream().anyMatch(OrderCheck::tooLong)) {
+    return null;
+  }
+
+  static @Nullable Refusal invalid(String id, Metadata metadata) {
+    if (!ID.matcher(id).matches()) {
+      return new Refusal(
+          Refusal.Kind.INVALID,
+          "the endpoint's id '%s' is not %d to %d lowercase hexadecimal digits"
+              .formatted(id, DEVICE_DIGITS, RecordLimits.MAX_ENDPOINT_ID_DIGITS));
+    }
+    if (!isName(metadata.name()) || !metadata.aliases().stream().allMatch(OrderCheck::isName)) {
+      return new Refusal(
+          Refusal.Kind.INVALID,
+          "an endpoint's alias or name is 1 to %d letters, digits, '.', '_' or '-', a letter or digit first"
+              .formatted(RecordLimits.MAX_TEXT));
+    }
+    if (metadata.aliases().size() > RecordLimits.MAX_ALIASES
+        || metadata.ports().size() > RecordLimits.MAX_PORTS) {
+      return new Refusal(
+          Refusal.Kind.INVALID,
+          "an endpoint has at most %d aliases and %d ports"
+              .formatted(RecordLimits.MAX_ALIASES, RecordLimits.MAX_PORTS));
+    }
+    if (metadata.labels().size() > RecordLimits.MAX_LABELS
+        || metadata.labels().entrySet().stream().anyMatch(OrderCheck::tooLong)) {
       return new Refusal(
           Refusal.Kind.INVALID,
           "at most %d labels, and %d characters in a label's key or value"
@@ -76,13 +83,28 @@ final class OrderCheck {
     return null;
   }
 
-  private static boolean tooLong(Map.Entry<String, String> label) {
+  static boolean tooLong(Map.Entry<String, String> label) {
     return label.getKey().length() > RecordLimits.MAX_TEXT
         || label.getValue().length() > RecordLimits.MAX_TEXT;
   }
 
+  /** Why the owner's existing endpoint does not satisfy the request, or null. */
+  static @Nullable Refusal differs(EndpointRequest.Allocate request, LocalEndpoint existing) {
+    IpAddress wanted = request.wanted();
+    EndpointRecord record = existing.record();
+    if (existing.networkName().equals(request.network())
+        && (wanted == null || record.ips().contains(wanted.toInetAddress()))) {
+      return null;
+    }
+    return new Refusal(
+        Refusal.Kind.REFUSED,
+        "endpoint '%s' already has %s on network %s; remove it first"
+            .formatted(
+                record.name(), IpAddress.of(record.ips().getFirst()), existing.networkName()));
+  }
+
   /** Why the order and an endpoint that is there cannot both be, or null. */
-  static @Nullable Refusal taken(AttachOrder order, LocalEndpoint other) {
+  static @Nullable Refusal taken(EndpointRequest.Allocate order, LocalEndpoint other) {
     String otherId = other.record().id();
     if (order.id().substring(0, DEVICE_DIGITS).equals(otherId.substring(0, DEVICE_DIGITS))) {
       return new Refusal(
@@ -90,11 +112,13 @@ final class OrderCheck {
           "this host has an endpoint whose id begins as '%s' does; choose another id"
               .formatted(order.id()));
     }
-    if (nameOf(order).equals(other.record().name())) {
+    if (!order.owner().isEngine()
+        && !other.owner().isEngine()
+        && order.metadata().name().equals(other.record().name())) {
       return new Refusal(
           Refusal.Kind.REFUSED,
           "this host has an endpoint named '%s' already; choose another name, or detach it"
-              .formatted(nameOf(order)));
+              .formatted(order.metadata().name()));
     }
     return null;
   }

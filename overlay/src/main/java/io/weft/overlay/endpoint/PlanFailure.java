@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.IpAddress;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Gives this host's addresses in a ring, so that one that was given back is reused last: others may
  * still have it in their caches. Where the ring stands is kept with the endpoints, across restarts.
  */
-final class AddressDesk {
+final class AddressRing {
   private record Ring(String networkId, boolean ipv6) implements Comparable<Ring> {
     @Override
     public int compareTo(Ring other) {
@@ -25,35 +25,34 @@ final class AddressDesk {
     }
   }
 
-  private final HostContext context;
-  private final RegistryMirror mirror;
+  private final EndpointHost host;
   private final TreeMap<Ring, IpAddress> lastGiven = new TreeMap<>();
 
-  AddressDesk(HostContext context, RegistryMirror mirror) {
-    this.context = context;
-    this.mirror = mirror;
-    for (LastGiven last : context.options.local().lastGiven()) {
+  AddressRing(EndpointHost host, List<LastGiven> stored) {
+    this.host = host;
+    for (LastGiven last : stored) {
       IpAddress address = IpAddress.of(last.address());
       lastGiven.put(new Ring(last.networkId(), address.isIpv6()), address);
     }
   }
 
   /**
-   * An address of each family that the network has.
+   * An address of each of these subnets.
    *
    * @param taken all addresses of the network that are in use here
    * @param wanted the one that is asked for in its family, or null
    */
   List<InetAddress> give(
-      Network network, List<Lease> leases, SortedSet<IpAddress> taken, @Nullable IpAddress wanted)
+      Network network,
+      List<AddressBlock> subnets,
+      List<Lease> leases,
+      SortedSet<IpAddress> taken,
+      @Nullable IpAddress wanted)
       throws LocalAddresses.UnavailableException {
     List<IpAddress> chosen = new ArrayList<>();
-    AddressBlock subnet6 = network.subnet6();
-    IpAddress wanted4 = wanted != null && !wanted.isIpv6() ? wanted : null;
-    chosen.add(pick(network, network.subnet(), leases, taken, wanted4));
-    if (subnet6 != null) {
-      IpAddress wanted6 = wanted != null && wanted.isIpv6() ? wanted : null;
-      chosen.add(pick(network, subnet6, leases, taken, wanted6));
+    for (AddressBlock subnet : subnets) {
+      boolean ofFamily = wanted != null && wanted.isIpv6() == subnet.isIpv6();
+      chosen.add(pick(network, subnet, leases, taken, ofFamily ? wanted : null));
     }
     for (IpAddress address : chosen) {
       if (!address.equals(wanted)) {
@@ -90,7 +89,7 @@ final class AddressDesk {
 
   /** An address that is free again and would be the very next to be given is passed over once. */
   void givenBack(Network network, List<InetAddress> ips, SortedSet<IpAddress> taken) {
-    List<Lease> leases = mirror.view().leasesOf(network.id(), context.self);
+    List<Lease> leases = host.registry().leasesOf(network.id(), host.self());
     for (InetAddress ip : ips) {
       IpAddress address = IpAddress.of(ip);
       AddressBlock subnet = address.isIpv6() ? network.subnet6() : network.subnet();
@@ -106,8 +105,8 @@ final class AddressDesk {
 
   /** To be kept; networks that are no more are left out. */
   List<LastGiven> lastGiven() {
-    if (mirror.view().created()) {
-      lastGiven.keySet().removeIf(ring -> mirror.view().networkById(ring.networkId()).isEmpty());
+    if (host.registry().created()) {
+      lastGiven.keySet().removeIf(ring -> host.registry().networkById(ring.networkId()).isEmpty());
     }
     return lastGiven.entrySet().stream()
         .map(e -> new LastGiven(e.getKey().networkId(), e.getValue().toInetAddress()))

@@ -1,12 +1,13 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.DeviceNames;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** New endpoints whose interfaces are made, until the data plane is as planned with them in it. */
 final class PlanWait {
@@ -20,20 +21,14 @@ final class PlanWait {
     }
   }
 
-  private final HostContext context;
-  private final Consumer<LocalEndpoint> takeBack;
+  private final EndpointHost host;
+
   private final List<Waiting> waiting = new ArrayList<>();
   private long appliedVersion;
   private List<PlanFailure> appliedFailures = List.of();
 
-  /**
-   * Nobody waits yet.
-   *
-   * @param takeBack takes back an endpoint that the data plane refused
-   */
-  PlanWait(HostContext context, Consumer<LocalEndpoint> takeBack) {
-    this.context = context;
-    this.takeBack = takeBack;
+  PlanWait(EndpointHost host) {
+    this.host = host;
   }
 
   /**
@@ -42,7 +37,7 @@ final class PlanWait {
    * @param planVersion the first that may hold the endpoint
    */
   void begin(LocalEndpoint endpoint, long planVersion, Reply<LocalEndpoint> reply) {
-    waiting.add(new Waiting(endpoint, planVersion, context.inMillis(APPLY_MILLIS), reply));
+    waiting.add(new Waiting(endpoint, planVersion, host.inMillis(APPLY_MILLIS), reply));
   }
 
   /** The plan of this step was made, as this version; it may be the same as the one before. */
@@ -59,17 +54,13 @@ final class PlanWait {
     }
     appliedVersion = version;
     appliedFailures = failures;
-    for (Iterator<Waiting> it = waiting.iterator(); it.hasNext(); ) {
-      Waiting next = it.next();
-      if (next.planVersion() <= version) {
-        it.remove();
-        Optional<PlanFailure> failure =
-            failures.stream().filter(f -> concerns(f, next.endpoint().record())).findFirst();
-        if (failure.isPresent()) {
-          fail(next, failure.get().text());
-        } else {
-          next.reply().done(next.endpoint());
-        }
+    for (Waiting next : take(w -> w.planVersion() <= version)) {
+      Optional<PlanFailure> failure =
+          failures.stream().filter(f -> concerns(f, next.endpoint().record())).findFirst();
+      if (failure.isPresent()) {
+        fail(next, failure.get().text());
+      } else {
+        next.reply().done(next.endpoint());
       }
     }
   }
@@ -83,30 +74,29 @@ final class PlanWait {
         || device.equals(DeviceNames.vxlan(endpoint.vni()));
   }
 
-  private void fail(Waiting attempt, String why) {
-    takeBack.accept(attempt.endpoint());
+  private static void fail(Waiting attempt, String why) {
+
     attempt.reply().refused(new Refusal(Refusal.Kind.FAILED, why));
   }
 
   void runDue() {
-    for (Iterator<Waiting> it = waiting.iterator(); it.hasNext(); ) {
-      Waiting next = it.next();
-      if (next.deadlineNanos() <= context.now()) {
-        it.remove();
-        fail(next, "the data plane did not apply the new endpoint in time; see the agent's log");
-      }
+    for (Waiting next : take(w -> w.deadlineNanos() <= host.now())) {
+      fail(next, "the data plane did not apply the new endpoint in time; see the agent's log");
     }
   }
 
   /** The endpoint is no more. */
   void end(LocalEndpoint endpoint, String why) {
-    for (Iterator<Waiting> it = waiting.iterator(); it.hasNext(); ) {
-      Waiting next = it.next();
-      if (next.endpoint().record().id().equals(endpoint.record().id())) {
-        it.remove();
-        next.reply().refused(new Refusal(Refusal.Kind.REFUSED, why));
-      }
+    for (Waiting next : take(w -> w.endpoint().record().id().equals(endpoint.record().id()))) {
+      next.reply().refused(new Refusal(Refusal.Kind.REFUSED, why));
     }
+  }
+
+  /** Removes before anyone is told, as a reply may call back into this class. */
+  private List<Waiting> take(Predicate<Waiting> due) {
+    List<Waiting> taken = waiting.stream().filter(due).toList();
+    waiting.removeIf(due);
+    return taken;
   }
 
   long nextDeadlineNanos() {

@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.MacAddress;
@@ -7,6 +7,7 @@ import java.util.List;
 /**
  * Make an endpoint's pair of interfaces.
  *
+ * @param netns empty to leave the far end in the host's namespace, for a runtime to move
  * @param mtu bytes of the largest IP packet
  * @param shut whether a policy selects it: then it takes nothing until a plan says what
  */

@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
@@ -8,6 +8,8 @@ import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives back the reserved addresses that this host holds and that no endpoint here has any more
- * (decision 0031): after a detachment at once, and what a crash or a refused order has left over
- * soon after.
+ * (docs/internals/registry.md): after a detachment at once, and what a crash or a refused order has
+ * left over soon after.
  */
-final class ReservedDesk {
+public final class ReservedAddresses {
   /** Asked again after this time when the registry did not take it. */
-  static final long RETRY_MILLIS = 2_000;
+  public static final long RETRY_MILLIS = 2_000;
 
   /** Looked at again after this time when nothing was left over. */
-  static final long LOOK_MILLIS = 30_000;
+  public static final long LOOK_MILLIS = 30_000;
 
   /** Whoever detaches an endpoint is answered after this time, its address given back or not. */
   static final long PATIENCE_MILLIS = 3_000;
@@ -42,9 +44,7 @@ final class ReservedDesk {
   /** Somebody who waits until an endpoint's address is free for others. */
   private record Waiting(LocalEndpoint endpoint, Reply<LocalEndpoint> reply, long deadlineNanos) {}
 
-  private final HostContext context;
-  private final RegistryMirror mirror;
-  private final Registrar registrar;
+  private final EndpointHost host;
   private final Supplier<List<EndpointRecord>> inUse;
 
   /** What is asked for by an order that is not answered yet, by the order's id. */
@@ -62,31 +62,25 @@ final class ReservedDesk {
    *
    * @param inUse endpoints whose addresses are in use, or may be
    */
-  ReservedDesk(
-      HostContext context,
-      RegistryMirror mirror,
-      Registrar registrar,
-      Supplier<List<EndpointRecord>> inUse) {
-    this.context = context;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  ReservedAddresses(EndpointHost host, Supplier<List<EndpointRecord>> inUse) {
+    this.host = host;
     this.inUse = inUse;
   }
 
   /** The address is not given back until the order is answered, which goes through this reply. */
   Reply<LocalEndpoint> during(
-      AttachOrder order, Network network, IpAddress ip, Reply<LocalEndpoint> reply) {
-    ordered.put(order.id(), new Address(network.id(), ip));
+      String id, Network network, IpAddress ip, Reply<LocalEndpoint> reply) {
+    ordered.put(id, new Address(network.id(), ip));
     return new Reply<>() {
       @Override
       public void done(LocalEndpoint endpoint) {
-        ordered.remove(order.id());
+        ordered.remove(id);
         reply.done(endpoint);
       }
 
       @Override
       public void refused(Refusal refusal) {
-        ordered.remove(order.id());
+        ordered.remove(id);
         look();
         reply.refused(refusal);
       }
@@ -100,7 +94,7 @@ final class ReservedDesk {
       public void done(LocalEndpoint endpoint) {
         look();
         if (holds(endpoint)) {
-          waiting.add(new Waiting(endpoint, reply, context.inMillis(PATIENCE_MILLIS)));
+          waiting.add(new Waiting(endpoint, reply, host.inMillis(PATIENCE_MILLIS)));
         } else {
           reply.done(endpoint);
         }
@@ -115,7 +109,7 @@ final class ReservedDesk {
 
   /** Whether a reserved address of a former endpoint is still leased to this host. */
   private boolean holds(LocalEndpoint endpoint) {
-    RegistryView view = mirror.view();
+    RegistryView view = host.registry();
     Network network = view.networkById(endpoint.record().networkId()).orElse(null);
     if (network == null) {
       return false;
@@ -124,7 +118,7 @@ final class ReservedDesk {
       IpAddress ip = IpAddress.of(address);
       if (network.reserves(ip)
           && view.leaseAt(network.id(), ip)
-              .filter(l -> l.state() == LeaseState.LEASED && l.holder().equals(context.self))
+              .filter(l -> l.state() == LeaseState.LEASED && l.holder().equals(host.self()))
               .isPresent()) {
         return true;
       }
@@ -134,7 +128,7 @@ final class ReservedDesk {
 
   /** An address may have come free. */
   void look() {
-    lookNanos = context.now();
+    lookNanos = host.now();
   }
 
   /** Whether nothing is left to be given back. */
@@ -144,22 +138,22 @@ final class ReservedDesk {
 
   void runDue() {
     answer();
-    if (mirror.view().era() > era) {
-      era = mirror.view().era(); // it may say that this host holds what it gave back since
+    if (host.registry().era() > era) {
+      era = host.registry().era(); // it may say that this host holds what it gave back since
       look();
     }
-    if (asked || lookNanos > context.now()) {
+    if (asked || lookNanos > host.now()) {
       return;
     }
-    lookNanos = context.inMillis(LOOK_MILLIS);
+    lookNanos = host.inMillis(LOOK_MILLIS);
     Lease left = leftOver();
     if (left == null) {
       return;
     }
     asked = true;
-    registrar.submit(
+    host.submit(
         new RegistryCommand.ReleaseAddress(
-            context.self, left.networkId(), left.block().base(), left.fence()),
+            host.self(), left.networkId(), left.block().base(), left.fence()),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {
@@ -170,14 +164,14 @@ final class ReservedDesk {
           @Override
           public void refused(Refusal refusal) {
             asked = false;
-            lookNanos = context.inMillis(RETRY_MILLIS);
+            lookNanos = host.inMillis(RETRY_MILLIS);
           }
         });
   }
 
   private void answer() {
     for (Waiting one : List.copyOf(waiting)) {
-      if (one.deadlineNanos() <= context.now() || !holds(one.endpoint())) {
+      if (one.deadlineNanos() <= host.now() || !holds(one.endpoint())) {
         waiting.remove(one);
         one.reply().done(one.endpoint());
       }
@@ -189,11 +183,11 @@ final class ReservedDesk {
     for (EndpointRecord endpoint : inUse.get()) {
       endpoint.ips().forEach(ip -> used.add(new Address(endpoint.networkId(), IpAddress.of(ip))));
     }
-    for (Network network : mirror.view().networks()) {
+    for (Network network : host.registry().networks()) {
       if (network.reserved() == null) {
         continue;
       }
-      for (Lease lease : mirror.view().leasesOf(network.id(), context.self)) {
+      for (Lease lease : host.registry().leasesOf(network.id(), host.self())) {
         if (network.reserves(lease.block())
             && !used.contains(new Address(network.id(), lease.block().base()))) {
           return lease;

@@ -1,5 +1,7 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -9,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * Endpoints that are no more, until their interfaces are gone too. As long as an interface is there
  * its addresses are not another's (INV-IPAM-1), and it is removed again and again.
  */
-final class Detachments {
+public final class Detachments {
   /** How long the removal of an interface may take. */
-  static final long REMOVE_MILLIS = 30_000;
+  public static final long REMOVE_MILLIS = 30_000;
 
   /** How long after a removal that failed it is tried again. */
-  static final long RETRY_MILLIS = 2_000;
+  public static final long RETRY_MILLIS = 2_000;
 
   private static final class Leaving {
     final LocalEndpoint endpoint;
@@ -31,7 +33,7 @@ final class Detachments {
     }
   }
 
-  private final HostContext context;
+  private final EndpointHost host;
   private final Consumer<LocalEndpoint> gone;
   private final TreeMap<String, Leaving> leaving = new TreeMap<>();
 
@@ -40,8 +42,8 @@ final class Detachments {
    *
    * @param gone told of each whose interfaces are gone
    */
-  Detachments(HostContext context, Consumer<LocalEndpoint> gone) {
-    this.context = context;
+  Detachments(EndpointHost host, Consumer<LocalEndpoint> gone) {
+    this.host = host;
     this.gone = gone;
   }
 
@@ -56,8 +58,8 @@ final class Detachments {
 
   private void order(Leaving entry) {
     entry.underWay = true;
-    entry.dueNanos = context.inMillis(REMOVE_MILLIS);
-    context.out().unwire(entry.endpoint.record().id());
+    entry.dueNanos = host.inMillis(REMOVE_MILLIS);
+    host.unwire(entry.endpoint.record().id());
   }
 
   /** Those whose interfaces may still be there. */
@@ -74,7 +76,7 @@ final class Detachments {
     if (error != null) {
       failed(entry, error);
       entry.underWay = false;
-      entry.dueNanos = context.inMillis(RETRY_MILLIS);
+      entry.dueNanos = host.inMillis(RETRY_MILLIS);
       return;
     }
     leaving.remove(id);
@@ -99,7 +101,7 @@ final class Detachments {
 
   void runDue() {
     for (Leaving entry : List.copyOf(leaving.values())) {
-      if (entry.dueNanos > context.now()) {
+      if (entry.dueNanos > host.now()) {
         continue;
       }
       if (entry.underWay) {

@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.request;
 
 /**
  * Why a request was not carried out.

@@ -1,4 +1,4 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import java.util.Collection;
 import java.util.List;
@@ -32,7 +32,7 @@ public record LocalState(
   public LocalState found(Collection<String> attached) {
     return with(
         endpoints.stream()
-            .map(e -> attached.contains(e.record().id()) ? e : e.withoutInterfaces())
+            .map(e -> attached.contains(e.record().id()) ? e : e.at(Stage.ALLOCATED))
             .toList());
   }
 

@@ -1,4 +1,6 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.request;
+
+import java.util.function.Consumer;
 
 /**
  * Where the answer to a request goes. Exactly one of the two methods is called, exactly once, from
@@ -15,4 +17,19 @@ public interface Reply<T> {
    * Refusal.Kind#NO_QUORUM}, after which nobody can tell yet.
    */
   void refused(Refusal refusal);
+
+  /** A reply made of two callbacks. */
+  static <T> Reply<T> of(Consumer<T> done, Consumer<Refusal> refused) {
+    return new Reply<>() {
+      @Override
+      public void done(T answer) {
+        done.accept(answer);
+      }
+
+      @Override
+      public void refused(Refusal refusal) {
+        refused.accept(refusal);
+      }
+    };
+  }
 }

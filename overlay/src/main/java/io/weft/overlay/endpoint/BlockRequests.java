@@ -1,8 +1,9 @@
-package io.weft.overlay.agent;
+package io.weft.overlay.endpoint;
 
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
-import io.weft.security.identity.NodeId;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -12,15 +13,13 @@ import java.util.TreeMap;
  * leaves, so many attachments that find the present ones full must not get one each.
  */
 final class BlockRequests {
-  private final NodeId self;
-  private final Registrar registrar;
+  private final EndpointHost host;
 
   /** Who waits for the block that is asked for, by the network's name; who asked is the first. */
   private final TreeMap<String, List<Reply<CommandResult.Answer>>> waiting = new TreeMap<>();
 
-  BlockRequests(NodeId self, Registrar registrar) {
-    this.self = self;
-    this.registrar = registrar;
+  BlockRequests(EndpointHost host) {
+    this.host = host;
   }
 
   boolean isUnderWay(String network) {
@@ -35,8 +34,8 @@ final class BlockRequests {
     if (all.size() > 1) {
       return;
     }
-    registrar.submit(
-        new RegistryCommand.LeaseBlock(network, self, List.of(), additional),
+    host.submit(
+        new RegistryCommand.LeaseBlock(network, host.self(), List.of(), additional),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {

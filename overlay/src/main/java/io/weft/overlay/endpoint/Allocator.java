@@ -1,0 +1,218 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.endpoint.EndpointRequest.Allocate;
+import io.weft.overlay.endpoint.EndpointRequest.Families;
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.ipam.LocalAddresses;
+import io.weft.overlay.records.EndpointMac;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import java.net.InetAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Allocates addresses from committed leases (INV-IPAM-2) and stores them before it responds, so
+ * that a crash cannot hand them out twice (INV-IPAM-1).
+ */
+final class Allocator {
+  static final String LEAVING = "this host is leaving its cluster";
+
+  private final EndpointHost host;
+  private final EndpointTable table;
+  private final AddressRing ring;
+  private final ReservedAddresses reserved;
+  private final BlockRequests blocks;
+  private boolean closed;
+
+  Allocator(EndpointHost host, EndpointTable table, AddressRing ring, ReservedAddresses reserved) {
+    this.host = host;
+    this.table = table;
+    this.ring = ring;
+    this.reserved = reserved;
+    this.blocks = new BlockRequests(host);
+  }
+
+  void closed(boolean leaving) {
+    closed = leaving;
+  }
+
+  void allocate(Allocate request) {
+    Reply<LocalEndpoint> reply = request.reply();
+    Network network = admit(request, reply);
+    if (network == null) {
+      return;
+    }
+    IpAddress wanted = request.wanted();
+    if (wanted != null && network.reserves(wanted)) {
+      if (table.taken(network).contains(wanted)) {
+        reply.refused(new Refusal(Refusal.Kind.REFUSED, LocalAddresses.inUseHere(wanted)));
+        return;
+      }
+      host.submit(
+          new RegistryCommand.LeaseAddress(network.name(), host.self(), wanted),
+          afterLease(request, true, reserved.during(request.id(), network, wanted, reply)));
+    } else if (holdsBlocks(network, request.families())) {
+      choose(request, network, true, reply);
+    } else {
+      leaseBlock(request, network, reply);
+    }
+  }
+
+  /** The network to allocate in, or null if the request has had its response. */
+  private @Nullable Network admit(Allocate request, Reply<LocalEndpoint> reply) {
+    LocalEndpoint existing = table.of(request.owner());
+    Network network = host.registry().network(request.network()).orElse(null);
+    Refusal refusal =
+        existing != null ? OrderCheck.differs(request, existing) : check(request, network);
+    if (refusal != null) {
+      reply.refused(refusal);
+    } else if (existing != null) {
+      reply.done(existing);
+    } else {
+      return network;
+    }
+    return null;
+  }
+
+  private @Nullable Refusal check(Allocate request, @Nullable Network network) {
+    Refusal invalid = OrderCheck.invalid(request.id(), request.metadata());
+    if (invalid != null) {
+      return invalid;
+    }
+    if (closed) {
+      return new Refusal(Refusal.Kind.REFUSED, LEAVING);
+    }
+    if (table.releaseAsked()) {
+      return new Refusal(
+          Refusal.Kind.NO_QUORUM,
+          "this host was asked to leave, and its blocks may have been released already; if it"
+              + " stays, try again when the registry has a quorum");
+    }
+    if (network == null) {
+      return new Refusal(
+          Refusal.Kind.NOT_FOUND,
+          "no network '%s'; list networks with 'weft networks'".formatted(request.network()));
+    }
+    IpAddress wanted = request.wanted();
+    if (network.subnet6() == null
+        && (request.families() == Families.IPV6 || (wanted != null && wanted.isIpv6()))) {
+      return new Refusal(Refusal.Kind.INVALID, "network " + network.name() + " has no IPv6 subnet");
+    }
+    for (LocalEndpoint other : table.all()) {
+      Refusal taken = OrderCheck.taken(request, other);
+      if (taken != null) {
+        return taken;
+      }
+    }
+    return null;
+  }
+
+  private List<Lease> leases(Network network) {
+    return host.registry().leasesOf(network.id(), host.self());
+  }
+
+  private boolean holdsBlocks(Network network, Families families) {
+    List<AddressBlock> held =
+        leases(network).stream().map(Lease::block).filter(b -> !network.reserves(b)).toList();
+    return subnets(network, families).stream().allMatch(s -> held.stream().anyMatch(s::contains));
+  }
+
+  private static List<AddressBlock> subnets(Network network, Families families) {
+    AddressBlock subnet6 = network.subnet6();
+    if (subnet6 == null || families == Families.IPV4) {
+      return List.of(network.subnet());
+    }
+    return families == Families.IPV6 ? List.of(subnet6) : List.of(network.subnet(), subnet6);
+  }
+
+  private void leaseBlock(Allocate request, Network network, Reply<LocalEndpoint> reply) {
+    // A request that waits for another's block may find it full again.
+    boolean more = blocks.isUnderWay(network.name());
+    blocks.ask(
+        network.name(), holdsBlocks(network, request.families()), afterLease(request, more, reply));
+  }
+
+  private Reply<CommandResult.Answer> afterLease(
+      Allocate request, boolean mayLease, Reply<LocalEndpoint> reply) {
+    return Reply.of(
+        _ -> {
+          // Another request, or the network's removal, may have overtaken the lease.
+          Network network = admit(request, reply);
+          if (network != null) {
+            choose(request, network, mayLease, reply);
+          }
+        },
+        reply::refused);
+  }
+
+  private void choose(
+      Allocate request, Network network, boolean mayLease, Reply<LocalEndpoint> reply) {
+    List<InetAddress> ips;
+    try {
+      ips =
+          ring.give(
+              network,
+              subnets(network, request.families()),
+              leases(network),
+              table.taken(network),
+              request.wanted());
+    } catch (LocalAddresses.UnavailableException e) {
+      if (mayLease && e.exhausted()) {
+        leaseBlock(request, network, reply);
+      } else {
+        reply.refused(new Refusal(Refusal.Kind.REFUSED, String.valueOf(e.getMessage())));
+      }
+      return;
+    }
+    Metadata metadata = request.metadata();
+    EndpointRecord record =
+        new EndpointRecord(
+            request.id(),
+            metadata.name(),
+            network.id(),
+            network.vni(),
+            ips,
+            EndpointMac.of(macKey(request, network, ips)),
+            metadata.labels(),
+            fence(network, ips),
+            metadata.aliases(),
+            metadata.ports());
+    Refusal tooMuch = OrderCheck.tooMuch(record, table.inUse());
+    if (tooMuch != null) {
+      reply.refused(tooMuch);
+      return;
+    }
+    LocalEndpoint endpoint =
+        new LocalEndpoint(
+            record, network.name(), "", "", Stage.ALLOCATED, request.owner(), EndpointOptions.NONE);
+    table.put(endpoint);
+    table.save();
+    reply.done(endpoint);
+  }
+
+  /** The newest fence among the leases that the addresses came from. */
+  private long fence(Network network, List<InetAddress> ips) {
+    return leases(network).stream()
+        .filter(lease -> ips.stream().anyMatch(ip -> lease.block().contains(IpAddress.of(ip))))
+        .mapToLong(Lease::fence)
+        .max()
+        .orElse(0);
+  }
+
+  /** Reserved and container addresses keep their MAC across owners, so ARP caches stay valid. */
+  private static String macKey(Allocate request, Network network, List<InetAddress> ips) {
+    return ips.stream()
+        .map(IpAddress::of)
+        .filter(ip -> request.owner().isEngine() || network.reserves(ip))
+        .map(ip -> network.id() + " " + ip)
+        .findFirst()
+        .orElse(request.id());
+  }
+}

@@ -1,0 +1,62 @@
+package io.weft.overlay.endpoint;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Allocate, create and join an endpoint in an existing namespace, all or nothing.
+ *
+ * @param id its new ID: random lowercase hexadecimal digits
+ * @param network name of the network
+ * @param netns path of the network namespace
+ * @param ifName name of its interface there
+ * @param ip a specific address, or null for the next free one
+ * @param name null for the first digits of its ID
+ */
+public record AttachOrder(
+    String id,
+    String network,
+    String netns,
+    String ifName,
+    @Nullable String ip,
+    @Nullable String name,
+    SortedMap<String, String> labels,
+    List<String> aliases,
+    Owner owner,
+    EndpointOptions options) {
+  /** Copies the collections. */
+  public AttachOrder {
+    labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    aliases = List.copyOf(aliases);
+  }
+
+  /** A plain {@code weft attach}. */
+  public AttachOrder(
+      String id,
+      String network,
+      String netns,
+      String ifName,
+      @Nullable String ip,
+      @Nullable String name,
+      SortedMap<String, String> labels) {
+    this(
+        id,
+        network,
+        netns,
+        ifName,
+        ip,
+        name,
+        labels,
+        List.of(),
+        Owner.attached(id, ifName),
+        EndpointOptions.NONE);
+  }
+
+  Metadata metadata() {
+    return new Metadata(
+        name != null ? name : Metadata.anonymous(id).name(), labels, aliases, List.of());
+  }
+}

@@ -1,0 +1,237 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.request.Reply;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The control plane's entry to this host's endpoints. {@link Lifecycle} lists the transitions. */
+public final class EndpointController {
+  private final EndpointHost host;
+  private final AddressRing ring;
+  private final Detachments detachments;
+  private final EndpointTable table;
+  private final ReservedAddresses reserved;
+  private final Allocator allocator;
+  private final PlanWait plans;
+  private final Lifecycle lifecycle;
+  private final Attachments attachments;
+
+  /** Resumes from the stored state. */
+  public EndpointController(EndpointHost host, LocalState stored) {
+    this.host = host;
+    ring = new AddressRing(host, stored.lastGiven());
+    detachments = new Detachments(host, this::freed);
+    table = new EndpointTable(host, stored, ring, detachments);
+    reserved = new ReservedAddresses(host, table::inUse);
+    allocator = new Allocator(host, table, ring, reserved);
+    plans = new PlanWait(host);
+    lifecycle = new Lifecycle(host, table, detachments, plans);
+    attachments = new Attachments(host, table, allocator, lifecycle);
+  }
+
+  /** Rolls back what the last run left incomplete, and publishes the rest again. */
+  public void start() {
+    List<LocalEndpoint> stored = table.all();
+    stored.stream().filter(e -> !e.stage().isPublished()).forEach(this::recover);
+    if (table.all().size() < stored.size()) {
+      table.save();
+    }
+    records().forEach(host::publish);
+  }
+
+  private void recover(LocalEndpoint endpoint) {
+    Owner owner = endpoint.owner();
+    if (owner.runtime() == Owner.Kind.DOCKER_IPAM
+        || (owner.isEngine() && endpoint.stage() == Stage.CREATED)) {
+      return; // only the engine knows whether it is in use
+    }
+    if (owner.runtime() == Owner.Kind.HOST && !endpoint.netns().isEmpty()) {
+      attachments.restore(endpoint);
+      return;
+    }
+    // Peers may still hold the last generation's record, and only a present key can be removed.
+    host.publish(endpoint.record());
+    host.withdraw(endpoint.record());
+    String why = "its interfaces disappeared while the agent was down, or were never created";
+    lifecycle.release(endpoint, why, () -> {}, null);
+    host.event("endpoint-undone", endpoint.record().name(), why);
+  }
+
+  /** Runs one step of the lifecycle. */
+  public void handle(EndpointRequest request) {
+    switch (request) {
+      case EndpointRequest.Allocate r -> allocator.allocate(r);
+      case EndpointRequest.Create r -> lifecycle.create(r);
+      case EndpointRequest.Join r -> lifecycle.join(r);
+      case EndpointRequest.Leave r -> r.reply().done(lifecycle.leave(r.owner()));
+      case EndpointRequest.Release r -> release(r);
+    }
+  }
+
+  private void release(EndpointRequest.Release request) {
+    Reply<Boolean> reply = request.reply();
+    LocalEndpoint endpoint = table.of(request.owner());
+    if (endpoint == null) {
+      reply.done(false);
+      return;
+    }
+    lifecycle.release(
+        endpoint,
+        "the endpoint was released meanwhile",
+        table::save,
+        reserved.untilGivenBack(Reply.of(_ -> reply.done(true), reply::refused)));
+    if (request.orphaned()) {
+      host.event("endpoint-released", endpoint.record().name(), "its container is gone");
+    } else if (endpoint.stage() != Stage.ALLOCATED) {
+      host.event("endpoint-detached", endpoint.record().name(), endpoint.networkName());
+    }
+  }
+
+  /** Allocates, creates and joins, all or nothing. */
+  public void attach(AttachOrder order, Reply<LocalEndpoint> reply) {
+    attachments.attach(order, reply);
+  }
+
+  /** Releases by name, ID or ID prefix. */
+  public void detach(String idOrName, Reply<LocalEndpoint> reply) {
+    attachments.detach(idOrName, reserved.untilGivenBack(reply));
+  }
+
+  /** The veth pair was created, or could not be. */
+  public void wired(String id, @Nullable String error) {
+    lifecycle.wired(id, error);
+  }
+
+  /** The veth pair was removed, or could not be. */
+  public void unwired(String id, @Nullable String error) {
+    detachments.unwired(id, error);
+    if (error == null && detachments.all().isEmpty()) {
+      table.save(); // the ring's position may have changed
+    }
+  }
+
+  private void freed(LocalEndpoint endpoint) {
+    host.registry()
+        .networkById(endpoint.record().networkId())
+        .ifPresent(n -> ring.givenBack(n, endpoint.record().ips(), table.taken(n)));
+    reserved.look();
+  }
+
+  /** The veth pair has disappeared, as it does with its namespace. */
+  public void vanished(String id) {
+    LocalEndpoint endpoint = table.get(id);
+    if (endpoint == null || !endpoint.stage().isPublished()) {
+      return;
+    }
+    if (endpoint.owner().runtime() == Owner.Kind.HOST) {
+      lifecycle.leave(endpoint.owner());
+      attachments.restore(endpoint);
+    } else {
+      String why = "its namespace or interface is gone";
+      lifecycle.release(endpoint, why, table::save, null);
+      host.event("endpoint-released", endpoint.record().name(), why);
+    }
+  }
+
+  /** This step's plan has this version, which may equal the last one. */
+  public void planned(long version) {
+    plans.planned(version);
+  }
+
+  /** The data plane has applied a plan, except for these failures. */
+  public void planApplied(long version, List<PlanFailure> failures) {
+    plans.applied(version, failures);
+  }
+
+  /** The published endpoints. */
+  public List<LocalEndpoint> all() {
+    return table.published();
+  }
+
+  /** The published endpoints' records. */
+  public List<EndpointRecord> records() {
+    return all().stream().map(LocalEndpoint::record).toList();
+  }
+
+  /** The endpoints of every stage. */
+  public List<LocalEndpoint> known() {
+    return table.all();
+  }
+
+  /** The records whose addresses are, or may still be, in use. */
+  public List<EndpointRecord> inUse() {
+    return table.inUse();
+  }
+
+  /** The namespace that holds the endpoint's interface; empty until the interface is there. */
+  public String netnsOf(String id) {
+    LocalEndpoint endpoint = Objects.requireNonNull(table.get(id));
+    return endpoint.stage() == Stage.JOINED ? endpoint.netns() : "";
+  }
+
+  /**
+   * Drops an endpoint whose addresses may go to another host (INV-IPAM-1). It leaves the disk
+   * before the replica is stored, so a crash in between cannot bring it back.
+   */
+  public void giveUp(LocalEndpoint endpoint, String why) {
+    lifecycle.release(endpoint, why, () -> host.saveFewer(table.state()), null);
+  }
+
+  /** The endpoint's block is now held under this fence. */
+  public void refence(LocalEndpoint endpoint, long fence) {
+    lifecycle.update(endpoint.with(endpoint.record().fencedBy(fence)));
+  }
+
+  /** Whether this host asked to release its blocks and does not know the outcome. */
+  public boolean releaseAsked() {
+    return table.releaseAsked();
+  }
+
+  /** Stores that durably. */
+  public void releaseAsked(boolean asked) {
+    table.releaseAsked(asked);
+  }
+
+  /** Whether every unused reserved address is free for other hosts. */
+  public boolean hasGivenBack() {
+    return reserved.isClear();
+  }
+
+  /** Whether no endpoint or interface is left. */
+  public boolean nothingLeft() {
+    return table.inUse().isEmpty();
+  }
+
+  /** Releases everything and stops allocating, before the blocks are returned (INV-IPAM-2). */
+  public void close() {
+    allocator.closed(true);
+    List<LocalEndpoint> all = table.all();
+    all.forEach(endpoint -> lifecycle.release(endpoint, Allocator.LEAVING, () -> {}, null));
+    if (!all.isEmpty()) {
+      table.save();
+    }
+  }
+
+  /** Resumes allocating: this host stays. */
+  public void open() {
+    allocator.closed(false);
+  }
+
+  /** Runs timeouts and retries. */
+  public void runDue() {
+    detachments.runDue();
+    lifecycle.runDue();
+    plans.runDue();
+    attachments.runDue();
+    reserved.runDue();
+  }
+
+  /** When {@link #runDue} next has work. */
+  public long nextDeadlineNanos() {
+    long next = Math.min(detachments.nextDeadlineNanos(), plans.nextDeadlineNanos());
+    next = Math.min(next, Math.min(lifecycle.nextDeadlineNanos(), attachments.nextDeadlineNanos()));
+    return Math.min(next, reserved.nextDeadlineNanos());
+  }
+}

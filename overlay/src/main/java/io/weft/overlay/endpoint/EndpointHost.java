@@ -1,0 +1,53 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+
+/** What the lifecycle needs from the rest of the control plane, within a step. */
+public interface EndpointHost {
+  /** This host. */
+  NodeId self();
+
+  /** The step's time in nanoseconds. */
+  long now();
+
+  /** A deadline, in nanoseconds. */
+  long inMillis(long millis);
+
+  /** The largest packet that this host's tunnels carry. */
+  int innerMtu();
+
+  /** This host's replica. */
+  RegistryView registry();
+
+  /** Responds once the replica holds the result. */
+  void submit(RegistryCommand command, Reply<CommandResult.Answer> reply);
+
+  /** Stores the state durably, after the replica that it depends on. */
+  void save(LocalState state);
+
+  /** Stores a state with fewer endpoints durably, without waiting for the replica. */
+  void saveFewer(LocalState state);
+
+  /** Gossips the record and invalidates the plan. */
+  void publish(EndpointRecord record);
+
+  /** Removes the record from gossip and invalidates the plan. */
+  void withdraw(EndpointRecord record);
+
+  /** The version of the last plan. */
+  long planVersion();
+
+  /** Starts creating a veth pair. */
+  void wire(WireOrder order);
+
+  /** Starts removing a veth pair. */
+  void unwire(String endpointId);
+
+  /** Emits an event. */
+  void event(String type, String subject, String cause);
+}

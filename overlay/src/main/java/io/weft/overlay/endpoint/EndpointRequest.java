@@ -1,0 +1,72 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.request.Reply;
+import io.weft.vxlan.desired.MacAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One step in an endpoint's lifecycle. Repeating a step that is complete changes nothing. */
+public sealed interface EndpointRequest {
+  /** Which address families to allocate. */
+  enum Families {
+    /** One address of each family that the network has. */
+    ALL,
+    IPV4,
+    IPV6
+  }
+
+  /**
+   * Holds addresses for the owner.
+   *
+   * @param id the endpoint's ID: random lowercase hexadecimal digits
+   * @param network name of the network
+   * @param wanted a specific address, or null for the next free one
+   */
+  record Allocate(
+      Owner owner,
+      String id,
+      String network,
+      Families families,
+      @Nullable IpAddress wanted,
+      Metadata metadata,
+      Reply<LocalEndpoint> reply)
+      implements EndpointRequest {}
+
+  /**
+   * Creates the veth pair.
+   *
+   * @param allocations whose addresses it takes over: Docker allocates each family separately,
+   *     before it has named an endpoint
+   * @param mac null for the one chosen at allocation
+   * @param netns empty to leave the interface in the host's namespace, for the runtime to move
+   */
+  record Create(
+      Owner owner,
+      List<Owner> allocations,
+      @Nullable MacAddress mac,
+      String netns,
+      String ifName,
+      EndpointOptions options,
+      Reply<LocalEndpoint> reply)
+      implements EndpointRequest {}
+
+  /**
+   * Publishes and connects the endpoint, or updates one that is published.
+   *
+   * @param stage {@link Stage#JOINED} once the interface is in {@code netns}; {@link Stage#JOINING}
+   *     before that; {@link Stage#CREATED} only records the namespace, while labels are unknown
+   */
+  record Join(Owner owner, Metadata metadata, String netns, Stage stage, Reply<LocalEndpoint> reply)
+      implements EndpointRequest {}
+
+  /** Withdraws and disconnects the endpoint. The response says whether the owner had one. */
+  record Leave(Owner owner, Reply<Boolean> reply) implements EndpointRequest {}
+
+  /**
+   * Removes the interfaces and frees the addresses. The response says whether the owner had any.
+   *
+   * @param orphaned whether the owner disappeared without asking for this
+   */
+  record Release(Owner owner, boolean orphaned, Reply<Boolean> reply) implements EndpointRequest {}
+}

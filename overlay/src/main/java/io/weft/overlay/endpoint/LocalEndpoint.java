@@ -1,0 +1,45 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.records.EndpointRecord;
+
+/**
+ * An endpoint of this host, as stored on its disk.
+ *
+ * @param record what other hosts learn once it is published
+ * @param networkName the network's name at the time of allocation
+ * @param netns path of its network namespace; empty until that is known
+ * @param ifName the name its interface was created with
+ */
+public record LocalEndpoint(
+    EndpointRecord record,
+    String networkName,
+    String netns,
+    String ifName,
+    Stage stage,
+    Owner owner,
+    EndpointOptions options) {
+  /** A plain {@code weft attach}, complete or only begun. */
+  public LocalEndpoint(
+      EndpointRecord record, String networkName, String netns, String ifName, boolean wired) {
+    this(
+        record,
+        networkName,
+        netns,
+        ifName,
+        wired ? Stage.JOINED : Stage.ALLOCATED,
+        Owner.attached(record.id(), ifName),
+        EndpointOptions.NONE);
+  }
+
+  LocalEndpoint with(EndpointRecord other) {
+    return new LocalEndpoint(other, networkName, netns, ifName, stage, owner, options);
+  }
+
+  LocalEndpoint at(Stage other) {
+    return new LocalEndpoint(record, networkName, netns, ifName, other, owner, options);
+  }
+
+  LocalEndpoint in(String namespace) {
+    return new LocalEndpoint(record, networkName, namespace, ifName, stage, owner, options);
+  }
+}
