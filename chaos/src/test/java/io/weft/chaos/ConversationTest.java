@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("netns")
 final class ConversationTest {
-  /** With BBR a stream paused for 15 s after a heal, by itself (decision 0047). */
+  /** With BBR a stream paused for 15 s after a heal, by itself (docs/internals/chaos.md). */
   @Test
   void streamsUseRenoWhateverTheMachineDoes() throws InterruptedException {
     Needs.netns();

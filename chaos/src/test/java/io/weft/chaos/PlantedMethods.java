@@ -40,7 +40,10 @@ public final class PlantedMethods {
     return Path.of(first, more);
   }
 
-  /** In the host's namespace, where nothing keeps its frames from the wire (decision 0003). */
+  /**
+   * In the host's namespace, where nothing keeps its frames from the wire
+   * (docs/internals/data-plane.md).
+   */
   public static void createInside(Kernel host, VxlanSpec spec) {
     host.createVxlan(spec);
   }

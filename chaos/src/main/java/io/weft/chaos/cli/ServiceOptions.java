@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How a run is pointed at a cluster in service, and what it may do there (decision 0063). */
+/**
+ * How a run is pointed at a cluster in service, and what it may do there (docs/internals/chaos.md).
+ */
 final class ServiceOptions {
   /** What a plan has in place of a backend's name. */
   static final String BACKEND = "service";

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator gives a run of a cluster in service (decision 0063).
+ * What an operator gives a run of a cluster in service (docs/internals/chaos.md).
  *
  * @param sockets absolute paths, one for each agent that is to be asked
  * @param nodes the identities that they led to when the run was begun; none until then

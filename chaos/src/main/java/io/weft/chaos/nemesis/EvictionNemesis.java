@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * What fences are for (decision 0021): a host freezes, an operator says that it will not come back,
- * another is given its block, and it comes back. It must give up its endpoint in there.
+ * What fences are for (docs/internals/registry.md): a host freezes, an operator says that it will
+ * not come back, another is given its block, and it comes back. It must give up its endpoint in
+ * there.
  */
 final class EvictionNemesis implements HostsNemesis {
   /** Of the network and of its only block: who wants an address needs that one. */

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Gives hosts a firewall that forwards nothing, as Docker does, and flushes it once Weft has put
- * its rule in (decision 0028); the {@code kernel} driver's guard goes with it (decision 0040).
+ * its rule in; the {@code kernel} driver's guard goes with it (docs/internals/data-plane.md).
  */
 final class FirewallNemesis implements HostsNemesis {
   private static final String SEES_BRIDGES =

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Has the kernel lose, double, delay and reorder what some hosts send (decision 0048). */
+/**
+ * Has the kernel lose, double, delay and reorder what some hosts send (docs/internals/chaos.md).
+ */
 final class NetemNemesis implements HostsNemesis {
   /** Each mark is in most volleys; that one is in none of so many is no chance. */
   private static final int VOLLEYS = 20;

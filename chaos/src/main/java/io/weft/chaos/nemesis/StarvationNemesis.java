@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets agents run for moments only, as a quota of processor time does (decision 0062). Unlike
- * frozen ones they go on to speak, late, and their work piles up.
+ * Lets agents run for moments only, as a quota of processor time does (docs/internals/chaos.md).
+ * Unlike frozen ones they go on to speak, late, and their work piles up.
  */
 final class StarvationNemesis implements HostsNemesis {
   private static final int LEAST_AWAKE_MILLIS = 1;

@@ -1,4 +1,7 @@
-/** A cluster in service, which a run has not made and must leave as it found it (decision 0063). */
+/**
+ * A cluster in service, which a run has not made and must leave as it found it
+ * (docs/internals/chaos.md).
+ */
 @NullMarked
 package io.weft.chaos.service;
 

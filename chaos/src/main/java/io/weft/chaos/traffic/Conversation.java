@@ -70,8 +70,8 @@ public final class Conversation implements AutoCloseable {
 
   /**
    * Reno, which every Linux has, whatever the machine's default. BBR takes one segment that a fault
-   * held up for the speed of the way, and then keeps a stream waiting long after the heal (decision
-   * 0047).
+   * held up for the speed of the way, and then keeps a stream waiting long after the heal
+   * (docs/internals/chaos.md).
    */
   private static void takePlainTcp() {
     try {

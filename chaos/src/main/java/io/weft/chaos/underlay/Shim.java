@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Stands between a host and its wire, and does some mischief to the packets; it loses none
- * (decision 0048). Should this process end, packets pass as if it had never been there.
+ * (docs/internals/chaos.md). Should this process end, packets pass as if it had never been there.
  */
 public final class Shim implements AutoCloseable {
   /** How a history names the means. */

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Word among real cores that was never said, or is late or out of turn: what no scenario file can
- * say, as there all that is sent is true when it is sent. The table in docs/simulator.md names the
- * tests.
+ * say, as there all that is sent is true when it is sent. The table in docs/internals/simulator.md
+ * names the tests.
  */
 final class Hearsay {
   /** No counter on the wire is higher. */

@@ -21,10 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program in docs/embedding.md is compiled and run as it stands there, twice on loopback. */
+/**
+ * The program in docs/guides/embedding.md is compiled and run as it stands there, twice on
+ * loopback.
+ */
 @Timeout(120)
 class EmbeddingPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "embedding.md");
+  private static final Path PAGE = Path.of("..", "docs", "guides", "embedding.md");
   private static final String FENCE = "```";
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 

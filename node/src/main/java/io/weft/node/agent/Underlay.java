@@ -14,7 +14,8 @@ import java.util.List;
  * Which address this host has towards its peers, with errors as the command line tells them.
  *
  * @param local the one that it has itself
- * @param advertised the one that peers reach it at: another behind a NAT (decision 0042)
+ * @param advertised the one that peers reach it at: another behind a NAT
+ *     (docs/internals/roaming.md)
  */
 public record Underlay(InetAddress local, InetAddress advertised) {
 

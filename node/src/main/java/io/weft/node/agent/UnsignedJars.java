@@ -17,8 +17,9 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 
 /**
- * Copies of signed jars without their signatures (decision 0058). The JVM takes no class of a
- * signed jar into its archive, and checks the signature at each start, against no key it trusts.
+ * Copies of signed jars without their signatures (docs/internals/runtime.md). The JVM takes no
+ * class of a signed jar into its archive, and checks the signature at each start, against no key it
+ * trusts.
  */
 public final class UnsignedJars {
   /** JAR File Specification, "Signed JAR File". */

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Keeps the memory of a process that runs for long in proportion to what it needs (decision 0051).
- * Java 25's serial collector leaves old garbage alone until the heap has grown to its limit, which
- * is set for the largest registry.
+ * Keeps the memory of a process that runs for long in proportion to what it needs
+ * (docs/internals/runtime.md). Java 25's serial collector leaves old garbage alone until the heap
+ * has grown to its limit, which is set for the largest registry.
  */
 public final class OldGeneration {
   /** What the serial collector calls it; other collectors need no help. */

@@ -72,7 +72,7 @@ final class RegistryCommand extends CommandGroup {
       name = "backup",
       description = {
         "Write the registry to a new file, as a majority of its voters knows it now.",
-        "Ask any host's agent. The file holds no key in clear; see docs/registry.md."
+        "Ask any host's agent. The file holds no key in clear; see docs/operations/backup.md."
       },
       footer = {"", "Example:", "  weft registry backup /var/backups/weft-registry"})
   static final class BackUp implements Callable<Integer> {

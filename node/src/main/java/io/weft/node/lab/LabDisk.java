@@ -15,7 +15,7 @@ import java.nio.file.StandardCopyOption;
 
 /**
  * The disk of one host: an ext4 of its own in a file, so that it can stall, and lose what was not
- * synced, while no other file of this machine does (decision 0049).
+ * synced, while no other file of this machine does (docs/internals/chaos.md).
  *
  * @param directory the agent's data directory, where it is mounted
  */

@@ -98,8 +98,8 @@ final class LabWire {
 
   /**
    * The kernel's ESP decrypts where a packet lies, and hosts of a lab share that memory with the
-   * tap and with netem's duplicates: so while bytes are sought such hosts get copies (decision
-   * 0057).
+   * tap and with netem's duplicates: so while bytes are sought such hosts get copies
+   * (docs/internals/chaos.md).
    */
   WireView listen(byte[] sought, long millis) {
     LabState state = store.state();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A service moves from host to host and keeps its address (decision 0031). */
+/** A service moves from host to host and keeps its address (docs/internals/registry.md). */
 @Tag("netns")
 final class ReservedAddressTest {
   private static final String WEB = "10.32.255.10";

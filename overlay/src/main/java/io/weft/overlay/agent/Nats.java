@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the NATs between this host and its peers, which ESP as protocol 50 does not pass (decision
- * 0056). The sign is IKE's (RFC 7296, section 2.23): a peer's datagrams come from another address
- * than it says that it has.
+ * Finds the NATs between this host and its peers, which ESP as protocol 50 does not pass
+ * (docs/internals/roaming.md). The sign is IKE's (RFC 7296, section 2.23): a peer's datagrams come
+ * from another address than it says that it has.
  *
  * <p>Only one end may see that. The other reads it in this host's record and says the same in its
  * own, so that either can start anew and is told again. It holds until one of the two moves.

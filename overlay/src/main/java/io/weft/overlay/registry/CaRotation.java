@@ -4,9 +4,9 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 
 /**
- * The latest replacement of the cluster's CA (decision 0035). First all hosts come to believe the
- * new one beside the former, then each gets a certificate of it, then the former is believed no
- * more.
+ * The latest replacement of the cluster's CA (docs/internals/keys.md). First all hosts come to
+ * believe the new one beside the former, then each gets a certificate of it, then the former is
+ * believed no more.
  *
  * @param number counts rotations from 1
  * @param former the certificate of the CA before, DER

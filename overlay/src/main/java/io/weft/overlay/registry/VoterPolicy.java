@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * What the operators said of the registry's voters. It stands in the registry, and not in each
- * host's configuration, so that one leader after the other follows the same (decision 0020).
+ * host's configuration, so that one leader after the other follows the same
+ * (docs/internals/registry.md).
  *
  * @param count how many voters there are once there are as many hosts, odd; 0: as the number of
  *     hosts asks for

@@ -11,20 +11,20 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ConfigDocsTest {
-  private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
 
   /**
-   * With {@code WEFT_WRITE_DOCS=true} in the environment the page is written anew instead of
+   * With {@code WEFT_UPDATE_DOCS=1} in the environment the page is written anew instead of
    * compared.
    */
   @Test
   void the_page_in_docs_is_what_the_schema_says() throws Exception {
-    if ("true".equals(System.getenv("WEFT_WRITE_DOCS"))) {
+    if ("1".equals(System.getenv("WEFT_UPDATE_DOCS"))) {
       Files.createDirectories(PAGE.getParent());
       Files.writeString(PAGE, ConfigDocs.markdown());
     }
     assertThat(PAGE)
-        .as("run the test ConfigDocsTest with WEFT_WRITE_DOCS=true to write it anew")
+        .as("run the test ConfigDocsTest with WEFT_UPDATE_DOCS=1 to write it anew")
         .hasContent(ConfigDocs.markdown());
   }
 

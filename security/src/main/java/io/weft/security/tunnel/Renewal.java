@@ -6,7 +6,7 @@ package io.weft.security.tunnel;
  * <p>Rotations that are asked for faster than they are done would follow each other without a
  * pause, and on a host that is short of processor time leave none for gossip and the registry. So
  * one that has had to wait for an exchange waits several times as long again, and serves all who
- * ask meanwhile (decision 0060).
+ * ask meanwhile (docs/internals/keys.md).
  */
 final class Renewal {
   private static final long NEVER = Long.MAX_VALUE;

@@ -24,7 +24,7 @@ final class FrameJudge {
   /**
    * An agent that has started again takes over what its former self had told the kernel, and gives
    * up a little later than this what leads to hosts of which neither gossip nor its disk tells it
-   * (decision 0027).
+   * (docs/internals/data-plane.md).
    */
   private static final long PATIENCE_NANOS = 40_000_000_000L;
 

@@ -152,7 +152,10 @@ public record FaultSpan(List<Operation> lines) {
     return f().equals("mtu-narrow");
   }
 
-  /** Whether it loses packets for a moment only, which a stream outlasts (decision 0050). */
+  /**
+   * Whether it loses packets for a moment only, which a stream outlasts
+   * (docs/internals/data-plane.md).
+   */
   public boolean isHandover() {
     return f().equals("upgrade") || f().equals("downgrade");
   }

@@ -89,9 +89,11 @@ class RegressionsTest {
    *   <li>seed-20063: of three voters the leader left with the word of only one other that it was
    *       out, and the third went on leading in an older term (INV-MEM-5).
    *   <li>wrong-clock-then-leads: a voter that starts with its wall clock set forward, hears others
-   *       lead and then leads itself, went by its own clock (INV-IPAM-2; decision 0010).
+   *       lead and then leads itself, went by its own clock (INV-IPAM-2;
+   *       docs/internals/registry.md).
    *   <li>voters-restart-with-clocks-set-forward: nobody who knew the registry's time ran any more,
-   *       and the next leader went by its own clock (seed 15005632, INV-IPAM-2; decision 0010).
+   *       and the next leader went by its own clock (seed 15005632, INV-IPAM-2;
+   *       docs/internals/registry.md).
    *   <li>seed-300528: datagrams as large as the path takes, before they are sealed; what one host
    *       lacked was told only in such (INV-SYN-1).
    *   <li>seed-301202: all seeds of a host had moved but the last, which never had its turn; it had
@@ -108,7 +110,7 @@ class RegressionsTest {
    *   <li>seed-903376: the only voter had not got the CA's key, and the one that held it might not
    *       pass it on, as it voted no more: nobody could join (INV-MEM-5).
    *   <li>seed-908252: a voter that started with its wall clock set forward heard no leader, was
-   *       elected and stamped with that clock (INV-IPAM-2; decision 0010).
+   *       elected and stamped with that clock (INV-IPAM-2; docs/internals/registry.md).
    *   <li>seed-616200277860: a leader took the other voter out and went on counting it in, for it
    *       had been told of a configuration further on than its own log (INV-MEM-5).
    *   <li>seed-961981: a host that had moved met one other and gave up the address of the third,
@@ -117,7 +119,7 @@ class RegressionsTest {
    *       given back, and had their addresses when the quarantine ended (INV-IPAM-2).
    *   <li>seed-637228735995: one whose wall clock was set forward led for a moment, heard for a
    *       second and a half that another led by the right time, and led again by its own
-   *       (INV-IPAM-2; decision 0010).
+   *       (INV-IPAM-2; docs/internals/registry.md).
    *   <li>seed-861064593032: who was declared to have left refuted that it had failed, and came
    *       back in the same life, of whose records others had forgotten how far they knew them
    *       (INV-SYN-1).
@@ -160,13 +162,13 @@ class RegressionsTest {
    *       and the others had two (INV-MEM-5).
    *   <li>restart-alone: the same where all other agents are down (INV-NET-4).
    *   <li>late-beyond-all-bounds: what the chaos matrix met on a starved machine: two voters with
-   *       damaged logs, and all too late for any join. It must end with the lateness (decision
-   *       0062).
+   *       damaged logs, and all too late for any join. It must end with the lateness
+   *       (docs/internals/chaos.md).
    *   <li>disk-lost-in-a-long-partition: a voter that was cut off for longer than the patience with
    *       it was dropped where nobody could take its place, and one disk alone held the registry
    *       (INV-MEM-5).
    *   <li>lagging-voter-leads: one that catches up took the time of an old entry for the present
-   *       (INV-IPAM-2; decision 0010).
+   *       (INV-IPAM-2; docs/internals/registry.md).
    * </ul>
    */
   @ParameterizedTest

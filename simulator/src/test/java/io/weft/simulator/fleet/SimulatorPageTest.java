@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The scenario in docs/simulator.md is read and run as it stands there. */
+/** The scenario in docs/reference/scenarios.md is read and run as it stands there. */
 class SimulatorPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "simulator.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "scenarios.md");
   private static final String INDENT = "    ";
 
   private static String example() throws IOException {
@@ -27,7 +27,7 @@ class SimulatorPageTest {
 
   @Test
   void theScenarioOnThePageHoldsAndMeetsItsMarks() throws IOException {
-    ScenarioResult read = Scenarios.parse("simulator.md", example());
+    ScenarioResult read = Scenarios.parse("scenarios.md", example());
     assertThat(read).isInstanceOf(ScenarioResult.Valid.class);
     Scenario scenario = ((ScenarioResult.Valid) read).scenario();
     assertThat(scenario.workload()).hasSize(9);

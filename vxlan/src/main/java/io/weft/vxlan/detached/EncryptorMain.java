@@ -22,9 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryptor's process (decision 0050). It serves one agent after the other, and ends when it is
- * left alone without a tunnel, when its socket is removed, or when no agent has brought a plan for
- * as long as keys are meant to live.
+ * The encryptor's process (docs/internals/data-plane.md). It serves one agent after the other, and
+ * ends when it is left alone without a tunnel, when its socket is removed, or when no agent has
+ * brought a plan for as long as keys are meant to live.
  */
 public final class EncryptorMain {
   /** The line by which it says that it listens. */

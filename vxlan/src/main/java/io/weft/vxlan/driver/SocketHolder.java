@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A process that does nothing but keep the {@link EncapsulationSocket} open: sleep(1), with the
- * socket as its standard input (decision 0041). No file tells of it, so none can be stale: it is
- * known by its name and by that socket.
+ * socket as its standard input (docs/internals/data-plane.md). No file tells of it, so none can be
+ * stale: it is known by its name and by that socket.
  */
 record SocketHolder(int pid, UdpSocket socket) {
   /** Ends in "sleep" for programs that are many in one, as busybox is. install.sh knows it too. */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * The functions of AES-256-GCM (provider-cipher(7)) in the provider that OpenSSL chooses for it, as
  * it is configured. EVP calls the same, but on the way it looks up lengths by name for each packet
- * (decision 0045).
+ * (docs/internals/data-plane.md).
  *
  * <p>Constants, because the compiler makes a direct call of a handle only when it knows it; where
  * the library or the cipher is missing, the first use of this class fails. Pointers and lengths are

@@ -14,7 +14,8 @@ import java.util.Objects;
  * in the kernel's structures.
  *
  * <p>A {@link MemorySegment} does the same, but each access to one unfolds into dozens of methods:
- * it is slow until the optimising compiler has been at it, and that takes long (decision 0059).
+ * it is slow until the optimising compiler has been at it, and that takes long
+ * (docs/internals/runtime.md).
  */
 public final class NativeBuffer {
   /** A line of the cache, and the widest vector. */
@@ -62,7 +63,7 @@ public final class NativeBuffer {
 
   /** The same of a part that native code is to read or write, which checks no bounds itself. */
   public long address(int at, int length) {
-    return address + Objects.checkFromIndexSize(at, length, size);
+    return address + Objects.checkFromIndexSize(at, /* size= */ length, /* length= */ size);
   }
 
   public int u8(int at) {

@@ -5,7 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 
-/** The C library's heap, in which the JVM's compilers work (decision 0051). */
+/** The C library's heap, in which the JVM's compilers work (docs/internals/runtime.md). */
 public final class NativeHeap {
   /** From malloc.h. */
   private static final int M_TRIM_THRESHOLD = -1;

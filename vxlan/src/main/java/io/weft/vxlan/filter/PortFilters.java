@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps the endpoints' filters as desired (decision 0036). They stay when this process ends. No
- * namespace is held open, which would keep a container's interfaces alive after its end. Not safe
- * for use by several threads at once.
+ * Keeps the endpoints' filters as desired (docs/internals/data-plane.md). They stay when this
+ * process ends. No namespace is held open, which would keep a container's interfaces alive after
+ * its end. Not safe for use by several threads at once.
  */
 public final class PortFilters {
   /**

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the addresses of packets, so that associations and policies need know of none but a
- * peer's home (decision 0055). It is there only while some peer is watched. All is done in the
- * network namespace of the calling thread.
+ * peer's home (docs/internals/roaming.md). It is there only while some peer is watched. All is done
+ * in the network namespace of the calling thread.
  *
  * <pre>
  * chain input  { saddr HOME udp dport P "under one of SPIS" counter;

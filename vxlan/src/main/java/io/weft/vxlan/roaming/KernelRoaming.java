@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the kernel's tunnels of ESP in UDP follow their peers (decision 0055): the kernel's news go
- * to {@link Detours}, and what that makes of them to the {@link DetourTable}. Nothing moves but by
- * {@link #look}. For one thread at a time.
+ * Has the kernel's tunnels of ESP in UDP follow their peers (docs/internals/roaming.md): the
+ * kernel's news go to {@link Detours}, and what that makes of them to the {@link DetourTable}.
+ * Nothing moves but by {@link #look}. For one thread at a time.
  */
 public final class KernelRoaming implements AutoCloseable {
   /**

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>ESP does not vouch for a packet's source, so whoever is quicker with a copy could draw the
  * tunnel away. Hence home comes first: anything from its address, by whatever port a NAT has given
- * it, brings the tunnel back, and that leaves only once home has fallen silent (decision 0054).
+ * it, brings the tunnel back, and that leaves only once home has fallen silent
+ * (docs/internals/roaming.md).
  */
 public final class Whereabouts {
   /** A peer in use is heard more often, so that copies of its packets move nothing. */

@@ -1,6 +1,6 @@
 /**
  * A tunnel follows its peer to where authentic packets come from: one rule for both drivers, and
- * the means by which the kernel is made to keep it (decisions 0054 and 0055).
+ * the means by which the kernel is made to keep it (docs/internals/roaming.md).
  */
 @NullMarked
 package io.weft.vxlan.roaming;

@@ -16,7 +16,10 @@ public final class CryptoLadder {
 
   private static final int ROUNDS = 100;
 
-  /** A lower rung takes more calls for a packet, which a round does not show (decision 0045). */
+  /**
+   * A lower rung takes more calls for a packet, which a round does not show
+   * (docs/internals/data-plane.md).
+   */
   private static final double LEAD_NEEDED = 1.5;
 
   private CryptoLadder() {}

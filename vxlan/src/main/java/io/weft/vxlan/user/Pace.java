@@ -1,8 +1,8 @@
 package io.weft.vxlan.user;
 
 /**
- * When a thread that comes before all others leaves them its processor (decision 0030). All times
- * are of {@link System#nanoTime}.
+ * When a thread that comes before all others leaves them its processor
+ * (docs/internals/data-plane.md). All times are of {@link System#nanoTime}.
  */
 final class Pace {
   /** After so long without a pause ... */

@@ -9,7 +9,7 @@ import java.lang.constant.MethodTypeDesc;
 
 /**
  * A leader goes by the election timeout as it is, not as it was at its election: Weft changes it
- * with how slow the answers are (decision 0052).
+ * with how slow the answers are (docs/internals/registry.md).
  */
 public final class ReadElectionTimeout extends ClassMend {
   private static final ClassDesc DURATION = ClassDesc.of("java.time.Duration");

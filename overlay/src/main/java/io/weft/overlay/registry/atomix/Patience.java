@@ -6,9 +6,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long each peer's answer is waited for (decision 0052). Raft makes no progress unless answers
- * take much less than an election timeout (Raft paper, section 5.6): where they come too late, it
- * is the timeout that is wrong. No safety rests on it.
+ * How long each peer's answer is waited for (docs/internals/registry.md). Raft makes no progress
+ * unless answers take much less than an election timeout (Raft paper, section 5.6): where they come
+ * too late, it is the timeout that is wrong. No safety rests on it.
  *
  * <p>A peer's last answer counts at once and only until the next; what keeps coming late counts for
  * longer.

@@ -89,8 +89,8 @@ final class Proposer {
   }
 
   /**
-   * Has an entry committed that asks for nothing, as a read does (decision 0034). It keeps no
-   * session alive: every version reads that, and no state machine sees it.
+   * Has an entry committed that asks for nothing, as a read does (docs/internals/registry.md). It
+   * keeps no session alive: every version reads that, and no state machine sees it.
    *
    * @return whether it was; then no later leader had committed anything when this was called. A
    *     leader that steps down just then may never say
