@@ -43,7 +43,8 @@ final class PropertyRunner implements ArgumentsProvider, InvocationInterceptor {
         (Inputs) Objects.requireNonNull(call.getArguments().getFirst()),
         Objects.requireNonNull(method.getAnnotation(PropertyTest.class)).tries(),
         scale(System.getenv()),
-        inputs -> ReflectionSupport.invokeMethod(method, context.getRequiredTestInstance(), inputs));
+        inputs ->
+            ReflectionSupport.invokeMethod(method, context.getRequiredTestInstance(), inputs));
   }
 
   static void check(Inputs inputs, int tries, int scale, Consumer<Inputs> property) {

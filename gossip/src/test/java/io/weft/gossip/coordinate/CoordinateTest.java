@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.protobuf.ByteString;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,8 +24,9 @@ class CoordinateTest {
         axes, random.nextDouble(50), random.nextDouble(-20, 20), random.nextDouble(0.01, 1.5));
   }
 
-  @Property
-  void whatIsWrittenIsReadTheSameToElevenBits(@ForAll long seed) {
+  @PropertyTest
+  void whatIsWrittenIsReadTheSameToElevenBits(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     Coordinate one = any(random);
     Coordinate two = any(random);
@@ -36,19 +37,24 @@ class CoordinateTest {
     assertThat(read.found()).isEqualTo(read.error() < 1.5);
   }
 
-  @Property
-  void anyBytesAreAPlaceWithinBoundsOrNone(@ForAll @Size(max = 20) byte[] bytes) {
+  @PropertyTest
+  void anyBytesAreAPlaceWithinBoundsOrNone(Inputs inputs) {
+    byte[] bytes = inputs.get("bytes", Gen.bytes(0, 20));
+    assertWithinBoundsOrRejected(bytes);
+  }
+
+  @PropertyTest
+  void anyFourteenBytesAreAPlaceWithinBoundsOrNone(Inputs inputs) {
+    byte[] bytes = inputs.get("bytes", Gen.bytes(Coordinate.BYTES, Coordinate.BYTES));
+    assertWithinBoundsOrRejected(bytes);
+  }
+
+  private static void assertWithinBoundsOrRejected(byte[] bytes) {
     Coordinate read = Coordinate.read(ByteString.copyFrom(bytes));
     if (read != null) {
       assertThat(bytes).hasSize(Coordinate.BYTES);
       assertThat(read.roundTripMillis(Coordinate.start())).isBetween(0.0, 50_000.0);
     }
-  }
-
-  @Property
-  void anyFourteenBytesAreAPlaceWithinBoundsOrNone(
-      @ForAll @Size(value = Coordinate.BYTES) byte[] bytes) {
-    anyBytesAreAPlaceWithinBoundsOrNone(bytes);
   }
 
   @ParameterizedTest
@@ -84,8 +90,9 @@ class CoordinateTest {
     assertThat(Coordinate.read(ByteString.EMPTY)).isNull();
   }
 
-  @Property
-  void distancesAreAboveZeroAndTheSameBothWays(@ForAll long seed) {
+  @PropertyTest
+  void distancesAreAboveZeroAndTheSameBothWays(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     Coordinate one = any(random);
     Coordinate two = any(random);

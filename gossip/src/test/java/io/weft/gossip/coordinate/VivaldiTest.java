@@ -3,14 +3,15 @@ package io.weft.gossip.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.random.RandomGenerator;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -149,8 +150,9 @@ class VivaldiTest {
     assertThat(node.own().found()).isTrue();
   }
 
-  @Property
-  void whateverIsMeasuredThePlaceStaysOneThatOthersTake(@ForAll long seed) {
+  @PropertyTest
+  void whateverIsMeasuredThePlaceStaysOneThatOthersTake(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     Vivaldi node = new Vivaldi(new Random(seed));
     for (int i = 0; i < 200; i++) {

@@ -11,13 +11,14 @@ import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.Items;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.gossip.wire.UserItem;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** What has come, what is told on, what is kept, and for how long. */
@@ -84,8 +85,9 @@ class BroadcastsTest {
     assertThat(fresh).isEqualTo(200);
   }
 
-  @Property
-  void theWindowTellsTheSameAsASetWithinItsWidth(@ForAll long seed) {
+  @PropertyTest
+  void theWindowTellsTheSameAsASetWithinItsWidth(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     FiredBy window = new FiredBy();
     TreeMap<Long, Boolean> come = new TreeMap<>();

@@ -13,11 +13,12 @@ import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.Items;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class HostileInputTest {
@@ -45,8 +46,9 @@ class HostileInputTest {
    * Every datagram is within the budget, and no version of an owner goes back in one generation
    * (INV-SYN-1, INV-SYN-3).
    */
-  @Property(tries = 200)
-  void noSequenceOfMessagesGoodOrBadMakesAStepThrowOrAVersionGoBack(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void noSequenceOfMessagesGoodOrBadMakesAStepThrowOrAVersionGoBack(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     GossipConfig config = GossipConfig.defaults();
     GossipCodec codec = new GossipCodec();

@@ -3,12 +3,13 @@ package io.weft.gossip.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 
 class IdTableTest {
 
@@ -19,8 +20,9 @@ class IdTableTest {
     return NodeId.ofBytes(bytes);
   }
 
-  @Property(tries = 200)
-  void itIsGoneThroughAsItWasFilledButThatTheLastTakesThePlaceOfWhatIsRemoved(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void itIsGoneThroughAsItWasFilledButThatTheLastTakesThePlaceOfWhatIsRemoved(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     IdTable<NodeId> table = new IdTable<>();
     List<NodeId> list = new ArrayList<>();
@@ -39,8 +41,9 @@ class IdTableTest {
     }
   }
 
-  @Property(tries = 200)
-  void itHoldsWhatAMapHolds(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void itHoldsWhatAMapHolds(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     IdTable<Integer> table = new IdTable<>();
     TreeMap<NodeId, Integer> map = new TreeMap<>();

@@ -6,19 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GossipCodecTest {
   private final GossipCodec codec = new GossipCodec();
 
-  @Property
-  void whatIsWrittenIsReadTheSame(@ForAll long seed) {
+  @PropertyTest
+  void whatIsWrittenIsReadTheSame(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     byte[] bytes = codec.encode(Items.envelope(new Random(seed)));
     assertThat(codec.decode(bytes))
         .isInstanceOfSatisfying(
@@ -26,8 +28,9 @@ class GossipCodecTest {
   }
 
   /** The envelope is written and read here, by the schema that protobuf knows. */
-  @Property
-  void theEnvelopeIsWhatTheSchemaSays(@ForAll long seed) throws Exception {
+  @PropertyTest
+  void theEnvelopeIsWhatTheSchemaSays(Inputs inputs) throws Exception {
+    long seed = inputs.get("seed", Gen.seeds());
     Envelope envelope = Items.envelope(new Random(seed));
     byte[] written = codec.encode(envelope);
     byte[] protobuf = Arrays.copyOfRange(written, GossipCodec.HEADER_BYTES, written.length);
@@ -42,8 +45,9 @@ class GossipCodecTest {
     assertThat(parsed.toByteArray()).isEqualTo(protobuf);
   }
 
-  @Property
-  void aFieldOfALaterVersionIsPassedByAndASecondBodyIsNot(@ForAll long seed) {
+  @PropertyTest
+  void aFieldOfALaterVersionIsPassedByAndASecondBodyIsNot(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     byte[] written = codec.encode(Items.envelope(random));
     byte[] longer = Arrays.copyOf(written, written.length + 2);
@@ -54,8 +58,9 @@ class GossipCodecTest {
     assertThat(codec.decode(twice)).isEqualTo(new Decoded.Malformed(Decoded.Cause.BAD_FIELD));
   }
 
-  @Property
-  void randomBytesAreAResultAndNeverAnException(@ForAll byte[] bytes) {
+  @PropertyTest
+  void randomBytesAreAResultAndNeverAnException(Inputs inputs) {
+    byte[] bytes = inputs.get("bytes", Gen.bytes(0, 255));
     assertThat(codec.decode(bytes)).isNotNull();
     byte[] framed = new byte[bytes.length + GossipCodec.HEADER_BYTES];
     System.arraycopy(new byte[] {'W', 'G', 1, 1, 1}, 0, framed, 0, GossipCodec.HEADER_BYTES);
@@ -63,8 +68,9 @@ class GossipCodecTest {
     assertThat(codec.decode(framed)).isNotNull();
   }
 
-  @Property
-  void mutatedAndTruncatedMessagesAreAResultAndNeverAnException(@ForAll long seed) {
+  @PropertyTest
+  void mutatedAndTruncatedMessagesAreAResultAndNeverAnException(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     byte[] bytes = codec.encode(Items.envelope(random));
     for (int i = 0; i < 20; i++) {
@@ -78,8 +84,9 @@ class GossipCodecTest {
     }
   }
 
-  @Property
-  void theSizesAreTheTruth(@ForAll long seed) {
+  @PropertyTest
+  void theSizesAreTheTruth(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Envelope e = Items.envelope(new Random(seed));
     int sum = codec.sizeOf(e.sender(), e.body());
     for (MemberItem m : e.members()) {
@@ -95,8 +102,9 @@ class GossipCodecTest {
   }
 
   /** What was read before is read the same, whatever was remembered in between. */
-  @Property
-  void whatItRemembersChangesNothing(@ForAll long seed) {
+  @PropertyTest
+  void whatItRemembersChangesNothing(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     GossipCodec forgetful = new GossipCodec(0);
     for (int i = 0; i < 20; i++) {
@@ -240,8 +248,9 @@ class GossipCodecTest {
     return new UserItem(Items.id(1), 1, 1, 1, ageMillis, name, payload, null);
   }
 
-  @Property
-  void mergeIsCommutativeAssociativeAndIdempotentINVMEM4(@ForAll long seed) {
+  @PropertyTest
+  void mergeIsCommutativeAssociativeAndIdempotentINVMEM4(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     MemberItem a = bare(random);
     MemberItem b = bare(random);

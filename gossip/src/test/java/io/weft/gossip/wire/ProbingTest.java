@@ -6,12 +6,13 @@ import com.google.protobuf.ByteString;
 import io.weft.gossip.wire.proto.Ack;
 import io.weft.gossip.wire.proto.Envelope;
 import io.weft.gossip.wire.proto.Ping;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
 /** Pings and answers are what protobuf's generated classes write and read. */
@@ -44,8 +45,9 @@ class ProbingTest {
     return random.nextInt(4) == 0 ? 0 : random.nextLong() >>> random.nextInt(64);
   }
 
-  @Property
-  void theyAreWrittenAsTheGeneratedClassesDo(@ForAll long seed) {
+  @PropertyTest
+  void theyAreWrittenAsTheGeneratedClassesDo(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     long sequence = number(random);
     long target = number(random);
@@ -60,8 +62,9 @@ class ProbingTest {
         .isEqualTo(message(Envelope.newBuilder().setAck(ack).build().toByteArray()));
   }
 
-  @Property(tries = 20_000)
-  void anyBytesAreReadAsTheGeneratedClassesDo(@ForAll long seed) {
+  @PropertyTest(tries = 20_000)
+  void anyBytesAreReadAsTheGeneratedClassesDo(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     boolean ping = random.nextBoolean();
     byte[] content = content(random);

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.node.api.ApiException;
-import net.jqwik.api.Assume;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class PartitionTest {
   @Test
@@ -46,10 +47,16 @@ final class PartitionTest {
     assertThatThrownBy(() -> Partition.parse("1/9", false, 3)).hasMessageContaining("1..3");
   }
 
-  @Property
-  void twoWayCutsAreSymmetric(
-      @ForAll @IntRange(min = 1, max = 6) int a, @ForAll @IntRange(min = 1, max = 6) int b) {
-    Assume.that(a != b);
+  static Stream<Arguments> distinctHosts() {
+    return IntStream.rangeClosed(1, 6)
+        .boxed()
+        .flatMap(
+            a -> IntStream.rangeClosed(1, 6).filter(b -> b != a).mapToObj(b -> Arguments.of(a, b)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("distinctHosts")
+  void twoWayCutsAreSymmetric(int a, int b) {
     var cuts = Partition.parse(a + "/" + b, false, 6).cuts(6);
     assertThat(cuts).allMatch(cut -> cuts.contains(new Direction(cut.to(), cut.from())));
   }

@@ -3,14 +3,15 @@ package io.weft.security.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,8 +72,9 @@ class CertificatesTest {
         .hasMessageContaining("not signed by the key");
   }
 
-  @Property(tries = 200)
-  void garbageIsNoRequest(@ForAll byte[] garbage) {
+  @PropertyTest(tries = 200)
+  void garbageIsNoRequest(Inputs inputs) {
+    byte[] garbage = inputs.get("garbage", Gen.bytes(0, 255));
     assertThatThrownBy(() -> CertificateRequest.parse(garbage))
         .isInstanceOf(InvalidRequestException.class);
   }

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class GossipKeyringTest {
   private static final NodeId ALICE = NodeId.ofBytes(filled(32, 1));
@@ -49,8 +51,10 @@ class GossipKeyringTest {
     return (Opened.Accepted) opened;
   }
 
-  @Property(tries = 200)
-  void whatOneSealsAnotherOpens(@ForAll @Size(max = 1300) byte[] payload, @ForAll long generation) {
+  @PropertyTest(tries = 200)
+  void whatOneSealsAnotherOpens(Inputs inputs) {
+    byte[] payload = inputs.get("payload", Gen.bytes(0, 1300));
+    long generation = inputs.get("generation", Gen.longs());
     GossipKeyring sender = new GossipKeyring("blue", ALICE, generation, keys(1, 1));
     byte[] datagram = sender.seal(payload);
     assertThat(datagram).hasSize(payload.length + GossipKeyring.OVERHEAD_BYTES);
@@ -73,13 +77,19 @@ class GossipKeyringTest {
     accepted(receiver.open(datagram)); // and none of them spoilt the true one
   }
 
-  @Property(tries = 300)
-  void garbageNeverThrows(@ForAll @Size(max = 200) byte[] garbage) {
+  @PropertyTest(tries = 300)
+  void garbageNeverThrows(Inputs inputs) {
+    byte[] garbage = inputs.get("garbage", Gen.bytes(0, 200));
     assertThat(ring(BOB, keys(1, 1)).open(garbage)).isInstanceOf(Opened.Rejected.class);
   }
 
-  @Property(tries = 200)
-  void truncationNeverThrows(@ForAll @IntRange(max = 115) int length) {
+  static IntStream truncatedLengths() {
+    return IntStream.rangeClosed(0, 115);
+  }
+
+  @ParameterizedTest
+  @MethodSource("truncatedLengths")
+  void truncationNeverThrows(int length) {
     byte[] datagram = ring(ALICE, keys(1, 1)).seal(new byte[40]);
     assertThat(ring(BOB, keys(1, 1)).open(Arrays.copyOf(datagram, length)))
         .isInstanceOf(Opened.Rejected.class);
@@ -142,9 +152,10 @@ class GossipKeyringTest {
     }
   }
 
-  @Property(tries = 100)
-  void sendersAndGenerationsSealUnderDifferentKeysINV_SEC_2(
-      @ForAll long first, @ForAll long second) {
+  @PropertyTest(tries = 100)
+  void sendersAndGenerationsSealUnderDifferentKeysINV_SEC_2(Inputs inputs) {
+    long first = inputs.get("first", Gen.longs());
+    long second = inputs.get("second", Gen.longs());
     byte[] plain = new byte[32];
     byte[] alices = new GossipKeyring("blue", ALICE, first, keys(1, 1)).seal(plain);
     byte[] bobs = new GossipKeyring("blue", BOB, first, keys(1, 1)).seal(plain);

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,9 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,8 +91,9 @@ class KeyringFileTest {
     assertThatThrownBy(() -> KeyringFile.load(file)).hasMessageContaining("line 1");
   }
 
-  @Property(tries = 200)
-  void garbageIsRefusedByOneKindOfError(@ForAll @Size(max = 100) byte[] garbage) {
+  @PropertyTest(tries = 200)
+  void garbageIsRefusedByOneKindOfError(Inputs inputs) {
+    byte[] garbage = inputs.get("garbage", Gen.bytes(0, 100));
     byte[] head = HEAD.getBytes(US_ASCII);
     byte[] text = java.util.Arrays.copyOf(head, head.length + garbage.length);
     System.arraycopy(garbage, 0, text, head.length, garbage.length);

@@ -2,19 +2,18 @@ package io.weft.security.keyring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.LongRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class ReplayFilterTest {
-  @Property(tries = 300)
-  void agreesWithASetOfAllThatWasSeen(
-      @ForAll @Size(max = 300) List<@LongRange(max = 2000) Long> counters) {
+  @PropertyTest(tries = 300)
+  void agreesWithASetOfAllThatWasSeen(Inputs inputs) {
+    List<Long> counters = inputs.get("counters", Gen.longs(0, 2000).lists(0, 300));
     ReplayFilter filter = new ReplayFilter();
     Set<Long> seen = new HashSet<>();
     long newest = -1;

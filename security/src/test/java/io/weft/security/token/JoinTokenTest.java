@@ -3,10 +3,11 @@ package io.weft.security.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.security.SecureRandom;
 import java.util.Locale;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,8 +50,9 @@ class JoinTokenTest {
                 assertThat(error.getMessage()).doesNotContain("\n").doesNotContain("secretsecret"));
   }
 
-  @Property(tries = 300)
-  void noTextMakesItThrowAnythingElse(@ForAll String text) {
+  @PropertyTest(tries = 300)
+  void noTextMakesItThrowAnythingElse(Inputs inputs) {
+    String text = inputs.get("text", Gen.strings(0, 255));
     assertThatThrownBy(() -> JoinToken.parse(text)).isInstanceOf(InvalidTokenException.class);
   }
 

@@ -4,15 +4,16 @@ import static io.weft.security.tunnel.TwoHosts.HIGH;
 import static io.weft.security.tunnel.TwoHosts.LOW;
 import static io.weft.security.tunnel.TwoHosts.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.security.tunnel.TunnelMessage.ExchangeId;
 import io.weft.security.tunnel.TwoHosts.Letter;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import net.jqwik.api.Assume;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -319,8 +320,9 @@ class TunnelKeyCoreTest {
   }
 
   /** INV-SEC-3 is checked by {@link TwoHosts} at every step. */
-  @Property(tries = 60)
-  void whateverIsLostDoubledOrReorderedTheTunnelStandsINV_SEC_3(@ForAll long seed) {
+  @PropertyTest(tries = 60)
+  void whateverIsLostDoubledOrReorderedTheTunnelStandsINV_SEC_3(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     SplittableRandom fate = new SplittableRandom(seed);
     TwoHosts pair = hosts();
     pair.bothUp();
@@ -345,15 +347,16 @@ class TunnelKeyCoreTest {
     pair.assertSettled();
   }
 
-  @Property(tries = 100)
-  void malformedMessagesAreCountedAndChangeNothingINV_SEC_4(@ForAll byte[] garbage) {
+  @PropertyTest(tries = 100)
+  void malformedMessagesAreCountedAndChangeNothingINV_SEC_4(Inputs inputs) {
+    byte[] garbage = inputs.get("garbage", Gen.bytes(0, 255));
     boolean properHead =
         garbage.length >= TunnelMessage.HEAD_BYTES
             && garbage[0] == TunnelMessage.VERSION
             && garbage[1] >= 1
             && garbage[1] <= 6;
     // Chance may make a proper message; without such a head the decoder's word is not taken for it.
-    Assume.that(!properHead || TunnelMessage.decode(garbage).isEmpty());
+    assumeTrue(!properHead || TunnelMessage.decode(garbage).isEmpty());
     TwoHosts pair = hosts();
     pair.bothUp();
     pair.wire.clear();

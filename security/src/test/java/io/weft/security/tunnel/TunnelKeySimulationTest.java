@@ -8,10 +8,10 @@ import io.weft.security.tunnel.TunnelKeyInput.Message;
 import io.weft.security.tunnel.TunnelKeyInput.PeerGone;
 import io.weft.security.tunnel.TunnelKeyInput.PeerUp;
 import io.weft.security.tunnel.TunnelKeyInput.Rekey;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.SplittableRandom;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class TunnelKeySimulationTest {
@@ -127,8 +127,9 @@ class TunnelKeySimulationTest {
     assertThat(world.low.core().statuses()).isEmpty();
   }
 
-  @Property(tries = 40)
-  void lossDoublesAndReorderingDelayAnExchangeAndBreakNothing(@ForAll long seed) {
+  @PropertyTest(tries = 40)
+  void lossDoublesAndReorderingDelayAnExchangeAndBreakNothing(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
     world.loss = 0.3;
     world.duplication = 0.3;
@@ -153,8 +154,9 @@ class TunnelKeySimulationTest {
     assertThat(world.lostPackets).isZero();
   }
 
-  @Property(tries = 40)
-  void linksThatBreakInMidExchangeLoseNoPacketAndHeal(@ForAll long seed) {
+  @PropertyTest(tries = 40)
+  void linksThatBreakInMidExchangeLoseNoPacketAndHeal(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
     world.loss = 0.2;
     world.duplication = 0.2;
@@ -178,8 +180,9 @@ class TunnelKeySimulationTest {
     assertThat(world.lostPackets).isZero();
   }
 
-  @Property(tries = 40)
-  void aHostThatVanishesInMidExchangeAndReturnsGetsFreshKeys(@ForAll long seed) {
+  @PropertyTest(tries = 40)
+  void aHostThatVanishesInMidExchangeAndReturnsGetsFreshKeys(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
     world.duplication = 0.2;
     world.maxDelayMillis = 400;
@@ -198,8 +201,9 @@ class TunnelKeySimulationTest {
     world.assertSettled();
   }
 
-  @Property(tries = 200)
-  void nonsenseFromAPeerIsCountedAndChangesNothing(@ForAll @Size(max = 60) byte[] nonsense) {
+  @PropertyTest(tries = 200)
+  void nonsenseFromAPeerIsCountedAndChangesNothing(Inputs inputs) {
+    byte[] nonsense = inputs.get("nonsense", Gen.bytes(0, 60));
     TunnelWorld world = hosts(9);
     world.bothUp();
     world.run(20_000);

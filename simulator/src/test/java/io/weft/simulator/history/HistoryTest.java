@@ -3,18 +3,15 @@ package io.weft.simulator.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,29 +106,29 @@ class HistoryTest {
         "ends 'x', which its process did not invoke");
   }
 
-  @Property
-  void any_operation_survives_the_codec(@ForAll("operations") Operation operation) {
+  @PropertyTest
+  void any_operation_survives_the_codec(Inputs inputs) {
+    Operation operation = inputs.get("operation", operations());
     assertThat(HistoryCodec.parse(HistoryCodec.format(operation), 1)).isEqualTo(operation);
   }
 
-  @Provide
-  Arbitrary<Operation> operations() {
-    Arbitrary<String> text = Arbitraries.strings().ofMinLength(1).ofMaxLength(20);
-    Arbitrary<MembersRead> reads =
-        Combinators.combine(text, Arbitraries.maps(text, text).ofMaxSize(4))
-            .as((observer, states) -> new MembersRead(observer, new TreeMap<>(states)));
-    return Combinators.combine(
-            Arbitraries.longs(),
-            Arbitraries.longs(),
-            text,
-            Arbitraries.of(OperationType.values()),
-            text,
-            reads.injectNull(0.3),
-            text.injectNull(0.5))
-        .as(
-            (index, time, process, type, f, read, error) ->
-                new Operation(
-                    index, time, process, type, f, read == null ? null : read.toJson(), error));
+  private static Gen<Operation> operations() {
+    Gen<String> text = Gen.strings(1, 20);
+    Gen<MembersRead> reads =
+        s -> {
+          TreeMap<String, String> states = new TreeMap<>();
+          text.lists(0, 4).next(s).forEach(member -> states.put(member, text.next(s)));
+          return new MembersRead(text.next(s), states);
+        };
+    return s ->
+        new Operation(
+            Gen.longs().next(s),
+            Gen.longs().next(s),
+            text.next(s),
+            Gen.of(OperationType.values()).next(s),
+            text.next(s),
+            s.chance(0.3) ? null : reads.next(s).toJson(),
+            s.chance(0.5) ? null : text.next(s));
   }
 
   private static void assertRefused(Path dir, String content, String reason) throws IOException {

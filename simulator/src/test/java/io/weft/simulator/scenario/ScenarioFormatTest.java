@@ -2,6 +2,9 @@ package io.weft.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,16 +32,18 @@ class ScenarioFormatTest {
     };
   }
 
-  @Property(tries = 500)
-  void what_is_written_reads_back_as_the_same_scenario(@ForAll long seed) {
+  @PropertyTest(tries = 500)
+  void what_is_written_reads_back_as_the_same_scenario(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.longs());
     Scenario scenario = DrawnScenarios.of(seed);
     if (scenario.latecomers().size() < scenario.hosts().size()) {
       assertThat(valid(Scenarios.write(scenario))).isEqualTo(scenario);
     }
   }
 
-  @Property(tries = 200)
-  void a_random_scenario_reads_back_as_the_same(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void a_random_scenario_reads_back_as_the_same(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.longs());
     Scenario scenario = Scenarios.random(seed);
     assertThat(valid(Scenarios.write(scenario))).isEqualTo(scenario);
   }

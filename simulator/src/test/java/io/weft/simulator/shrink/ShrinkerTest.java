@@ -8,19 +8,18 @@ import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
 import io.weft.simulator.scenario.Work;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
-  @Property(tries = 200)
-  void only_the_items_that_are_needed_are_left(
-      @ForAll @Size(max = 4) List<@IntRange(min = 0, max = 29) Integer> needed) {
+  @PropertyTest(tries = 200)
+  void only_the_items_that_are_needed_are_left(Inputs inputs) {
+    List<Integer> needed = inputs.get("needed", Gen.ints(0, 29).lists(0, 4));
     List<Integer> all = IntStream.range(0, 30).boxed().toList();
     assertThat(DeltaDebugging.minimal(all, kept -> kept.containsAll(needed)))
         .containsExactlyElementsOf(needed.stream().distinct().sorted().toList());

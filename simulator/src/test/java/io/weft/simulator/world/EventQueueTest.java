@@ -2,13 +2,14 @@ package io.weft.simulator.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
@@ -29,8 +30,9 @@ class EventQueueTest {
     };
   }
 
-  @Property(tries = 200)
-  void eventsComeOutByTimeAndAtOneTimeAsTheyWentIn(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void eventsComeOutByTimeAndAtOneTimeAsTheyWentIn(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
     EventQueue queue = new EventQueue();
     PriorityQueue<Entry> expected =

@@ -2,22 +2,21 @@ package io.weft.simulator.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.LongRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class WorldTest {
   private record Happened(long timeNanos, int number) {}
 
-  @Property(tries = 200)
-  void events_run_in_order_of_time_and_those_of_one_instant_as_they_were_scheduled(
-      @ForAll @Size(max = 3_000) List<@LongRange(min = 0, max = 50) Long> times) {
+  @PropertyTest(tries = 200)
+  void events_run_in_order_of_time_and_those_of_one_instant_as_they_were_scheduled(Inputs inputs) {
+    List<Long> times = inputs.get("times", Gen.longs(0, 50).lists(0, 3_000));
     World world = new World(1);
     List<Happened> happened = new ArrayList<>();
     List<Happened> expected = new ArrayList<>();

@@ -3,12 +3,12 @@ package io.weft.vxlan.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.esp.Esp;
 import java.net.InetAddress;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -26,12 +26,12 @@ class EspOverheadTest {
     assertThat(EspOverhead.innerMtu(1500, V6, null)).isEqualTo(1430);
   }
 
-  @Property
-  void theGreatestInnerPacketFitsAndOneByteMoreDoesNot(
-      @ForAll @IntRange(min = 200, max = 65_535) int underlay,
-      @ForAll boolean six,
-      @ForAll Encapsulation kind,
-      @ForAll boolean clear) {
+  @PropertyTest
+  void theGreatestInnerPacketFitsAndOneByteMoreDoesNot(Inputs inputs) {
+    int underlay = inputs.get("underlay", Gen.ints(200, 65_535));
+    boolean six = inputs.get("six", Gen.booleans());
+    Encapsulation kind = inputs.get("kind", Gen.of(Encapsulation.values()));
+    boolean clear = inputs.get("clear", Gen.booleans());
     InetAddress local = six ? V6 : V4;
     @Nullable Encapsulation encapsulation = clear ? null : kind;
     int inner = EspOverhead.innerMtu(underlay, local, encapsulation);
@@ -39,8 +39,9 @@ class EspOverheadTest {
     assertThat(EspOverhead.outerBytes(inner + 1, local, encapsulation)).isGreaterThan(underlay);
   }
 
-  @Property
-  void agreesWithTheSizesThatTheCodecMakes(@ForAll @IntRange(min = 0, max = 65_000) int payload) {
+  @PropertyTest
+  void agreesWithTheSizesThatTheCodecMakes(Inputs inputs) {
+    int payload = inputs.get("payload", Gen.ints(0, 65_000));
     assertThat(EspOverhead.espBytes(payload)).isEqualTo(Esp.sealedBytes(payload));
   }
 

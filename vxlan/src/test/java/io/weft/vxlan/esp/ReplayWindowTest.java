@@ -2,14 +2,12 @@ package io.weft.vxlan.esp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.LongRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,10 +26,10 @@ class ReplayWindowTest {
   /**
    * INV-SEC-2: whatever the order, each number is accepted once, and never from before the window.
    */
-  @Property
-  void agreesWithASetOfAllThatWasAccepted(
-      @ForAll @LongRange(min = 0, max = 1L << 40) long base,
-      @ForAll @Size(min = 1, max = 400) List<@IntRange(min = 1, max = 9000) Integer> offsets) {
+  @PropertyTest
+  void agreesWithASetOfAllThatWasAccepted(Inputs inputs) {
+    long base = inputs.get("base", Gen.longs(0, 1L << 40));
+    List<Integer> offsets = inputs.get("offsets", Gen.ints(1, 9000).lists(1, 400));
     ReplayWindow window = new ReplayWindow();
     Set<Long> accepted = new HashSet<>();
     long highest = 0;
@@ -51,10 +49,10 @@ class ReplayWindowTest {
   }
 
   /** RFC 4303, appendix A2.2, also where the lower half wraps. */
-  @Property
-  void infersTheWholeNumberFromItsLowerHalf(
-      @ForAll @LongRange(min = ReplayWindow.SIZE, max = (1L << 34)) long top,
-      @ForAll @LongRange(min = -ReplayWindow.SIZE + 1, max = 1L << 31) long ahead) {
+  @PropertyTest
+  void infersTheWholeNumberFromItsLowerHalf(Inputs inputs) {
+    long top = inputs.get("top", Gen.longs(ReplayWindow.SIZE, 1L << 34));
+    long ahead = inputs.get("ahead", Gen.longs(-ReplayWindow.SIZE + 1, 1L << 31));
     ReplayWindow window = new ReplayWindow();
     assertThat(window.accept(top)).isTrue();
     assertThat(window.infer((int) (top + ahead))).isEqualTo(top + ahead);

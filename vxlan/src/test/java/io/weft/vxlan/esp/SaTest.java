@@ -2,12 +2,12 @@ package io.weft.vxlan.esp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.Arrays;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class SaTest {
@@ -42,9 +42,10 @@ class SaTest {
     return sa.open(buffer, 0, packet.length, buffer, Esp.HEADER_BYTES);
   }
 
-  @Property(tries = 300)
-  void whatIsSealedOpensToTheSameBytesAndHasTheLengthForetold(
-      @ForAll @IntRange(min = 0, max = 9000) int length, @ForAll long seed) {
+  @PropertyTest(tries = 300)
+  void whatIsSealedOpensToTheSameBytesAndHasTheLengthForetold(Inputs inputs) {
+    int length = inputs.get("length", Gen.ints(0, 9000));
+    long seed = inputs.get("seed", Gen.seeds());
     byte[] payload = new byte[length];
     new Random(seed).nextBytes(payload);
     byte[] packet = seal(outbound(), payload);

@@ -3,12 +3,13 @@ package io.weft.vxlan.netlink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,8 +87,9 @@ class CodecTest {
         .isInstanceOf(IllegalStateException.class);
   }
 
-  @Property
-  void anyOctetsAreReadOrRefusedAsMalformed(@ForAll byte[] octets) {
+  @PropertyTest
+  void anyOctetsAreReadOrRefusedAsMalformed(Inputs inputs) {
+    byte[] octets = inputs.get("octets", Gen.bytes(0, 255));
     try {
       List<NetlinkMessage> messages = NetlinkMessage.split(octets);
       messages.forEach(message -> message.attributes(0).nested(1));

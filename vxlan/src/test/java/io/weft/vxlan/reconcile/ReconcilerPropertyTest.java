@@ -2,6 +2,9 @@ package io.weft.vxlan.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
@@ -24,9 +27,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import net.jqwik.api.Example;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 
 /** INV-NET-2 and INV-NET-3 on the model kernel, from any state to any other. */
 class ReconcilerPropertyTest {
@@ -36,9 +37,11 @@ class ReconcilerPropertyTest {
       List.of("docker0", "vxlan100", "wfb007", "wfx99999999");
   private final Reconciler reconciler = new Reconciler(7943, true);
 
-  @Property
-  void anyStateBecomesTheDesiredOneInOneRunAndASecondChangesNothing(
-      @ForAll long before, @ForAll long after, @ForAll long damage) {
+  @PropertyTest
+  void anyStateBecomesTheDesiredOneInOneRunAndASecondChangesNothing(Inputs inputs) {
+    long before = inputs.get("before", Gen.seeds());
+    long after = inputs.get("after", Gen.seeds());
+    long damage = inputs.get("damage", Gen.seeds());
     ModelKernel kernel = new ModelKernel();
     foreign(kernel);
     endpoints(kernel);
@@ -58,9 +61,11 @@ class ReconcilerPropertyTest {
         .contains(new FdbEntry("vxlan100", mac(1), InetAddress.ofLiteral("10.99.0.9")));
   }
 
-  @Property
-  void whatLeadsToHostsThatAreNotHeardOfYetStaysAsItWas_INV_NET_4(
-      @ForAll long before, @ForAll long after, @ForAll long heard) {
+  @PropertyTest
+  void whatLeadsToHostsThatAreNotHeardOfYetStaysAsItWas_INV_NET_4(Inputs inputs) {
+    long before = inputs.get("before", Gen.seeds());
+    long after = inputs.get("after", Gen.seeds());
+    long heard = inputs.get("heard", Gen.seeds());
     ModelKernel kernel = new ModelKernel();
     endpoints(kernel);
     reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired(new Random(before)));
@@ -96,7 +101,7 @@ class ReconcilerPropertyTest {
   }
 
   /** An address that its service took along: its MAC is here now, whoever had it before. */
-  @Example
+  @Test
   void whatIsHereIsNotLookedForAtAHostThatIsNotHeardOfYet_INV_NET_4() {
     ModelKernel kernel = new ModelKernel();
     endpoints(kernel);

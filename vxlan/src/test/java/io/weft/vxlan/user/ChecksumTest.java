@@ -2,12 +2,12 @@ package io.weft.vxlan.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.HexFormat;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class ChecksumTest {
@@ -24,11 +24,11 @@ class ChecksumTest {
     return (int) sum;
   }
 
-  @Property(tries = 500)
-  void theSumIsThatOfTheDefinition(
-      @ForAll @IntRange(min = 0, max = 2000) int length,
-      @ForAll @IntRange(min = 0, max = 9) int at,
-      @ForAll long seed) {
+  @PropertyTest(tries = 500)
+  void theSumIsThatOfTheDefinition(Inputs inputs) {
+    int length = inputs.get("length", Gen.ints(0, 2000));
+    int at = inputs.get("at", Gen.ints(0, 9));
+    long seed = inputs.get("seed", Gen.seeds());
     byte[] data = new byte[length];
     new Random(seed).nextBytes(data);
     NativeBuffer buffer = new NativeBuffer(at + length + 8);

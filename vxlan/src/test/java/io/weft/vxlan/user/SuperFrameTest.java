@@ -2,6 +2,9 @@ package io.weft.vxlan.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.EspVerdict;
 import io.weft.vxlan.ffi.NativeBuffer;
@@ -11,10 +14,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Cutting and joining, against packets that were written out by the RFCs. */
 class SuperFrameTest {
@@ -53,14 +57,14 @@ class SuperFrameTest {
     return whole;
   }
 
-  @Property(tries = 150)
-  void aSuperFrameBecomesThePacketsThatItStandsFor(
-      @ForAll boolean six,
-      @ForAll boolean tcp,
-      @ForAll @IntRange(min = 1, max = 1400) int size,
-      @ForAll @IntRange(min = 1, max = 64) int count,
-      @ForAll @IntRange(min = 0, max = 1399) int shorter,
-      @ForAll long seed) {
+  @PropertyTest(tries = 150)
+  void aSuperFrameBecomesThePacketsThatItStandsFor(Inputs inputs) {
+    boolean six = inputs.get("six", Gen.booleans());
+    boolean tcp = inputs.get("tcp", Gen.booleans());
+    int size = inputs.get("size", Gen.ints(1, 1400));
+    int count = inputs.get("count", Gen.ints(1, 64));
+    int shorter = inputs.get("shorter", Gen.ints(0, 1399));
+    long seed = inputs.get("seed", Gen.seeds());
     int length = Math.max(1, Math.min(size * count, 60_000) - shorter % size);
     int sequence = (int) seed; // wraps around in some
     Inner whole =
@@ -113,9 +117,18 @@ class SuperFrameTest {
     return frame;
   }
 
-  @Property
-  void vlanTagsAreOnEachPacketAndComeOutAsTheyWentIn(
-      @ForAll boolean six, @ForAll boolean tcp, @ForAll @IntRange(min = 1, max = 2) int tags) {
+  @ParameterizedTest
+  @CsvSource({
+    "false, false, 1",
+    "false, false, 2",
+    "false, true, 1",
+    "false, true, 2",
+    "true, false, 1",
+    "true, false, 2",
+    "true, true, 1",
+    "true, true, 2"
+  })
+  void vlanTagsAreOnEachPacketAndComeOutAsTheyWentIn(boolean six, boolean tcp, int tags) {
     Inner whole = new Inner(six, tcp, 1, 1, 1, Inner.ACK, random(4500, 1));
     List<byte[]> expected = whole.cut(1000).stream().map(p -> tagged(p.bytes(), 0, tags)).toList();
     try (Wire wire = new Wire()) {
@@ -149,9 +162,13 @@ class SuperFrameTest {
     }
   }
 
-  @Property
-  void aSegmentOfAbout64KiBIsSentOrCountedAsTooBig(
-      @ForAll @IntRange(min = 65_400, max = 65_535) int size) {
+  static IntStream sizesNear64KiB() {
+    return IntStream.rangeClosed(65_400, 65_535);
+  }
+
+  @ParameterizedTest
+  @MethodSource("sizesNear64KiB")
+  void aSegmentOfAbout64KiBIsSentOrCountedAsTooBig(int size) {
     Inner whole = new Inner(false, false, 1, 1, 1, 0, new byte[size]);
     boolean fits = Esp.sealedBytes(whole.headerBytes() + size) <= SendBatch.MAX_BYTES;
     try (Wire wire = new Wire()) {
@@ -257,8 +274,9 @@ class SuperFrameTest {
     return all;
   }
 
-  @Property(tries = 150)
-  void allPacketsComeOutAsTheyWentInAndInTheirOrder(@ForAll long seed) {
+  @PropertyTest(tries = 150)
+  void allPacketsComeOutAsTheyWentInAndInTheirOrder(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     List<byte[]> sent = bytes(mixture(new Random(seed)));
     for (boolean superFrames : new boolean[] {true, false}) {
       try (Wire wire = new Wire()) {
@@ -273,9 +291,10 @@ class SuperFrameTest {
     }
   }
 
-  @Property(tries = 100)
-  void aForgedOrRepeatedPacketInTheMiddleIsDroppedAlone( // INV-SEC-2
-      @ForAll long seed, @ForAll boolean repeated) {
+  @PropertyTest(tries = 100)
+  void aForgedOrRepeatedPacketInTheMiddleIsDroppedAlone(Inputs inputs) { // INV-SEC-2
+    long seed = inputs.get("seed", Gen.seeds());
+    boolean repeated = inputs.get("repeated", Gen.booleans());
     Random random = new Random(seed);
     List<byte[]> sent = bytes(mixture(random));
     try (Wire wire = new Wire()) {

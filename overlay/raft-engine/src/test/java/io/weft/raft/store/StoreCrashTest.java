@@ -3,13 +3,13 @@ package io.weft.raft.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.raft.store.testing.MemoryDisk;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 
 /**
  * A store that is used at random, and whose disk stops at any change. Then the process starts
@@ -124,9 +124,10 @@ class StoreCrashTest {
     }
   }
 
-  @Property(tries = 300)
-  void whatWasSyncedIsThereAndNothingThatWasTruncatedReturnsINVRAFT1(
-      @ForAll long seed, @ForAll @IntRange(max = 200) int changes) {
+  @PropertyTest(tries = 300)
+  void whatWasSyncedIsThereAndNothingThatWasTruncatedReturnsINVRAFT1(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
+    int changes = inputs.get("changes", Gen.ints(0, 200));
     Expected expected = new Expected(seed);
     for (int life = 0; life < 6; life++) {
       expected.use(60, changes);

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.simulator.checker.Verdict.Outcome;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import io.weft.testing.Gen;
+import io.weft.testing.Inputs;
+import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
 /** The search says what trying out all orders says, and accepts what a real register did. */
@@ -22,9 +22,10 @@ class WglSearchPropertyTest {
     return new LinearizabilityChecker(MODEL, "INV-RAFT-1", 1_000_000).check(history).outcome();
   }
 
-  @Property(tries = 3_000)
-  void theSearchAgreesWithAllOrdersTriedOut(
-      @ForAll long seed, @ForAll @IntRange(min = 1, max = 6) int calls) {
+  @PropertyTest(tries = 3_000)
+  void theSearchAgreesWithAllOrdersTriedOut(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
+    int calls = inputs.get("calls", Gen.ints(1, 6));
     List<Operation> history = RegisterHistories.of(anything(new Random(seed), calls));
 
     boolean found = explained(MODEL.initial(), calls(history));
@@ -32,14 +33,16 @@ class WglSearchPropertyTest {
     assertThat(check(history) == Outcome.INVALID).isEqualTo(!found);
   }
 
-  @Property(tries = 200)
-  void whatARealRegisterDidIsAccepted(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void whatARealRegisterDidIsAccepted(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     assertThat(check(RegisterHistories.of(realRegister(new Random(seed), 120))))
         .isEqualTo(Outcome.VALID);
   }
 
-  @Property(tries = 200)
-  void oneWrongAnswerOfARealRegisterIsFound(@ForAll long seed) {
+  @PropertyTest(tries = 200)
+  void oneWrongAnswerOfARealRegisterIsFound(Inputs inputs) {
+    long seed = inputs.get("seed", Gen.seeds());
     String lines = realRegister(new Random(seed), 60) + ", liar> read, liar< read 999";
 
     assertThat(check(RegisterHistories.of(lines))).isEqualTo(Outcome.INVALID);
