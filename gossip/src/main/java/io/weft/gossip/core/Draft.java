@@ -160,7 +160,7 @@ final class Draft {
     byte[] encoded = codec.encode(sender, members, deltas, users, body);
     if (encoded.length > budgetBytes) {
       throw new IllegalStateException(
-          "a message of " + encoded.length + " bytes was made for a budget of " + budgetBytes);
+          "a message of " + encoded.length + " bytes exceeds its budget of " + budgetBytes);
     }
     return encoded;
   }

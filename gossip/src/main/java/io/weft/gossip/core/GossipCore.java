@@ -320,7 +320,7 @@ public final class GossipCore {
   private OwnerRecords own() {
     OwnerRecords own = store.get(members.self().id());
     if (own == null) {
-      throw new IllegalStateException("this node's own records are made with it and never removed");
+      throw new IllegalStateException("this node's own records are missing");
     }
     return own;
   }
@@ -405,7 +405,7 @@ public final class GossipCore {
     }
     if (leaveNanos <= turn.nowNanos()) {
       silent = true;
-      turn.out().emit(new GossipEvent.LeaveComplete(members.selfView(), "goodbye was said"));
+      turn.out().emit(new GossipEvent.LeaveComplete(members.selfView(), "departure announced"));
     }
   }
 

@@ -146,9 +146,9 @@ public sealed interface GossipInput {
     public Ask {
       if (timeoutMillis < 0 || timeoutMillis > MAX_QUERY_MILLIS) {
         throw new IllegalArgumentException(
-            "a query waits 1 to "
+            "the query timeout must be 1 to "
                 + MAX_QUERY_MILLIS
-                + " ms, or 0 for as long as it takes, not "
+                + " ms, or 0 for the default, not "
                 + timeoutMillis);
       }
       List<Long> marks = Collections.nCopies(whom.nodes().size(), 0L);
@@ -166,7 +166,7 @@ public sealed interface GossipInput {
     public Answer {
       if (answer != null && answer.length > Body.Reply.MAX_BYTES) {
         throw new IllegalArgumentException(
-            "the answer to query '"
+            "the response to query '"
                 + query.name()
                 + "' has "
                 + answer.length
@@ -198,7 +198,7 @@ public sealed interface GossipInput {
       throw new IllegalArgumentException(
           "the name of "
               + (what.equals("event") ? "an event" : "a query")
-              + " has 1 to "
+              + " must have 1 to "
               + UserItem.MAX_NAME_BYTES
               + " bytes and no control characters");
     }

@@ -28,7 +28,7 @@ final class Labels {
         write(out, e.getValue());
       }
     } catch (IOException e) {
-      throw new IllegalStateException("an array in memory cannot fail", e);
+      throw new IllegalStateException("unexpected I/O error on an in-memory array", e);
     }
     return bytes.toByteArray();
   }

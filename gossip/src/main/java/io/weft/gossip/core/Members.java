@@ -210,7 +210,7 @@ final class Members {
     if (entry.present()) {
       tips.arrived(entry);
       turn.out()
-          .emit(new GossipEvent.MemberJoined(views.of(entry), "told by " + teller.shortForm()));
+          .emit(new GossipEvent.MemberJoined(views.of(entry), "reported by " + teller.shortForm()));
     }
     afterChange(
         turn,
@@ -326,10 +326,7 @@ final class Members {
     MemberEntry entry = table.get(id);
     if (entry != null && entry.item.state() == MemberState.FAILED) {
       replace(
-          turn,
-          entry,
-          entry.item.with(MemberState.LEFT, null),
-          "declared to have left by an operator");
+          turn, entry, entry.item.with(MemberState.LEFT, null), "marked as left by an operator");
     }
   }
 
@@ -354,7 +351,7 @@ final class Members {
     for (MemberEntry e : List.copyOf(roster.gone())) {
       if (e.item.state() == MemberState.LEFT
           && turn.nowNanos() - e.gone().sinceNanos >= retention) {
-        forget(turn, e, "left long ago");
+        forget(turn, e, "left, and the retention time expired");
       }
     }
   }
@@ -364,7 +361,10 @@ final class Members {
     if (table.size() >= MAX_MEMBERS && item.state() == MemberState.ALIVE) {
       roster.gone().stream()
           .min(Comparator.comparingLong(e -> e.gone().sinceNanos))
-          .ifPresent(e -> forget(turn, e, "gone longest, and the table of members is full"));
+          .ifPresent(
+              e ->
+                  forget(
+                      turn, e, "evicted as the oldest departed member: the member table is full"));
     }
     return table.size() < MAX_MEMBERS;
   }
@@ -379,11 +379,11 @@ final class Members {
   }
 
   private String cause(MemberItem item, NodeId teller) {
-    String told = item.id().equals(teller) ? "told by itself" : "told by " + teller.shortForm();
+    String told = item.id().equals(teller) ? "self-reported" : "reported by " + teller.shortForm();
     NodeId accuser = item.accuser();
     return accuser == null || accuser.equals(teller)
         ? told
-        : told + ", found by " + accuser.shortForm();
+        : told + ", detected by " + accuser.shortForm();
   }
 
   /** How users see this node. */

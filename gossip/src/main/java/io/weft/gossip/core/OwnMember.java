@@ -72,18 +72,18 @@ final class OwnMember {
           reborn(
               turn,
               Math.max(self.generation(), item.generation()) + 1,
-              "a later life of this node was known: raised above it");
+              "peers knew a later generation of this node; advanced past it");
       case GIVE_WAY ->
           update(
               turn,
-              "another process lives under this node's identity at "
+              "another process is using this node's identity at "
                   + item.address()
-                  + ": this one gives way; give one of them an identity of its own");
+                  + ", so this one yields; give each a unique identity");
     }
   }
 
   private void refute(Turn turn, MemberItem item, NodeId teller) {
-    String said = "being called " + item.state().toString().toLowerCase(Locale.ROOT);
+    String said = "being reported " + item.state().toString().toLowerCase(Locale.ROOT);
     boolean waited = restraint.waits();
     boolean silent =
         item.incarnation() == self.incarnation()
@@ -94,12 +94,12 @@ final class OwnMember {
     if (silent) {
       withheld++;
       if (!waited) {
-        update(turn, "does not refute " + said + " once more before it has heard well for a while");
+        update(turn, "flap damping: not refuting " + said + " until connectivity is stable");
       }
       return;
     }
     raise(self.alive(self.generation(), item.incarnation() + 1));
-    renew(turn, "refuted " + said + ", told by " + teller.shortForm());
+    renew(turn, "refuted " + said + ", reported by " + teller.shortForm());
   }
 
   private void renew(Turn turn, String cause) {
@@ -116,14 +116,14 @@ final class OwnMember {
       reborn(
           turn,
           self.generation() + 1,
-          teller.shortForm() + " knew of other records of this node than it wrote: written anew");
+          teller.shortForm() + " had conflicting records for this node; republished them");
     }
   }
 
   /** The present life may be held to be over. */
   void beginAnew(Turn turn) {
     if (self.state() != MemberState.LEFT) {
-      reborn(turn, self.generation() + 1, "this node was declared to have left, and is here");
+      reborn(turn, self.generation() + 1, "this node was marked as left but is still running");
     }
   }
 
@@ -165,7 +165,10 @@ final class OwnMember {
   void moved(Turn turn, PeerAddress address) {
     if (!address.equals(self.address())) {
       if (self.incarnation() >= MemberItem.MAX_INCARNATION) {
-        reborn(turn, self.generation() + 1, "this node has moved as often as one life can");
+        reborn(
+            turn,
+            self.generation() + 1,
+            "this node reached the limit of address changes per generation");
       }
       raise(
           new MemberItem(

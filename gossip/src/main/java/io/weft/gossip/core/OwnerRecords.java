@@ -119,7 +119,7 @@ final class OwnerRecords {
 
   private RecordStore store() {
     if (store == null) {
-      throw new IllegalStateException("the records of " + owner + " are a copy that others read");
+      throw new IllegalStateException("the records of " + owner + " are a read-only snapshot");
     }
     return store;
   }
@@ -241,7 +241,7 @@ final class OwnerRecords {
     RecordItem item = new RecordItem(key, head + 1, value, signer.sign(statement));
     if (!hasRoom(key, head)) {
       throw new IllegalStateException(
-          "this node already has " + MAX_RECORDS + " records; '" + key + "' is one too many");
+          "this node already has " + MAX_RECORDS + " records; cannot add '" + key + "'");
     }
     hold(nowNanos, item);
     knownHead = head;

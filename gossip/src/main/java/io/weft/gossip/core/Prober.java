@@ -245,8 +245,8 @@ final class Prober {
       if (entry != null && entry.present() && p.of(entry.item)) {
         int others = p.helpersAsked();
         String asked =
-            others == 0 ? "" : ", neither to " + others + (others == 1 ? " other" : " others");
-        MemberItem accusation = members.suspect(turn, entry, "no answer to a probe" + asked);
+            others == 0 ? "" : ", nor to " + others + (others == 1 ? " other" : " others");
+        MemberItem accusation = members.suspect(turn, entry, "no response to a probe" + asked);
         if (accusation != null && p.anyNacked() && config.detector().witnesses()) {
           found.add(accusation);
         }
@@ -426,7 +426,7 @@ final class Prober {
     } else if (++entry.contrary == ANSWERS_OF_A_PATH) {
       entry.contrary = 0;
       entry.linkOnly = byLink;
-      String cause = byLink ? Member.DEGRADED_CAUSE : "answers by UDP again";
+      String cause = byLink ? Member.DEGRADED_CAUSE : "reachable over UDP again";
       turn.out().emit(new GossipEvent.MemberUpdated(members.view(entry), cause));
     } else {
       round.soonAgain(entry);

@@ -131,8 +131,7 @@ final class Questions {
               List.copyOf(question.responses.values()),
               List.copyOf(question.silent.values()),
               question.leftOut);
-      String cause =
-          question.unfinished.isEmpty() ? "all that were asked have answered" : "its time is over";
+      String cause = question.unfinished.isEmpty() ? "all queried members responded" : "timed out";
       turn.out().emit(new GossipEvent.QueryEnded(self, question.ticket, result, cause));
     }
     reckon();

@@ -299,7 +299,7 @@ final class Sync {
         cutShort += delta.upTo() < delta.head() ? 1 : 0;
       }
       if (labelsChanged && labelled) {
-        String cause = "its labels changed; told by " + sender.shortForm();
+        String cause = "its labels changed; reported by " + sender.shortForm();
         turn.out().emit(new GossipEvent.MemberUpdated(members.view(entry), cause));
       }
       if (records.behind()) {
@@ -321,7 +321,7 @@ final class Sync {
         turn.nowNanos(),
         finding.delta(),
         finding.key(),
-        tell(turn, entry, changed, "told by " + sender.shortForm()));
+        tell(turn, entry, changed, "reported by " + sender.shortForm()));
     return changed.contains(Labels.KEY);
   }
 
@@ -360,7 +360,7 @@ final class Sync {
       MemberEntry entry = members.get(records.owner);
       if (records.leftoverDeadlineNanos() <= turn.nowNanos() && entry != null) {
         records.dropLeftovers(
-            tell(turn, entry, new ArrayList<>(), "its last generation is superseded"));
+            tell(turn, entry, new ArrayList<>(), "its previous generation was superseded"));
       }
     }
   }

@@ -50,8 +50,9 @@ final class UserTraffic {
     UserItem item = spread(event.name(), event.payload(), null);
     turn.out()
         .emit(
-            new GossipEvent.Fired(members.selfView(), event.ticket(), item.ltime(), "fired here"));
-    tell(turn, members.selfView(), item, "fired here");
+            new GossipEvent.Fired(
+                members.selfView(), event.ticket(), item.ltime(), "sent by this member"));
+    tell(turn, members.selfView(), item, "sent by this member");
   }
 
   void ask(Turn turn, GossipInput.Ask ask) {
@@ -59,7 +60,8 @@ final class UserTraffic {
     UserItem.Asking asking = asking(timeout, ask);
     String why = whyNot(UserItem.bytes(ask.name(), ask.payload().length, asking));
     if (why.isEmpty() && questions.full()) {
-      why = Questions.MAX_OPEN + " queries of this member are open already; wait for one to end";
+      why =
+          "this member already has " + Questions.MAX_OPEN + " open queries; wait for one to finish";
     }
     if (!why.isEmpty()) {
       turn.out().emit(new GossipEvent.NotFired(members.selfView(), ask.ticket(), why));
@@ -67,7 +69,7 @@ final class UserTraffic {
     }
     UserItem item = spread(ask.name(), ask.payload(), asking);
     questions.asked(turn, item, ask.ticket(), timeout, asked(asking));
-    tell(turn, members.selfView(), item, "asked here");
+    tell(turn, members.selfView(), item, "sent by this member");
   }
 
   private static UserItem.Asking asking(long timeoutMillis, GossipInput.Ask ask) {
@@ -100,15 +102,17 @@ final class UserTraffic {
   private String whyNot(int bytes) {
     int most = Math.min(UserItem.MAX_BYTES, config.datagramBudgetBytes() - Broadcasts.FRAME_BYTES);
     if (bytes > most) {
-      return "it has "
+      return "the message has "
           + bytes
-          + " bytes; with datagrams of "
+          + " bytes; datagrams of "
           + config.datagramBudgetBytes()
-          + " bytes at most "
+          + " bytes allow at most "
           + most;
     }
     return broadcasts.full(members.self().id())
-        ? Broadcasts.MAX_UNTOLD + " events of this member wait to be told; try again in a second"
+        ? "this member already has "
+            + Broadcasts.MAX_UNTOLD
+            + " events queued; try again in a second"
         : "";
   }
 
@@ -131,7 +135,7 @@ final class UserTraffic {
         continue;
       }
       switch (broadcasts.take(item)) {
-        case NEW -> tell(turn, members.view(owner), item, "told by " + teller.shortForm());
+        case NEW -> tell(turn, members.view(owner), item, "reported by " + teller.shortForm());
         case KNOWN, PAST -> {}
       }
     }

@@ -125,8 +125,7 @@ public final class Builder {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "cannot tell which address the others reach this member at: say bind(...) or"
-                        + " advertise(...)"));
+                    "cannot detect an address that other members can reach: call bind(...) or advertise(...)"));
   }
 
   private Membership run(

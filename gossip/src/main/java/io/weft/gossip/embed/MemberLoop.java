@@ -139,10 +139,10 @@ final class MemberLoop implements TransportListener {
         checkOpen();
       } catch (ExecutionException e) {
         checkOpen();
-        throw new IllegalStateException("the membership cannot tell", e.getCause());
+        throw new IllegalStateException("the membership request failed", e.getCause());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while asking the membership", e);
+        throw new IllegalStateException("interrupted while waiting for the membership", e);
       }
     }
   }

@@ -153,12 +153,12 @@ public final class Membership implements AutoCloseable {
     SortedMap<NodeId, SortedMap<String, byte[]>> records = core.records("");
     for (Member member : core.members()) {
       if (member.present() && !member.id().equals(core.self().id())) {
-        events.add(new GossipEvent.MemberJoined(member, "known already"));
+        events.add(new GossipEvent.MemberJoined(member, "already known"));
         records
             .getOrDefault(member.id(), new TreeMap<>())
             .forEach(
                 (key, value) ->
-                    events.add(new GossipEvent.RecordChanged(member, key, value, "known already")));
+                    events.add(new GossipEvent.RecordChanged(member, key, value, "already known")));
       }
     }
     return events;

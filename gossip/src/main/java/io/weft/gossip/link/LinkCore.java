@@ -142,7 +142,7 @@ public final class LinkCore {
     if (link != null) {
       peers.remove(link.id());
       out.close(link.id());
-      out.linkDown(peer, "not wanted any more");
+      out.linkDown(peer, "no longer needed");
     }
   }
 
@@ -288,7 +288,7 @@ public final class LinkCore {
     if (target.dialId >= 0) {
       out.close(target.dialId);
       plan.forget(target);
-      failed(now, target, "no answer within " + DialPlan.DIAL_TIMEOUT_MILLIS + " ms");
+      failed(now, target, "no response within " + DialPlan.DIAL_TIMEOUT_MILLIS + " ms");
     } else {
       out.dial(plan.begin(now, target), target.address, target.expected);
     }

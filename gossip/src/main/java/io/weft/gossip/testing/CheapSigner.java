@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class CheapSigner implements RecordSigner {
   /** What a report of a simulation says of it. */
   public static final String SIMPLIFIED =
-      "records are signed by a cheap sum, as long as a real signature";
+      "records use a checksum of the same length instead of a real signature";
 
   /** As long as a P-256 key with its SubjectPublicKeyInfo. */
   private static final int KEY_BYTES = 91;

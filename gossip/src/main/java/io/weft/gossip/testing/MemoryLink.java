@@ -112,7 +112,7 @@ final class MemoryLink {
   /** Called some time after a cut was seen: a link that is still cut is dead. */
   void breakIfCut() {
     if (toAcceptor.cut() || toDialer.cut()) {
-      end("no sign of life from the peer");
+      end("peer keepalive timed out");
     }
   }
 

@@ -113,7 +113,7 @@ public final class MemoryNetwork {
   /** Calls an action at a time. */
   public void at(long timeNanos, Runnable action) {
     if (queue.size() >= MAX_QUEUED) {
-      throw new IllegalStateException("more than " + MAX_QUEUED + " events are on their way");
+      throw new IllegalStateException("more than " + MAX_QUEUED + " events are queued");
     }
     queue.add(new Event(Math.max(timeNanos, nowNanos), order++, action));
   }
@@ -153,7 +153,7 @@ public final class MemoryNetwork {
 
   void listen(MemoryTransport transport) {
     if (transports.putIfAbsent(transport.localAddress(), transport) != null) {
-      throw new IllegalStateException("address " + transport.localAddress() + " is taken");
+      throw new IllegalStateException("address " + transport.localAddress() + " is in use");
     }
   }
 
@@ -190,7 +190,7 @@ public final class MemoryNetwork {
   void dial(MemoryTransport dialer, long linkId, PeerAddress to, @Nullable NodeId expected) {
     PeerAddress from = dialer.localAddress();
     if (!reachable(from, to) || !reachable(to, from)) {
-      after(DIAL_TIMEOUT_MILLIS, () -> dialer.dialFailed(linkId, "no answer from " + to));
+      after(DIAL_TIMEOUT_MILLIS, () -> dialer.dialFailed(linkId, "no response from " + to));
       return;
     }
     at(
@@ -203,7 +203,7 @@ public final class MemoryNetwork {
             dialer.dialFailed(linkId, "the peer at " + to + " has no certificate");
           } else if (expected != null && !expected.equals(acceptor.member())) {
             dialer.dialFailed(
-                linkId, "another node answers at " + to + ": " + acceptor.member().shortForm());
+                linkId, "unexpected node at " + to + ": " + acceptor.member().shortForm());
           } else {
             MemoryLink link = new MemoryLink(this, dialer, linkId, acceptor);
             links.add(link);

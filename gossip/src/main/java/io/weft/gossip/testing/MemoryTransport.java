@@ -46,7 +46,7 @@ public final class MemoryTransport implements Transport {
   public void send(long linkId, Channel channel, byte[] payload) {
     if (payload.length > MAX_MESSAGE_BYTES) {
       throw new IllegalArgumentException(
-          "a message of " + payload.length + " bytes; at most " + MAX_MESSAGE_BYTES);
+          "message too large: " + payload.length + " bytes; at most " + MAX_MESSAGE_BYTES);
     }
     MemoryLink link = links.get(linkId);
     if (link != null) {

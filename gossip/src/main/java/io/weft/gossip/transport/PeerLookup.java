@@ -42,7 +42,7 @@ public final class PeerLookup {
       }
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "'" + seed + "' is no address: write host:port, such as 10.0.0.1:7940", e);
+          "'" + seed + "' is not an address: use host:port, such as 10.0.0.1:7940", e);
     } catch (UnknownHostException e) {
       UnknownHostException clear =
           new UnknownHostException("no address for '" + seed + "': check the name, or give an IP");

@@ -124,7 +124,7 @@ public final class GossipCodec {
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {
-      throw new IllegalStateException("an array of the message's own size is too small for it", e);
+      throw new IllegalStateException("the encoded message exceeds its computed size", e);
     }
     return bytes;
   }
@@ -195,7 +195,7 @@ public final class GossipCodec {
           if (read != null) {
             body = once(body, read);
           } else if (!in.skipField(tag)) {
-            throw new InvalidProtocolBufferException("a group ends that has not begun");
+            throw new InvalidProtocolBufferException("unmatched end-group tag");
           }
         }
       }

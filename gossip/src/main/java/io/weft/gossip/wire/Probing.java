@@ -127,13 +127,13 @@ final class Probing {
   /** A field that a later version has added. */
   private static void skip(CodedInputStream in, int tag) throws IOException {
     if (!in.skipField(tag)) {
-      throw new InvalidProtocolBufferException("a group ends that has not begun");
+      throw new InvalidProtocolBufferException("unmatched end-group tag");
     }
   }
 
   private static void end(CodedInputStream in, int outer) throws IOException {
     if (in.getBytesUntilLimit() != 0) {
-      throw new InvalidProtocolBufferException("a message ends before its length");
+      throw new InvalidProtocolBufferException("truncated message");
     }
     in.popLimit(outer);
   }

@@ -165,7 +165,7 @@ class GossipCoreTest {
     cluster.seconds(20);
     return cluster.nodes.stream()
         .flatMap(n -> n.events.stream())
-        .filter(e -> e.cause().startsWith("no answer"))
+        .filter(e -> e.cause().startsWith("no response"))
         .count();
   }
 
@@ -479,7 +479,7 @@ class GossipCoreTest {
     cluster.seconds(60);
     assertThat(pathsTold(cluster))
         .hasSize(2 * 3 * 2) // each of the three of both others, once there and once back
-        .contains("answers over its link only: its UDP seems blocked", "answers by UDP again");
+        .contains("answers over its link only: its UDP seems blocked", "reachable over UDP again");
   }
 
   private static List<String> pathsTold(Cluster cluster) {

@@ -74,7 +74,7 @@ class OwnerRecordsTest {
     }
     assertThatThrownBy(() -> owner.write(0, "another", VALUE))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("one too many");
+        .hasMessageContaining("cannot add");
     assertThat(owner.visible("")).hasSize(OwnerRecords.MAX_RECORDS);
   }
 

@@ -65,7 +65,7 @@ class RestraintTest {
         .filteredOn(GossipEvent.MemberUpdated.class::isInstance)
         .extracting(GossipEvent::cause)
         .containsOnlyOnce(
-            "does not refute being called failed once more before it has heard well for a while");
+            "flap damping: not refuting being reported failed until connectivity is stable");
     assertThat(cluster.secondsToConverge(8 + AT_ONCE_SECONDS)).isNotNegative();
     assertThat(cluster.nodes.subList(0, HOSTS - 1))
         .allMatch(n -> n.saw(GossipEvent.MemberRejoined.class, HOSTS));
@@ -154,7 +154,7 @@ class RestraintTest {
     assertThat(mover.events)
         .extracting(GossipEvent::cause)
         .containsOnlyOnce(
-            "does not refute being called failed once more before it has heard well for a while");
+            "flap damping: not refuting being reported failed until connectivity is stable");
   }
 
   @Test
@@ -239,7 +239,7 @@ class RestraintTest {
     cluster.seconds(300);
     assertThat(cluster.nodes.stream().flatMap(n -> n.events.stream()))
         .extracting(GossipEvent::cause)
-        .noneMatch(cause -> cause.startsWith("does not refute"));
+        .noneMatch(cause -> cause.startsWith("flap damping: not refuting"));
   }
 
   private static Restraint doingBadly() {

@@ -170,7 +170,7 @@ class UserTrafficTest {
     assertThat(
             cluster.get(1).events.stream().filter(GossipEvent.NotFired.class::isInstance).toList())
         .hasSize(2_000 - (int) taken)
-        .allSatisfy(e -> assertThat(e.cause()).contains("64 events of this member wait"));
+        .allSatisfy(e -> assertThat(e.cause()).contains("already has 64 events queued"));
     for (Cluster.Node node : cluster.nodes) {
       assertThat(node.heard()).contains("small");
     }
@@ -342,7 +342,7 @@ class UserTrafficTest {
     assertThatThrownBy(() -> new GossipInput.FireEvent(0, "big", new byte[600]))
         .hasMessage("event 'big' has 603 bytes of name and payload; at most 512 are told on");
     assertThatThrownBy(() -> new GossipInput.FireEvent(0, "a\nb", new byte[0]))
-        .hasMessage("the name of an event has 1 to 128 bytes and no control characters");
+        .hasMessage("the name of an event must have 1 to 128 bytes and no control characters");
     assertThatThrownBy(() -> new GossipInput.Ask(0, "q", new byte[512], QueryFilter.ALL, 1_000))
         .hasMessage("query 'q' has 513 bytes of name, payload and filter; at most 512 are told on");
     TreeMap<String, String> labels = new TreeMap<>();
@@ -355,7 +355,7 @@ class UserTrafficTest {
                     0, "q", new byte[0], new QueryFilter(new TreeSet<>(), labels), 1_000))
         .hasMessageContaining("query 'q' has 541 bytes"); // each label takes 8 bytes more
     assertThatThrownBy(() -> new GossipInput.Ask(0, "q", new byte[0], QueryFilter.ALL, 60_001))
-        .hasMessageContaining("a query waits 1 to 60000 ms");
+        .hasMessageContaining("the query timeout must be 1 to 60000 ms");
   }
 
   // Queries.
@@ -476,7 +476,7 @@ class UserTrafficTest {
                         .findFirst()
                         .orElseThrow(),
                     new byte[Body.Reply.MAX_BYTES + 1]))
-        .hasMessage("the answer to query 'q' has 1025 bytes; at most 1024");
+        .hasMessage("the response to query 'q' has 1025 bytes; at most 1024");
   }
 
   /** Host 1 asks, and all answer this, twice. */
@@ -540,7 +540,7 @@ class UserTrafficTest {
     }
     assertThat(cluster.get(1).events.stream().filter(GossipEvent.NotFired.class::isInstance))
         .singleElement()
-        .satisfies(e -> assertThat(e.cause()).contains("16 queries of this member are open"));
+        .satisfies(e -> assertThat(e.cause()).contains("already has 16 open queries"));
     cluster.seconds(6);
     assertThat(cluster.get(1).events.stream().filter(GossipEvent.QueryEnded.class::isInstance))
         .hasSize(Questions.MAX_OPEN);

@@ -342,7 +342,7 @@ class MembershipTest {
     assertThatThrownBy(() -> member("late").bind(holder.self().address()).start())
         .isInstanceOf(PortTakenException.class)
         .hasMessageContaining(addressOf(holder))
-        .hasMessageContaining("stop what holds the port, or configure another");
+        .hasMessageContaining("stop the process using the port, or configure another");
   }
 
   @Test
@@ -352,7 +352,7 @@ class MembershipTest {
         .hasMessageContaining("'no name' is no member name");
     assertThatThrownBy(() -> member("m").seeds("10.0.0.1:http").start())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("write host:port");
+        .hasMessageContaining("use host:port");
     assertThatThrownBy(() -> member("m").seeds("no-such-host.invalid").start())
         .isInstanceOf(UnknownHostException.class)
         .hasMessageContaining("no address for 'no-such-host.invalid'");

@@ -64,7 +64,7 @@ class LinkCoreTest {
     assertThat(core.links()).singleElement().satisfies(l -> assertThat(l.up()).isTrue());
     assertThat(core.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     assertThat(step(core, 2, new LinkInput.Unwant(id(2))))
-        .containsExactly("close 2", "down not wanted any more");
+        .containsExactly("close 2", "down no longer needed");
     assertThat(core.links()).isEmpty();
   }
 

@@ -28,7 +28,7 @@ class PeerLookupTest {
       assertThatThrownBy(() -> PeerLookup.resolve(bad, 7940))
           .as(bad)
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("'%s' is no address: write host:port, such as 10.0.0.1:7940", bad);
+          .hasMessage("'%s' is not an address: use host:port, such as 10.0.0.1:7940", bad);
     }
     assertThatThrownBy(() -> PeerLookup.resolve("no-such-host.invalid", 7940))
         .isInstanceOf(UnknownHostException.class)

@@ -141,7 +141,7 @@ public abstract class TransportContract {
     b.start(two);
     a.dial(2, b.localAddress(), idOf(1));
     assertThat(await(() -> one.has("dialFailed 2 "))).isTrue();
-    assertThat(one.rest("dialFailed 2 ")).contains("another node answers");
+    assertThat(one.rest("dialFailed 2 ")).contains("unexpected node at");
     assertThat(one.has("dialed")).isFalse();
   }
 

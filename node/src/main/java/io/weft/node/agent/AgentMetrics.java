@@ -44,7 +44,7 @@ final class AgentMetrics {
         "total",
         core -> core.rejected().values().stream().mapToLong(Long::longValue).sum());
     FunctionCounter.builder("weft.datagrams.dropped", loop, ControlLoop::droppedDatagrams)
-        .description("datagrams that were dropped unread, as too many waited for the control loop")
+        .description("datagrams dropped because the control loop queue was full")
         .register(registry);
   }
 

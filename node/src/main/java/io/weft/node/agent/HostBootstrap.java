@@ -145,8 +145,8 @@ public final class HostBootstrap implements Bootstrap {
             ErrorKind.USAGE,
             "advertise is "
                 + advertise
-                + ", and no seed has an address of that family: a cluster is all IPv4 or all"
-                + " IPv6; mend advertise, or leave it out");
+                + ", but no seed has an address of that family: a cluster is all IPv4 or all IPv6; correct"
+                + " or remove the 'advertise' key");
       }
     }
     return addresses;
@@ -197,7 +197,7 @@ public final class HostBootstrap implements Bootstrap {
         return new Welcome(address, reply);
       } catch (InvalidProtocolBufferException e) {
         reached = true;
-        failures.add("cannot join through " + address + ": its answer makes no sense");
+        failures.add("cannot join through " + address + ": malformed response");
       } catch (NotReachedException e) {
         failures.add(String.valueOf(e.getMessage()));
       } catch (IOException e) {
@@ -238,14 +238,15 @@ public final class HostBootstrap implements Bootstrap {
       if (!ClusterCa.fingerprint(ca).equals(token.caFingerprint())
           || !subject.id().equals(expected)) {
         throw new ApiException(
-            ErrorKind.REFUSED, "the cluster's answer is not for this host's key; nothing was kept");
+            ErrorKind.REFUSED,
+            "the join response does not match this host's key; nothing was saved");
       }
       own.verify(ca.getPublicKey());
       return new NodeIdentity(
           expected, subject.name(), subject.cluster(), keys.getPrivate(), own, ca, null);
     } catch (java.security.GeneralSecurityException e) {
       throw new ApiException(
-          ErrorKind.REFUSED, "the cluster's answer holds no usable certificate", e);
+          ErrorKind.REFUSED, "the join response contains no valid certificate", e);
     }
   }
 
@@ -254,7 +255,7 @@ public final class HostBootstrap implements Bootstrap {
       return KeyringFile.decode(reply.getKeyring().toByteArray());
     } catch (IllegalArgumentException e) {
       throw new ApiException(
-          ErrorKind.REFUSED, "the cluster's answer holds no usable gossip keyring", e);
+          ErrorKind.REFUSED, "the join response contains no valid gossip keyring", e);
     }
   }
 

@@ -79,7 +79,7 @@ public final class HostRescue implements Rescue {
     if (!files.initialised()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%s belongs to no host of a cluster: do this on one that is a member, or join one first"
+          "%s does not belong to a cluster member: run this on a member, or join a cluster first"
               .formatted(settings.dataDir()));
     }
     NodeIdentity identity = files.loadIdentity();
@@ -91,12 +91,12 @@ public final class HostRescue implements Rescue {
       if (from == null) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "this host has no copy of the registry: recover on another, or restore a backup");
+            "this host has no replica of the registry: recover on another host, or restore a backup");
       }
       if (own != null && from.state().caRotation().number() < own.state().caRotation().number()) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "this cluster's CA was replaced, and that registry has not got the new one: name a backup made since");
+            "that registry predates this cluster's CA rotation: use a backup taken after the rotation");
       }
       if (!identity.believes(from.head().caFingerprint())) {
         throw new ApiException(
@@ -114,9 +114,10 @@ public final class HostRescue implements Rescue {
       if (follows && from.state().era() <= era) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "that registry is of era %d, and this host's is of era %d already: name a backup that was"
+            ("that registry is from recovery epoch %d, but this host is already at epoch %d: use a"
+                        + " backup")
                     .formatted(from.state().era(), era)
-                + " made on the host that was recovered");
+                + " taken on the recovered host");
       }
       Path kept = doIt ? keep(files, own) : null;
       if (doIt && follows) {
@@ -229,7 +230,7 @@ public final class HostRescue implements Rescue {
       CaCustody.unwrap(caKey.toByteArray(), identity);
     } catch (GeneralSecurityException e) {
       throw new ApiException(
-          ErrorKind.REFUSED, "the CA's key on this host cannot be opened: " + e.getMessage(), e);
+          ErrorKind.REFUSED, "cannot decrypt the CA key on this host: " + e.getMessage(), e);
     }
   }
 

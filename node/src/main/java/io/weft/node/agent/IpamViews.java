@@ -29,8 +29,8 @@ final class IpamViews {
     if (!core.registry().created()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "this host knows nothing of the registry yet, so nothing can be checked; ask again when"
-              + " 'weft status' says that it is alive, or ask another host");
+          "this host has not synchronized the registry yet; retry when 'weft status' shows it as"
+              + " alive, or use another host");
     }
     AddressReport report =
         AddressCheck.check(

@@ -42,7 +42,8 @@ final class LogReplay {
       return new SavedRegistry(index, Blob.of(state.snapshot()));
     } catch (IOException | MalformedRegistryException e) {
       LOG.warn(
-          "event=log-not-read cause=\"{}; only this host's copy counts, which may lack the last writes\"",
+          "event=log-not-read cause=\"{}; using this host's replica, which may lack the latest"
+              + " writes\"",
           e.getMessage());
       return copy;
     }

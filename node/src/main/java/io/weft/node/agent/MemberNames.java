@@ -24,7 +24,7 @@ final class MemberNames {
             members.stream().filter(m -> m.state() != MemberState.LEFT).toList(),
             Member::id,
             winner::contains,
-            "no member is called '" + text + "'",
+            "no member is named '" + text + "'",
             "members")
         .id();
   }

@@ -43,7 +43,7 @@ final class NameOrId {
     if (found.size() > 1) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "'%s' is several %s; name one by its id: %s"
+          "'%s' matches several %s; specify one by id: %s"
               .formatted(
                   text,
                   several,

@@ -40,7 +40,7 @@ final class PathText {
         ? fault
         : String.format(
             Locale.ROOT,
-            "packets of %d bytes pass, %.1f ms there and back",
+            "packets of %d bytes pass, round-trip time %.1f ms",
             status.passesBytes(),
             status.rttNanos() / NANOS_A_MILLI);
   }
@@ -50,29 +50,29 @@ final class PathText {
     int wanted = EspOverhead.outerBytes(peer.fullBytes(), local, peer.encapsulation());
     int carried = EspOverhead.outerBytes(status.passesBytes(), local, peer.encapsulation());
     String what =
-        "packets over %d bytes are lost on the way to %s: the underlay carries %d bytes, not %d; "
+        "packets over %d bytes are lost on the path to %s: the underlay MTU is %d bytes, not %d; "
             .formatted(status.passesBytes(), address(peer), carried, wanted);
     return carried >= LEAST_UNDERLAY_MTU
-        ? what + "set underlayMtu: %dB on this host, or mend the underlay".formatted(carried)
-        : what + "mend the underlay, no network can do with so little";
+        ? what + "set underlayMtu: %dB on this host, or raise the underlay MTU".formatted(carried)
+        : what + "this is below the minimum for any network, so raise the underlay MTU";
   }
 
   private String silent(PathStatus status) {
     WatchedPeer peer = status.peer();
     if (!peer.present()) {
-      return "membership holds "
+      return "membership reports "
           + peer.name()
-          + " "
+          + " as "
           + peer.member().name().toLowerCase(Locale.ROOT);
     }
     String gossip =
         peer.member() == MemberState.SUSPECT
-            ? "and membership suspects " + peer.name() + " too"
-            : "though gossip passes";
+            ? "and " + peer.name() + " is also suspected of failure"
+            : "although gossip works";
     return status.heard()
-        ? "what goes into the tunnel to %s does not arrive there, %s: let %s through to it"
+        ? "tunnel traffic does not reach %s, %s: allow %s to that host"
             .formatted(address(peer), gossip, needs(peer))
-        : "nothing comes back through the tunnel to %s, %s: let %s through, both ways"
+        : "no response through the tunnel to %s, %s: allow %s in both directions"
             .formatted(address(peer), gossip, needs(peer));
   }
 

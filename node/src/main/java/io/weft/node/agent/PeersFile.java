@@ -44,10 +44,10 @@ final class PeersFile {
     JsonNode file = JSON.readTree(bytes);
     JsonNode list = file.path(PEERS);
     if (!list.isArray()) {
-      throw new IOException("it has no list of peers");
+      throw new IOException("the peer list is missing");
     }
     if (file.has(CHECKSUM) && file.path(CHECKSUM).asLong(-1) != checksum(list)) {
-      throw new IOException("the checksum is not that of the content");
+      throw new IOException("checksum mismatch");
     }
     List<KnownPeer> found = new ArrayList<>();
     try {
@@ -59,7 +59,7 @@ final class PeersFile {
                 PeerAddress.parse(address.asText()), id.isEmpty() ? null : new NodeId(id)));
       }
     } catch (IllegalArgumentException e) {
-      throw new IOException("a field has no such value", e);
+      throw new IOException("invalid field value", e);
     }
     return found;
   }

@@ -57,7 +57,8 @@ final class PolicyViews {
   private static Policy.Rule rule(PolicyRuleView rule) {
     List<String> ports = rule.ports();
     if (ports != null && ports.isEmpty()) {
-      throw new IllegalArgumentException("'ports' is empty: name some, or leave it out for all");
+      throw new IllegalArgumentException(
+          "'ports' is empty: list at least one port, or omit it to allow all");
     }
     return new Policy.Rule(
         rule.from() == null ? null : selector(rule.from()),
@@ -74,7 +75,7 @@ final class PolicyViews {
 
   private static <T> T given(@Nullable T value, String what) {
     if (value == null) {
-      throw new ApiException(ErrorKind.USAGE, "the request lacks " + what);
+      throw new ApiException(ErrorKind.USAGE, "the request is missing " + what);
     }
     return value;
   }

@@ -75,7 +75,7 @@ final class RegistryWriter implements AutoCloseable {
         write(copy);
       }
     } catch (Error e) {
-      failed.accept("the registry's copy cannot be written any more: " + e);
+      failed.accept("cannot write the registry replica: " + e);
       throw e;
     } finally {
       end();

@@ -30,8 +30,8 @@ final class RoundTrips {
       throw new ApiException(
           ErrorKind.USAGE,
           to == null
-              ? oneName + " is the host that you ask: name another member"
-              : "both are " + oneName + ": name two members");
+              ? oneName + " is the local host: specify another member"
+              : "both are " + oneName + ": specify two different members");
     }
     return core.roundTrip(one, two)
         .map(found -> new RttView(oneName, twoName, found.millis(), found.measured()))
@@ -39,7 +39,8 @@ final class RoundTrips {
             () ->
                 new ApiException(
                     ErrorKind.NOT_FOUND_OR_FALSE,
-                    "the round trip between %s and %s is not known here yet: ask again when both have answered some probes of this host by UDP, one in about %d s each"
+                    ("the round-trip time between %s and %s is not known yet: retry after both have responded"
+                            + " to a few UDP probes from this host (about one every %d s)")
                         .formatted(oneName, twoName, members.size())));
   }
 

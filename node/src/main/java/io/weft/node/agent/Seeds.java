@@ -58,8 +58,8 @@ record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
       return files.loadPeers();
     } catch (IOException e) {
       LOG.warn(
-          "event=peers-file-damaged cause=\"{}; going on with the configured seeds, it is written"
-              + " anew when members are found\"",
+          "event=peers-file-damaged cause=\"{}; using the configured seeds, the file is rewritten"
+              + " once members are found\"",
           e.getMessage());
       return List.of();
     }

@@ -65,7 +65,7 @@ final class Staging implements AutoCloseable {
     } catch (AccessDeniedException e) {
       throw new ApiException(
           ErrorKind.NOT_PERMITTED,
-          "cannot write %s: run as root, or set dataDir to a directory you may write"
+          "cannot write %s: run as root, or set dataDir to a writable directory"
               .formatted(e.getFile()),
           e);
     } catch (FileSystemException e) {
@@ -87,7 +87,8 @@ final class Staging implements AutoCloseable {
     if (files.initialised()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%1$s belongs to a host of a cluster already: 'weft leave' where its agent runs, then remove %1$s; or set another dataDir"
+          ("%1$s belongs to a host of a cluster already: 'weft leave' where its agent runs, then"
+                  + " remove %1$s; or set another dataDir")
               .formatted(files.directory()));
     }
     List<String> leftovers = files.stateWithoutIdentity();

@@ -34,7 +34,7 @@ public final class StartupTraining {
   private static void quietly(String... args) throws IOException {
     PrintWriter nowhere = new PrintWriter(new StringWriter());
     if (WeftMain.run(nowhere, nowhere, args) < 0) {
-      throw new IllegalStateException("no exit code is negative");
+      throw new IllegalStateException("unexpected negative exit code");
     }
   }
 }

@@ -69,12 +69,12 @@ final class TunnelMetrics {
                 .register(registry));
     for (String cause : plane.drops().keySet()) {
       FunctionCounter.builder("weft.tunnel.drops", plane, p -> p.drops().getOrDefault(cause, 0L))
-          .description("packets that the data plane did not pass on")
+          .description("packets dropped by the data plane")
           .tag("cause", cause)
           .register(registry);
     }
     FunctionCounter.builder("weft.tunnel.rekeys", events, log -> log.count("key-rotated"))
-        .description("new keys agreed with a peer that had some")
+        .description("completed tunnel rekeys")
         .register(registry);
   }
 
@@ -95,7 +95,7 @@ final class TunnelMetrics {
 
   private Timer rtt(Tags tags) {
     return Timer.builder(RTT)
-        .description("round trips of probes through the tunnel")
+        .description("round-trip time of tunnel probes")
         .serviceLevelObjectives(RTT_BOUNDS)
         .tags(tags)
         .register(registry);

@@ -43,7 +43,7 @@ final class TunnelViews {
       if (member != null && member.degraded() && state.equals(PathState.UP.label())) {
         state = PathState.DEGRADED.label();
         fault =
-            "frames pass, but %s %s; let UDP through to %s, both ways"
+            "frames pass, but %s %s; allow UDP to and from %s"
                 .formatted(member.name(), Member.DEGRADED_CAUSE, member.address());
       }
       views.add(

@@ -36,7 +36,8 @@ final class UserOrders {
     byte[] payload = PayloadText.bytes(request.payload(), request.encoding());
     Integer timeout = request.timeoutMillis();
     if (timeout != null && timeout < 1) {
-      throw new ApiException(ErrorKind.USAGE, "a query waits at least 1 ms, not " + timeout);
+      throw new ApiException(
+          ErrorKind.USAGE, "the query timeout must be at least 1 ms, not " + timeout);
     }
     TreeSet<NodeId> nodes = new TreeSet<>();
     if (!request.nodes().isEmpty()) {

@@ -80,7 +80,7 @@ public final class AdminServer implements AutoCloseable {
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the admin port " + port + " on the loopback address is taken: free it or set another",
+          "the admin port " + port + " is already in use on loopback: free it or change admin.port",
           bound.cause());
     }
     listener = bound.channel();
@@ -111,9 +111,9 @@ public final class AdminServer implements AutoCloseable {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
       if (!request.decoderResult().isSuccess()) {
-        send(ctx, HttpResponseStatus.BAD_REQUEST, "not a request\n");
+        send(ctx, HttpResponseStatus.BAD_REQUEST, "bad request\n");
       } else if (!READING.contains(request.method())) {
-        send(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "this port is for reading only\n");
+        send(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "this port is read-only\n");
       } else {
         get(ctx, new QueryStringDecoder(request.uri()).path());
       }
@@ -132,7 +132,10 @@ public final class AdminServer implements AutoCloseable {
         }
         case "/metrics" -> send(ctx, HttpResponseStatus.OK, metrics.scrape());
         default ->
-            send(ctx, HttpResponseStatus.NOT_FOUND, "here are /healthz, /readyz and /metrics\n");
+            send(
+                ctx,
+                HttpResponseStatus.NOT_FOUND,
+                "available paths: /healthz, /readyz and /metrics\n");
       }
     }
 

@@ -282,7 +282,7 @@ public final class ApiClient {
         // The agent writes a comment every few seconds, so silence means that it is gone.
         String line = exchange.readLine(3 * EventStream.HEARTBEAT_SECONDS * 1000);
         if (line == null) {
-          throw new ApiException(ErrorKind.UNREACHABLE, "the agent at " + socket + " has ended");
+          throw new ApiException(ErrorKind.UNREACHABLE, "the agent at " + socket + " has stopped");
         }
         if (line.startsWith("data: ")) {
           byte[] json = line.substring("data: ".length()).getBytes(StandardCharsets.UTF_8);
@@ -321,7 +321,7 @@ public final class ApiClient {
     }
     byte[] body = exchange.readBody(timeoutMillis);
     if (body.length == 0) {
-      throw new ApiException(ErrorKind.REFUSED, "the agent answered HTTP " + status);
+      throw new ApiException(ErrorKind.REFUSED, "the agent returned HTTP " + status);
     }
     ErrorView.Detail error = Json.answer(body, ErrorView.class).error();
     throw new ApiException(ErrorKind.named(error.kind()), error.message());
@@ -333,7 +333,11 @@ public final class ApiClient {
     }
     return new ApiException(
         ErrorKind.UNREACHABLE,
-        "the agent at " + socket + " broke off: " + e.getMessage() + " (is it still running?)",
+        "lost the connection to the agent at "
+            + socket
+            + ": "
+            + e.getMessage()
+            + " (is it still running?)",
         e);
   }
 

@@ -112,12 +112,12 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         send(ctx, keepAlive, response);
       }
       default -> {
-        LOG.error("a request failed by a defect", cause);
+        LOG.error("internal error while handling a request", cause);
         send(
             ctx,
             keepAlive,
             status(ErrorKind.REFUSED),
-            error(ErrorKind.REFUSED, "the agent failed inside; its log says more"));
+            error(ErrorKind.REFUSED, "internal error; see the agent's log"));
       }
     }
   }

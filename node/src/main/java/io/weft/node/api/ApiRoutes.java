@@ -84,7 +84,7 @@ final class ApiRoutes {
         asked -> {
           String from = asked.query().get("from");
           if (from == null) {
-            throw new ApiException(ErrorKind.USAGE, "say between which members: ?from=A&to=B");
+            throw new ApiException(ErrorKind.USAGE, "specify the members: ?from=A&to=B");
           }
           return CompletableFuture.completedFuture(service.rtt(from, asked.query().get("to")));
         });
@@ -207,7 +207,7 @@ final class ApiRoutes {
     }
     if (allowed.isEmpty()) {
       throw new ApiException(
-          ErrorKind.NOT_FOUND_OR_FALSE, "the API has no " + path + ": see /v1/openapi.json");
+          ErrorKind.NOT_FOUND_OR_FALSE, "unknown API path " + path + ": see /v1/openapi.json");
     }
     if (allowed.contains("GET")) {
       allowed.add("HEAD");
@@ -237,7 +237,7 @@ final class ApiRoutes {
     List<String> delete = request.delete() == null ? List.of() : request.delete();
     requireValues(set);
     if (delete.stream().anyMatch(Objects::isNull)) {
-      throw new ApiException(ErrorKind.USAGE, "'delete' must be keys of labels, not null");
+      throw new ApiException(ErrorKind.USAGE, "'delete' must be label keys, not null");
     }
     return service.labels(set, delete);
   }
@@ -246,8 +246,7 @@ final class ApiRoutes {
     for (String label : labels.keySet()) {
       if ((Object) labels.get(label) == null) { // JSON may well say null
         throw new ApiException(
-            ErrorKind.USAGE,
-            "label '" + label + "' has no value; give it one, or leave the label out");
+            ErrorKind.USAGE, "label '" + label + "' has no value; set one or omit the label");
       }
     }
   }
@@ -287,7 +286,7 @@ final class ApiRoutes {
 
   /** An event's index that stands there as text. */
   static long index(String where, String text) {
-    return number(where, text, "an event's index");
+    return number(where, text, "an event index");
   }
 
   private static long number(String where, String text, String meant) {
@@ -301,15 +300,13 @@ final class ApiRoutes {
 
   private static CompletableFuture<RegistryChangesView> changes(
       AgentService service, Map<String, String> query) {
-    long after = number("after", query.getOrDefault("after", "0"), "an index of the registry");
+    long after = number("after", query.getOrDefault("after", "0"), "a registry index");
     String range = "a number of seconds from 0 to " + MAX_WAIT_SECONDS;
     long wait = number("wait", query.getOrDefault("wait", "0"), range);
     if (after < 0 || wait < 0 || wait > MAX_WAIT_SECONDS) {
       throw new ApiException(
           ErrorKind.USAGE,
-          after < 0
-              ? "after must be an index of the registry, from 0 on"
-              : "wait must be " + range);
+          after < 0 ? "after must be a non-negative registry index" : "wait must be " + range);
     }
     return CompletableFuture.completedFuture(
         service.registryChanges(after, Duration.ofSeconds(wait)));
@@ -318,7 +315,7 @@ final class ApiRoutes {
   private static byte[] openApi() {
     try (InputStream in = ApiRoutes.class.getResourceAsStream(OPENAPI_RESOURCE)) {
       if (in == null) {
-        throw new IllegalStateException("the jar lacks " + OPENAPI_RESOURCE);
+        throw new IllegalStateException("missing from the jar: " + OPENAPI_RESOURCE);
       }
       return in.readAllBytes();
     } catch (IOException e) {
@@ -328,7 +325,7 @@ final class ApiRoutes {
 
   private static void require(@Nullable Object value, String key) {
     if (value == null) {
-      throw new ApiException(ErrorKind.USAGE, "the request lacks the key '" + key + "'");
+      throw new ApiException(ErrorKind.USAGE, "the request is missing the key '" + key + "'");
     }
   }
 }

@@ -130,7 +130,7 @@ public final class ApiServer implements AutoCloseable {
       Files.deleteIfExists(socket);
     } catch (IOException e) {
       // The next agent finds a stale file and replaces it.
-      org.slf4j.LoggerFactory.getLogger(ApiServer.class).debug("socket file left behind", e);
+      org.slf4j.LoggerFactory.getLogger(ApiServer.class).debug("cannot remove the socket file", e);
     }
   }
 

@@ -47,7 +47,7 @@ final class BoundedBody extends HttpObjectAggregator {
             new ErrorView(
                 new ErrorView.Detail(
                     ErrorKind.USAGE.name(),
-                    "the request's body has more than %d bytes".formatted(maxBytes))));
+                    "the request body exceeds %d bytes".formatted(maxBytes))));
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,

@@ -76,10 +76,7 @@ final class HttpExchange implements AutoCloseable {
       channel.close();
       throw new ApiException(
           ErrorKind.UNREACHABLE,
-          "no agent is running behind "
-              + socket
-              + " (a dead one left the file): start it with"
-              + " 'weft agent'",
+          "no agent is running at " + socket + " (stale socket file): start it with 'weft agent'",
           e);
     } catch (ClosedByInterruptException e) {
       throw e;
@@ -90,15 +87,14 @@ final class HttpExchange implements AutoCloseable {
             ErrorKind.UNREACHABLE,
             "there is no agent at "
                 + socket
-                + ": start it with 'weft agent', or name its socket"
-                + " with --socket or WEFT_SOCKET",
+                + ": start it with 'weft agent', or set its socket with --socket or WEFT_SOCKET",
             e);
       }
       throw new ApiException(
           ErrorKind.NOT_PERMITTED,
-          "no permission to use "
+          "permission denied for "
               + socket
-              + ": be root or a member of the group "
+              + ": run as root or as a member of the group "
               + SocketFile.GROUP,
           e);
     }
@@ -109,7 +105,7 @@ final class HttpExchange implements AutoCloseable {
     String status = line(timeoutMillis);
     String[] parts = status.split(" ", 3);
     if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || parts[1].length() != 3) {
-      throw new IOException("not an HTTP answer");
+      throw new IOException("not an HTTP response");
     }
     while (true) {
       String header = line(timeoutMillis);
@@ -127,13 +123,13 @@ final class HttpExchange implements AutoCloseable {
   /** Reads the whole body. */
   byte[] readBody(int timeoutMillis) throws IOException {
     if (contentLength > MAX_ANSWER_BYTES) {
-      throw new IOException("an answer of " + contentLength + " bytes");
+      throw new IOException("unsupported response size of " + contentLength + " bytes");
     }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     while (contentLength < 0 || body.size() < contentLength) {
       if (!buffer.hasRemaining() && !fill(timeoutMillis)) {
         if (contentLength >= 0) {
-          throw new EOFException("half an answer");
+          throw new EOFException("truncated response");
         }
         break;
       }
@@ -144,7 +140,7 @@ final class HttpExchange implements AutoCloseable {
       body.write(buffer.array(), buffer.position(), wanted);
       buffer.position(buffer.position() + wanted);
       if (body.size() > MAX_ANSWER_BYTES) {
-        throw new IOException("the answer has no end");
+        throw new IOException("response too long");
       }
     }
     return body.toByteArray();
@@ -164,7 +160,7 @@ final class HttpExchange implements AutoCloseable {
       }
       bytes.write(next);
       if (bytes.size() > MAX_LINE_BYTES) {
-        throw new IOException("a line has no end");
+        throw new IOException("response line too long");
       }
     }
   }
@@ -172,7 +168,7 @@ final class HttpExchange implements AutoCloseable {
   private String line(int timeoutMillis) throws IOException {
     String line = readLine(timeoutMillis);
     if (line == null) {
-      throw new EOFException("no answer");
+      throw new EOFException("no response");
     }
     return line;
   }
@@ -188,7 +184,7 @@ final class HttpExchange implements AutoCloseable {
         }
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
         if (leftMillis <= 0) {
-          throw new IOException("no answer within " + timeoutMillis / 1000 + " s");
+          throw new IOException("no response within " + timeoutMillis / 1000 + " s");
         }
         selector.select(leftMillis);
         selector.selectedKeys().clear();
@@ -202,7 +198,7 @@ final class HttpExchange implements AutoCloseable {
     try {
       return Integer.parseInt(digits);
     } catch (NumberFormatException e) {
-      throw new IOException("not an HTTP answer", e);
+      throw new IOException("not an HTTP response", e);
     }
   }
 

@@ -55,7 +55,7 @@ public final class Json {
     try {
       return TOLERANT.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("not writable as JSON: " + value.getClass(), e);
+      throw new IllegalStateException("cannot serialize as JSON: " + value.getClass(), e);
     }
   }
 
@@ -77,7 +77,7 @@ public final class Json {
       }
       return read;
     } catch (JsonProcessingException e) {
-      throw new ApiException(ErrorKind.USAGE, "the request body is not right: " + words(e), e);
+      throw new ApiException(ErrorKind.USAGE, "invalid request body: " + words(e), e);
     } catch (IOException e) {
       throw new ApiException(ErrorKind.USAGE, "the request body cannot be read", e);
     }
@@ -95,13 +95,14 @@ public final class Json {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
           throw new ApiException(
               ErrorKind.USAGE,
-              "the request body has null at %s; give a value, or leave it out"
+              "the request body has null at %s; set a value or omit it"
                   .formatted(parser.getParsingContext().pathAsPointer()));
         }
       }
     } catch (IOException e) {
       // All other faults were found by the first reading.
-      throw new ApiException(ErrorKind.USAGE, "the request body has a key twice; say it once", e);
+      throw new ApiException(
+          ErrorKind.USAGE, "the request body has a duplicate key; remove one", e);
     }
     return read;
   }
@@ -115,7 +116,7 @@ public final class Json {
   private static String words(JsonProcessingException e) {
     return switch (e) {
       case UnrecognizedPropertyException unknown ->
-          "it has no key '%s', only %s"
+          "unknown key '%s', expected one of %s"
               .formatted(
                   path(unknown),
                   unknown.getKnownPropertyIds().stream()
@@ -123,7 +124,7 @@ public final class Json {
                       .sorted()
                       .collect(Collectors.joining(", ")));
       case JsonMappingException mapping when mapping.getPath().isEmpty() ->
-          "it must be one object, with nothing after it";
+          "expected a single object with no trailing data";
       case MismatchedInputException wrong ->
           "'%s' must be %s".formatted(path(wrong), wanted(wrong.getTargetType()));
       case JsonMappingException mapping -> "'%s' cannot be read".formatted(path(mapping));

@@ -46,7 +46,7 @@ public record PayloadText(String text, String encoding) {
     }
     if (!encoding.equals(BASE64)) {
       throw new ApiException(
-          ErrorKind.USAGE, "encoding is 'text' or 'base64', not '" + encoding + "'");
+          ErrorKind.USAGE, "encoding must be 'text' or 'base64', not '" + encoding + "'");
     }
     try {
       return Base64.getDecoder().decode(text);

@@ -40,7 +40,7 @@ final class SocketFile {
               + path
               + " is longer than "
               + MAX_PATH_BYTES
-              + " bytes: name a shorter one");
+              + " bytes: use a shorter path");
     }
     try {
       Path folder = path.toAbsolutePath().getParent();
@@ -54,20 +54,20 @@ final class SocketFile {
           .isOther()) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            path + " is there and is not a socket: remove it or name another path");
+            path + " exists and is not a socket: remove it or use a different path");
       }
       if (isAlive(path)) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "another agent is listening on " + path + ": stop it, or name another socket");
+            "another agent is listening on " + path + ": stop it, or use a different socket");
       }
       Files.delete(path);
     } catch (FileSystemException e) {
       throw new ApiException(
-          ErrorKind.NOT_PERMITTED, "cannot make the socket " + path + ": " + reason(e), e);
+          ErrorKind.NOT_PERMITTED, "cannot create the socket " + path + ": " + reason(e), e);
     } catch (IOException e) {
       throw new ApiException(
-          ErrorKind.REFUSED, "cannot make the socket " + path + ": " + e.getMessage(), e);
+          ErrorKind.REFUSED, "cannot create the socket " + path + ": " + e.getMessage(), e);
     }
   }
 

@@ -9,7 +9,8 @@ final class WrongMethodException extends RuntimeException {
   private final String allowed;
 
   WrongMethodException(String method, String path, String allowed) {
-    super("no %s on %s, only %s: see /v1/openapi.json".formatted(method, path, allowed));
+    super(
+        "%s is not allowed on %s, only %s: see /v1/openapi.json".formatted(method, path, allowed));
     this.allowed = allowed;
   }
 

@@ -58,7 +58,7 @@ public final class Backup {
     try {
       return of(copy, Base64.getDecoder().decode(copy.state()));
     } catch (IllegalArgumentException e) {
-      throw new IOException("the registry's state is not in base64", e);
+      throw new IOException("the registry state is not valid base64", e);
     }
   }
 
@@ -133,23 +133,23 @@ public final class Backup {
    */
   public static Backup read(Path file) throws IOException {
     if (Files.size(file) > MAX_BYTES) {
-      throw new IOException(file + " is no backup of a registry: it is too large");
+      throw new IOException(file + " is not a registry backup: it is too large");
     }
     byte[] all = Files.readAllBytes(file);
     int first = lineEnd(all, 0);
     String magic = text(all, 0, first);
     if (!magic.startsWith(MAGIC)) {
-      throw new IOException(file + " is no backup of a registry");
+      throw new IOException(file + " is not a registry backup");
     }
     if (!magic.equals(MAGIC + FORMAT)) {
       throw new IOException(
-          "%s is of format %s, and this version of Weft reads format %s: use a newer one"
+          "%s has format %s, but this version of Weft reads format %s: upgrade Weft"
               .formatted(file, magic.substring(MAGIC.length()), FORMAT));
     }
     int second = lineEnd(all, first + 1);
     byte[] body = Arrays.copyOfRange(all, Math.min(all.length, second + 1), all.length);
     if (!digest(body).equals(text(all, first + 1, second))) {
-      throw new IOException(file + " is damaged: its checksum does not fit; take another backup");
+      throw new IOException(file + " is damaged: checksum mismatch; use another backup");
     }
     int third = lineEnd(body, 0);
     RegistryCopyView head = Json.answer(Arrays.copyOf(body, third), RegistryCopyView.class);

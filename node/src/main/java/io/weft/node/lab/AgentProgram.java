@@ -74,7 +74,8 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
   public static AgentProgram ofLauncher(Path launcher) {
     if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
       throw new ApiException(
-          ErrorKind.USAGE, launcher + " is no program: name the 'weft' of another build");
+          ErrorKind.USAGE,
+          launcher + " is not executable: specify the 'weft' launcher of another build");
     }
     List<String> command = List.of(launcher.toAbsolutePath().toString());
     return new AgentProgram(command, command);

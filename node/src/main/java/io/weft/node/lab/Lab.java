@@ -55,9 +55,9 @@ public final class Lab {
           ErrorKind.REFUSED,
           "lab "
               + folder.name()
-              + " is up already, or something is left of it: 'weft lab down"
+              + " is already up or was not fully removed: remove it with 'weft lab down"
               + store.nameFlag()
-              + "' removes it");
+              + "'");
     }
     folder.create();
     try (FileChannel _ = folder.lock()) {

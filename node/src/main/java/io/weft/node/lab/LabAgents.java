@@ -47,7 +47,7 @@ final class LabAgents {
       }
       LabProcesses.pause(POLL_MILLIS);
     }
-    throw new ApiException(ErrorKind.REFUSED, "process " + agent.pid() + " does not end");
+    throw new ApiException(ErrorKind.REFUSED, "process " + agent.pid() + " did not exit");
   }
 
   /** Waits until the agent of a host answers its API. */
@@ -77,7 +77,7 @@ final class LabAgents {
   private static void await(LabFolder folder, LabState.Host host, String what, Question question) {
     ApiClient client = new ApiClient(Path.of(host.socket()));
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
-    String last = "no answer";
+    String last = "no response";
     while (System.nanoTime() < deadlineNanos) {
       try {
         if (question.holds(client)) {
@@ -91,10 +91,7 @@ final class LabAgents {
       if (agent != null && agent.condition() == ProcessRef.Condition.GONE) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "the agent of host "
-                + host.host()
-                + " has ended: "
-                + lastLine(folder.log(host.host())));
+            "the agent of host " + host.host() + " exited: " + lastLine(folder.log(host.host())));
       }
       LabProcesses.pause(POLL_MILLIS);
     }
@@ -102,13 +99,13 @@ final class LabAgents {
         ErrorKind.REFUSED,
         "host "
             + host.host()
-            + " was given "
+            + ": timed out after "
             + START_TIMEOUT_SECONDS
-            + " s until it "
+            + " s waiting until it "
             + what
             + ": "
             + last
-            + "; last line of its log: "
+            + "; last log line: "
             + lastLine(folder.log(host.host())));
   }
 
@@ -116,7 +113,7 @@ final class LabAgents {
   static String lastLine(Path log) {
     List<String> lines = lastLines(log, 1);
     if (lines.isEmpty()) {
-      return Files.exists(log) ? "nothing in its log" : "no log";
+      return Files.exists(log) ? "empty log" : "no log";
     }
     String line = lines.getLast();
     return line.startsWith(ERROR_LINE) ? line.substring(ERROR_LINE.length()) : line;

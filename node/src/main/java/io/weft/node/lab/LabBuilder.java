@@ -58,9 +58,10 @@ final class LabBuilder {
     progress.done(
         "hosts",
         options.hosts() == 1
-            ? "1 host stands, a network namespace behind a router of the lab's"
-            : options.hosts()
-                + " hosts stand, each a network namespace behind a router of the lab's");
+            ? "created 1 host, a network namespace behind a lab router"
+            : "created "
+                + options.hosts()
+                + " hosts, each a network namespace behind a lab router");
     progress.begun("init");
     prepareHosts();
     bootstrapFirst();

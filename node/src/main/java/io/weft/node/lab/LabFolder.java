@@ -52,7 +52,8 @@ final class LabFolder {
   LabFolder(Path root, String name, boolean machineRoot) {
     if (!NAME.matcher(name).matches()) {
       throw new ApiException(
-          ErrorKind.USAGE, "'" + name + "' is no name for a lab: take up to 16 of a-z, 0-9 and -");
+          ErrorKind.USAGE,
+          "invalid lab name '" + name + "': use up to 16 characters from a-z, 0-9 and -");
     }
     this.root = root;
     this.name = name;
@@ -157,7 +158,7 @@ final class LabFolder {
       // Another user may have made it first where everybody can write.
       throw new ApiException(
           ErrorKind.NOT_PERMITTED,
-          root + " belongs to somebody else: remove it or set XDG_RUNTIME_DIR");
+          root + " is owned by another user: remove it or set XDG_RUNTIME_DIR");
     }
     Files.createDirectory(path(), PosixFilePermissions.asFileAttribute(OWNER_ONLY));
   }

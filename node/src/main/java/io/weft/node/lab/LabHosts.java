@@ -89,7 +89,7 @@ final class LabHosts {
     if (!disks.stream().allMatch(LabDisk::exists)) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the hosts of this lab share the machine's disk: build it with --disks");
+          "the hosts of this lab share the machine's disk: create the lab with --disks");
     }
     return disks;
   }
@@ -143,9 +143,9 @@ final class LabHosts {
               ErrorKind.NOT_FOUND_OR_FALSE,
               "the agent of host "
                   + host
-                  + " is frozen: 'weft lab cont "
+                  + " is frozen: resume it with 'weft lab cont "
                   + host
-                  + "' lets it go on");
+                  + "'");
       case GONE -> false;
     };
   }
@@ -158,7 +158,7 @@ final class LabHosts {
             if (!clock.exists()) {
               throw new ApiException(
                   ErrorKind.REFUSED,
-                  "the agents of this lab have the machine's clock: build it with --clocks");
+                  "the agents of this lab share the machine's clock: create the lab with --clocks");
             }
             clock.set(millis);
           }

@@ -54,7 +54,7 @@ public final class LabNetwork {
     try {
       return InetAddress.getByAddress(octets);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("it is as long as it was", e);
+      throw new IllegalStateException("invalid address length", e);
     }
   }
 

@@ -39,7 +39,7 @@ public record LabOptions(
     if (underlayMtu < LabNetwork.MIN_MTU || underlayMtu > LabNetwork.MAX_MTU) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "the underlay's MTU is "
+          "the underlay MTU must be "
               + LabNetwork.MIN_MTU
               + " to "
               + LabNetwork.MAX_MTU
@@ -49,8 +49,7 @@ public record LabOptions(
     if (clocks && LabClock.library().isEmpty()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "clocks of their own need libfaketime: install it (for example: apt-get install"
-              + " libfaketime)");
+          "--clocks requires libfaketime: install it (for example: apt-get install libfaketime)");
     }
   }
 }

@@ -49,7 +49,8 @@ final class LabProcesses {
         .orElseThrow(
             () ->
                 new ApiException(
-                    ErrorKind.REFUSED, "the process " + command.getFirst() + " ended at once"));
+                    ErrorKind.REFUSED,
+                    "the process " + command.getFirst() + " exited immediately"));
   }
 
   /** Starts a program in a namespace; as its child it inherits the namespace of the thread. */
@@ -89,7 +90,7 @@ final class LabProcesses {
       }
       if (System.nanoTime() > deadlineNanos) {
         throw new ApiException(
-            ErrorKind.REFUSED, "processes of the lab do not end: " + left + "; try again");
+            ErrorKind.REFUSED, "lab processes did not exit: " + left + "; try again");
       }
       for (ProcessRef process : left) {
         if (signalled.add(process) && process.signal(ProcessRef.SIGKILL)) {

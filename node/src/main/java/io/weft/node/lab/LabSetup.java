@@ -66,7 +66,7 @@ record LabSetup(LabFolder folder, AgentProgram program) {
             () ->
                 new ApiException(
                     ErrorKind.NOT_FOUND_OR_FALSE,
-                    "no other agent runs: host " + number + " could not join again"));
+                    "no other agent is running, so host " + number + " would be unable to rejoin"));
   }
 
   /** Runs a command that ends by itself in the namespace of a host. */
@@ -79,10 +79,11 @@ record LabSetup(LabFolder folder, AgentProgram program) {
       Process process = LabProcesses.startIn(namespace, builder);
       if (!process.waitFor(LabAgents.START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw failed(host, "did not end within " + LabAgents.START_TIMEOUT_SECONDS + " s", output);
+        throw failed(
+            host, "did not finish within " + LabAgents.START_TIMEOUT_SECONDS + " s", output);
       }
       if (process.exitValue() != 0) {
-        throw failed(host, "ended with " + process.exitValue(), output);
+        throw failed(host, "exited with code " + process.exitValue(), output);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

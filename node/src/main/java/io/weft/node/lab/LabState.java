@@ -48,7 +48,9 @@ public record LabState(
       if (holder.condition() == ProcessRef.Condition.GONE) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "the namespace " + netns + " has lost its holder: 'weft lab down', then up");
+            "the process holding namespace "
+                + netns
+                + " has exited: run 'weft lab down', then 'weft lab up'");
       }
       return NetworkNamespace.open(Path.of(netns));
     }
@@ -95,7 +97,8 @@ public record LabState(
     if (agent == null || agent.condition() == ProcessRef.Condition.GONE) {
       throw new ApiException(
           ErrorKind.NOT_FOUND_OR_FALSE,
-          "the agent of host %d is dead: 'weft lab start %d' starts it".formatted(number, number));
+          "the agent of host %d is dead: start it with 'weft lab start %d'"
+              .formatted(number, number));
     }
     return agent;
   }

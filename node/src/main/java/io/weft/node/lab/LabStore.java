@@ -42,9 +42,9 @@ final class LabStore {
                         ErrorKind.NOT_FOUND_OR_FALSE,
                         "lab "
                             + folder.name()
-                            + " is not up: 'weft lab up"
+                            + " is not up: create it with 'weft lab up"
                             + nameFlag()
-                            + "' builds it"));
+                            + "'"));
     if (!state.complete()) {
       throw notWhole();
     }
@@ -65,9 +65,9 @@ final class LabStore {
         ErrorKind.NOT_FOUND_OR_FALSE,
         "lab "
             + folder.name()
-            + " is being built, or its building was cut short: 'weft lab down"
+            + " is still starting, or its creation was interrupted: remove it with 'weft lab down"
             + nameFlag()
-            + "' removes what is there");
+            + "'");
   }
 
   /** What a command that an error suggests needs to mean this lab. */

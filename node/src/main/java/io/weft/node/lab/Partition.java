@@ -36,14 +36,15 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
       for (String host : group.split(",", -1)) {
         if (!members.add(hostNumber(host, hosts))) {
           throw new ApiException(
-              ErrorKind.USAGE, "host " + host.strip() + " stands twice in '" + group + "'");
+              ErrorKind.USAGE, "host " + host.strip() + " appears twice in '" + group + "'");
         }
       }
       groups.add(members);
     }
     if (groups.size() < 2) {
       throw new ApiException(
-          ErrorKind.USAGE, "'" + text + "' is one group: part groups by /, for example 1,2/3");
+          ErrorKind.USAGE,
+          "'" + text + "' is only one group: separate groups with /, for example 1,2/3");
     }
     refuseIdle(text, groups);
     return new Partition(groups, oneWay, null);
@@ -56,7 +57,8 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
         if (i != j && groups.get(i).containsAll(groups.get(j))) {
           throw new ApiException(
               ErrorKind.USAGE,
-              "in '%s' group %d is all in group %d: name other hosts (a host may be in two groups, as 2 in 1,2/2,3)"
+              ("in '%s' group %d is a subset of group %d: use different hosts (groups may overlap, as"
+                      + " in 1,2/2,3)")
                   .formatted(text, j + 1, i + 1));
         }
       }
@@ -72,7 +74,7 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
       }
     } catch (NumberFormatException e) {
       throw new ApiException(
-          ErrorKind.USAGE, "'" + text + "' is no host: hosts are 1.." + hosts, e);
+          ErrorKind.USAGE, "'" + text + "' is not a host: hosts are 1.." + hosts, e);
     }
     throw new ApiException(ErrorKind.USAGE, "there is no host " + text + ": hosts are 1.." + hosts);
   }

@@ -96,7 +96,7 @@ public final class PingLoop implements AutoCloseable {
     try {
       return tally.get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the pings ended: " + e.getCause(), e);
+      throw new IllegalStateException("the ping loop failed: " + e.getCause(), e);
     }
   }
 

@@ -62,13 +62,14 @@ final class RttTest {
     assertThat(nobody.code()).isEqualTo(1);
     assertThat(nobody.errorLines())
         .containsExactly(
-            "weft: no member is called 'nobody'; 'weft members' lists them with their ids");
+            "weft: no member is named 'nobody'; 'weft members' lists them with their ids");
     Outcome itself = lab.weft(1, "rtt", "host1");
     assertThat(itself.code()).isEqualTo(2);
     assertThat(itself.errorLines())
-        .containsExactly("weft: host1 is the host that you ask: name another member");
+        .containsExactly("weft: host1 is the local host: specify another member");
     Outcome twice = lab.weft(1, "rtt", "host2", "host2");
     assertThat(twice.code()).isEqualTo(2);
-    assertThat(twice.errorLines()).containsExactly("weft: both are host2: name two members");
+    assertThat(twice.errorLines())
+        .containsExactly("weft: both are host2: specify two different members");
   }
 }

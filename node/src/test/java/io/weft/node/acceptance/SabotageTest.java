@@ -77,8 +77,8 @@ final class SabotageTest {
     InetAddress ip = second.address();
     InetAddress peer = LabNetwork.address(2);
     return List.of(
-        new Sabotage(vxlan + " was gone", new KernelChange.DeleteLink(vxlan)),
-        new Sabotage(bridge + " was gone", new KernelChange.DeleteLink(bridge)),
+        new Sabotage(vxlan + " was missing", new KernelChange.DeleteLink(vxlan)),
+        new Sabotage(bridge + " was missing", new KernelChange.DeleteLink(bridge)),
         new Sabotage(vxlan + " was down", new KernelChange.SetUp(vxlan, false)),
         new Sabotage(bridge + " was down", new KernelChange.SetUp(bridge, false)),
         new Sabotage(port + " was down", new KernelChange.SetUp(port, false)),
@@ -86,19 +86,20 @@ final class SabotageTest {
         new Sabotage(vxlan + " was not a port of", new KernelChange.SetMaster(vxlan, null)),
         new Sabotage("the MTU of " + vxlan, new KernelChange.SetMtu(vxlan, NARROW_MTU)),
         new Sabotage(
-            vxlan + " had no way to " + mac,
+            vxlan + " had no FDB entry for " + mac,
             new KernelChange.RemoveFdb(new FdbEntry(vxlan, mac, peer))),
         new Sabotage(
-            vxlan + " had no right neighbour " + ip.getHostAddress(),
+            vxlan + " had a missing or incorrect neighbour entry for " + ip.getHostAddress(),
             new KernelChange.RemoveNeighbour(vxlan, ip)),
         new Sabotage(
-            vxlan + " had no way to " + mac,
+            vxlan + " had no FDB entry for " + mac,
             new KernelChange.PutFdb(new FdbEntry(vxlan, mac, NOWHERE))),
         new Sabotage(
-            vxlan + " had no right neighbour " + ip.getHostAddress(),
+            vxlan + " had a missing or incorrect neighbour entry for " + ip.getHostAddress(),
             new KernelChange.PutNeighbour(new Neighbour(vxlan, ip, NOBODY))),
         new Sabotage(
-            "the bridge did not know " + mac, new KernelChange.RemoveBridgeFdb(vxlan, mac)));
+            "the bridge had no FDB entry for " + mac,
+            new KernelChange.RemoveBridgeFdb(vxlan, mac)));
   }
 
   /** Weft's part of the kernel's state, without the numbers that a device made anew gets. */
@@ -186,7 +187,7 @@ final class SabotageTest {
     long event = lastEvent();
     iptables(1, "-P", "FORWARD", "DROP");
     iptables(2, "-P", "FORWARD", "DROP");
-    AcceptanceLab.until("it is told", () -> told(event, "iptables did not let frames pass"));
+    AcceptanceLab.until("it is told", () -> told(event, "iptables could not allow traffic"));
     lab.untilAllPing(List.of(first, second));
     iptables(1, "-F", "FORWARD");
     AcceptanceLab.until(

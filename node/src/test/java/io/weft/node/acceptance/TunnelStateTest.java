@@ -99,8 +99,8 @@ final class TunnelStateTest {
       assertThat(narrow.pathMtu()).isBetween(1350, 1370).isLessThan(narrow.mtu());
       assertThat(narrow.lastError())
           .startsWith(
-              "packets over " + narrow.pathMtu() + " bytes are lost on the way to 10.99.0.2")
-          .contains("the underlay carries 1448 bytes, not 1500", "set underlayMtu: 1448B");
+              "packets over " + narrow.pathMtu() + " bytes are lost on the path to 10.99.0.2")
+          .contains("the underlay MTU is 1448 bytes, not 1500", "set underlayMtu: 1448B");
       assertThat(causes(1, "tunnel-degraded", 2)).contains(narrow.lastError());
       assertThat(tunnel(1, 3).state()).isEqualTo("up");
     } finally {
@@ -120,9 +120,9 @@ final class TunnelStateTest {
       assertThat(lab.stateOf(1, 3)).isEqualTo("alive");
       AcceptanceLab.until(
           "host 1 knows which way is cut",
-          () -> String.valueOf(tunnel(1, 3).lastError()).contains("does not arrive there"));
+          () -> String.valueOf(tunnel(1, 3).lastError()).contains("tunnel traffic does not reach"));
       assertThat(tunnel(1, 3).lastError())
-          .contains("though gossip passes")
+          .contains("although gossip works")
           .containsAnyOf("let UDP port 7942 through", "let IP protocol 50 (ESP) through");
       assertThat(causes(1, "tunnel-down", 3)).isNotEmpty();
       assertThat(tunnel(1, 2).state()).isEqualTo("up");

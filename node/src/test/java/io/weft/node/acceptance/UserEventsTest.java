@@ -81,7 +81,7 @@ final class UserEventsTest {
     assertThat(one.out()).contains("host3 ").endsWith("1 acks, 1 answers, 0 missing\n");
     Outcome unknown = lab.weft(1, "query", "ping", "--node", "nobody");
     assertThat(unknown.code()).isEqualTo(1);
-    assertThat(unknown.errorLines().getFirst()).contains("no member is called 'nobody'");
+    assertThat(unknown.errorLines().getFirst()).contains("no member is named 'nobody'");
     Outcome other = lab.weft(1, "query", "uptime", "-o", "json");
     assertThat(other.out()).contains("\"acks\":3").contains("\"answers\":[]");
   }

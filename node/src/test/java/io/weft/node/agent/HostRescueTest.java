@@ -153,7 +153,7 @@ class HostRescueTest {
     assertThat(eraAtStart("other")).isEqualTo(era);
     assertThatThrownBy(() -> rescue.follow(null, host("other"), file, true))
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("this host's is of era " + era + " already");
+        .hasMessageContaining("this host is already at epoch " + era);
   }
 
   @Test

@@ -39,7 +39,7 @@ final class MemberNamesTest {
       assertThatThrownBy(() -> MemberNames.find(members, nobody))
           .isInstanceOf(ApiException.class)
           .hasMessage(
-              "no member is called '" + nobody + "'; 'weft members' lists them with their ids");
+              "no member is named '" + nobody + "'; 'weft members' lists them with their ids");
     }
   }
 

@@ -39,26 +39,26 @@ class PathTextTest {
         fault(PathState.DEGRADED, MemberState.ALIVE, 1356, Encapsulation.ESP_IN_UDP, false);
     assertThat(line)
         .isEqualTo(
-            "packets over 1356 bytes are lost on the way to 10.0.0.2: the underlay carries 1448"
-                + " bytes, not 1500; set underlayMtu: 1448B on this host, or mend the underlay");
+            "packets over 1356 bytes are lost on the path to 10.0.0.2: the underlay MTU is 1448"
+                + " bytes, not 1500; set underlayMtu: 1448B on this host, or raise the underlay MTU");
     // What is to be set gives what passes.
     assertThat(EspOverhead.innerMtu(1448, LOCAL, Encapsulation.ESP_IN_UDP)).isEqualTo(1356);
     assertThat(fault(PathState.DEGRADED, MemberState.ALIVE, 1000, Encapsulation.ESP, false))
-        .endsWith("mend the underlay, no network can do with so little");
+        .endsWith("this is below the minimum for any network, so raise the underlay MTU");
   }
 
   @Test
   void aSilentTunnelNamesWhatAFirewallMustLetThrough() {
     assertThat(fault(PathState.DOWN, MemberState.ALIVE, 0, Encapsulation.ESP_IN_UDP, false))
         .isEqualTo(
-            "nothing comes back through the tunnel to 10.0.0.2, though gossip passes: let UDP port"
-                + " 7942 through, both ways");
+            "no response through the tunnel to 10.0.0.2, although gossip works: allow UDP port 7942"
+                + " in both directions");
     assertThat(fault(PathState.DOWN, MemberState.ALIVE, 0, Encapsulation.ESP, true))
-        .contains("does not arrive there", "IP protocol 50 (ESP)");
+        .contains("tunnel traffic does not reach", "IP protocol 50 (ESP)");
     assertThat(fault(PathState.DOWN, MemberState.SUSPECT, 0, null, false))
-        .contains("membership suspects b too", "UDP port 7943");
+        .contains("b is also suspected of failure", "UDP port 7943");
     assertThat(fault(PathState.DOWN, MemberState.FAILED, 0, null, false))
-        .isEqualTo("membership holds b failed");
+        .isEqualTo("membership reports b as failed");
   }
 
   @Test

@@ -151,7 +151,7 @@ final class ApiServerTest {
                 client.createNetwork(
                     new CreateNetworkRequest("broken", null, null, null, null, null, null)))
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("failed inside");
+        .hasMessageContaining("internal error");
     assertThat(client.status()).isEqualTo(agent.status());
   }
 
@@ -244,7 +244,7 @@ final class ApiServerTest {
     assertThat(raw("POST /v1/networks", "{\"name\":\"blue\",\"subnett\":\"10.0.0.0/8\"}"))
         .startsWith("HTTP/1.1 400")
         .contains("\"kind\":\"USAGE\"", "subnett");
-    assertThat(raw("POST /v1/networks", "{}")).contains("lacks the key 'name'");
+    assertThat(raw("POST /v1/networks", "{}")).contains("is missing the key 'name'");
     assertThat(raw("POST /v1/networks", "not json")).startsWith("HTTP/1.1 400");
     assertThat(agent.networks()).isEmpty();
   }
@@ -323,7 +323,7 @@ final class ApiServerTest {
     String body = "{\"name\":\"" + "x".repeat(ApiServer.MAX_BODY_BYTES) + "\"}";
     assertThat(raw("POST /v1/networks", body))
         .startsWith("HTTP/1.1 413")
-        .contains("\"kind\":\"USAGE\"", "more than " + ApiServer.MAX_BODY_BYTES + " bytes");
+        .contains("\"kind\":\"USAGE\"", "exceeds " + ApiServer.MAX_BODY_BYTES + " bytes");
     assertThat(agent.networks()).isEmpty();
   }
 

@@ -47,9 +47,10 @@ class JsonTest {
   void aWrongBodyIsToldInTheWordsOfJson() {
     assertThat(told("{\"name\":\"blue\",\"vni\":\"7\"}")).endsWith("'vni' must be a whole number");
     assertThat(told("{\"name\":5}")).endsWith("'name' must be a text");
-    assertThat(told("{\"colour\":1}")).contains("no key 'colour', only hostBlock, kind, mtu, name");
+    assertThat(told("{\"colour\":1}"))
+        .contains("unknown key 'colour', expected one of hostBlock, kind, mtu, name");
     assertThat(told("{\"name\":\n oops")).contains("not JSON (line 2, column");
-    assertThat(told("[]")).endsWith("one object, with nothing after it");
+    assertThat(told("[]")).endsWith("a single object with no trailing data");
   }
 
   private static String told(String body) {
@@ -78,7 +79,7 @@ class JsonTest {
   void aPolicyAllowsNothingByANullOrARepeatedKey(String rule) {
     byte[] body = bytes(("{'allow':[{" + rule + "}]}").replace('\'', '"'));
     assertThatThrownBy(() -> Json.exactRequest(body, PolicyView.class))
-        .hasMessageMatching(".*(null at /allow/0/|a key twice).*");
+        .hasMessageMatching(".*(null at /allow/0/|a duplicate key).*");
   }
 
   @Test

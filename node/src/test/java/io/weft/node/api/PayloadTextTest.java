@@ -26,6 +26,6 @@ class PayloadTextTest {
         .hasMessage("the payload is not Base64");
     assertThatThrownBy(() -> PayloadText.bytes("x", "hex"))
         .isInstanceOf(ApiException.class)
-        .hasMessage("encoding is 'text' or 'base64', not 'hex'");
+        .hasMessage("encoding must be 'text' or 'base64', not 'hex'");
   }
 }

@@ -176,7 +176,7 @@ final class CommandLineTest {
     assertThat(weft("rtt", "n2")).isZero();
     assertThat(out).isEqualTo("n2 - n1: 12.35 ms, measured\n");
     assertThat(weft("rtt", "nobody")).isEqualTo(1);
-    assertThat(err).isEqualTo("weft: no member is called 'nobody'\n");
+    assertThat(err).isEqualTo("weft: no member is named 'nobody'\n");
     assertThat(weft("rtt")).isEqualTo(2);
     assertThat(weft("rtt", "a", "b", "c")).isEqualTo(2);
   }
@@ -274,7 +274,7 @@ final class CommandLineTest {
     assertThat(keys(entry)).containsExactly("index", "time", "reset", "changes");
     assertThat(keys(entry.at("/changes/0"))).containsExactly("kind", "id", "network");
     assertThat(weft("registry", "watch", "--after", "-1")).isEqualTo(2);
-    assertThat(err).isEqualTo("weft: after must be an index of the registry, from 0 on\n");
+    assertThat(err).isEqualTo("weft: after must be a non-negative registry index\n");
   }
 
   @Test

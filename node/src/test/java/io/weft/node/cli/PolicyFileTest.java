@@ -38,9 +38,9 @@ class PolicyFileTest {
     assertRefused(rule + "form: {app: web}", "f:5: unknown key 'form'");
     assertRefused(rule + "from:\n  ports: [icmp]", "f:5: 'from' must be labels");
     assertRefused(rule + "ports: []", "f:5: 'ports' must be a list");
-    assertRefused(rule + "ports: [80]", "f:5: '80' is no port");
+    assertRefused(rule + "ports: [80]", "f:5: '80' is not a port");
     assertRefused(rule + "ports: [tcp/9-1]", "f:5: 'tcp/9-1': ports are from");
-    assertRefused(rule + "cidr: 10.0.0.1/8", "f:5: 10.0.0.1/8 has bits set");
+    assertRefused(rule + "cidr: 10.0.0.1/8", "f:5: 10.0.0.1/8 has host bits set");
     assertRefused(rule + "from: {cidr: 10.0.0.0/8}", "f:5: 'cidr' is not a label");
     assertRefused(rule + "{from: {}, cidr: 10.0.0.0/8}", "f:5: a rule has 'from' or 'cidr'");
     assertRefused(rule, "f:5: 'allow' must be a list");

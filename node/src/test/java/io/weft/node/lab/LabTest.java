@@ -87,7 +87,9 @@ final class LabTest {
     assertThat(view.hosts()).extracting(LabView.Host::address).contains("10.99.0.1", "10.99.0.2");
     assertThat(view.hosts()).allSatisfy(h -> assertThat(Path.of(h.netns())).exists());
     assertThat(progress).containsExactly("hosts", "init", "join", "alive");
-    assertThatThrownBy(() -> up(2)).isInstanceOf(ApiException.class).hasMessageContaining("is up");
+    assertThatThrownBy(() -> up(2))
+        .isInstanceOf(ApiException.class)
+        .hasMessageContaining("is already up");
     assertThat(new ApiClient(lab.socket(2)).members().members()).hasSize(2);
 
     assertThat(lab.kill(2).hosts().get(1).state()).isEqualTo("dead");

@@ -129,7 +129,7 @@ public final class ListedAgent implements AgentService {
   @Override
   public RttView rtt(String from, @Nullable String to) {
     if (from.equals("nobody")) {
-      throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "no member is called 'nobody'");
+      throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "no member is named 'nobody'");
     }
     return new RttView(from, to == null ? "n1" : to, 12.345, to == null);
   }

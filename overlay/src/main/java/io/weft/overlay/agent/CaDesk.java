@@ -113,7 +113,7 @@ final class CaDesk {
           own.caCertificate(), endorsement(next), rotation.endorsement().toByteArray())) {
         return take(own.believing(next));
       }
-      refuse("this host's CA has not signed for the new one");
+      refuse("the new CA is not signed by this host's CA");
     } catch (CertificateException e) {
       refuse("the new CA's certificate cannot be read");
     }
@@ -187,7 +187,7 @@ final class CaDesk {
         againNanos = context.now();
       }
     } catch (CertificateException | IllegalArgumentException e) {
-      refuse("a certificate that was sent is of no use: " + e.getMessage());
+      refuse("received an invalid certificate: " + e.getMessage());
     }
   }
 
@@ -218,7 +218,7 @@ final class CaDesk {
     context.saveRegistry();
     if (!context.out().saveIdentity(identity)) {
       againNanos = context.inMillis(AGAIN_MILLIS);
-      refuse("the disk takes nothing; see the log");
+      refuse("disk write failed; see the log");
       return false;
     }
     context.identity = identity;

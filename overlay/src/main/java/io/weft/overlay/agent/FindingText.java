@@ -17,10 +17,10 @@ final class FindingText {
   static String of(Finding finding, Function<NodeId, String> name) {
     return switch (finding) {
       case Finding.ForeignClaim f ->
-          "%s says that its endpoint %s has %s, which lies in a block of %s; it is ignored"
+          "%s advertises endpoint %s with %s, which is in a block of %s; it is ignored"
               .formatted(name.apply(f.claimant()), f.endpointId(), f.ip(), name.apply(f.holder()));
       case Finding.AddressConflict f ->
-          "%s is claimed by endpoint %s of %s and by endpoint %s of %s; the first has it"
+          "%s is claimed by endpoint %s of %s and by endpoint %s of %s; using the first"
               .formatted(
                   f.ip(),
                   f.winnerEndpoint(),
@@ -31,26 +31,25 @@ final class FindingText {
           "endpoint %s of %s has %s, which is outside its network; it is ignored"
               .formatted(f.endpointId(), name.apply(f.claimant()), f.ip());
       case Finding.WrongVni f ->
-          "endpoint %s of %s names VNI %d, its network has %d; it is ignored"
+          "endpoint %s of %s has VNI %d, but its network has %d; it is ignored"
               .formatted(f.endpointId(), name.apply(f.claimant()), f.vni(), f.expectedVni());
       case Finding.UnknownNetwork f ->
           "network %s of a local endpoint is not in the registry; %s"
               .formatted(
                   f.networkId(),
                   f.kept()
-                      ? "it runs on, as VNI " + f.vni()
-                      : "another has its VNI " + f.vni() + ", so it is left out");
+                      ? "it keeps running as VNI " + f.vni()
+                      : "it is skipped because another network uses its VNI " + f.vni());
       case Finding.NoTunnelAddress f ->
-          "%s has endpoints, and does not say yet where its tunnels end"
+          "%s has endpoints but has not advertised a tunnel address yet"
               .formatted(name.apply(f.peer()));
       case Finding.StaleKeys f ->
-          "the tunnel to %s ends elsewhere now; new keys are agreed on"
-              .formatted(name.apply(f.peer()));
+          "the tunnel address of %s changed; negotiating new keys".formatted(name.apply(f.peer()));
       case Finding.MtuTooSmall f ->
-          "tunnels here carry %d bytes, less than network %s needs"
+          "the local tunnel MTU of %d bytes is too small for network %s"
               .formatted(f.innerMtu(), f.networkId());
       case Finding.MacConflict f ->
-          "%s is the MAC of endpoint %s of %s and of endpoint %s of %s; the first has it"
+          "%s is the MAC of endpoint %s of %s and of endpoint %s of %s; using the first"
               .formatted(
                   f.mac(),
                   f.winnerEndpoint(),
@@ -58,7 +57,7 @@ final class FindingText {
                   f.loserEndpoint(),
                   name.apply(f.loser()));
       case Finding.SharedTunnelAddress f ->
-          "%s and %s both say that their tunnels end at %s; the first has the tunnel"
+          "%s and %s both advertise the tunnel address %s; using the first"
               .formatted(name.apply(f.winner()), name.apply(f.loser()), IpText.of(f.vtep()));
     };
   }

@@ -70,7 +70,8 @@ public final class Namesakes {
                 "member-name-conflict",
                 name,
                 who
-                    + " have this name, and it means the first; let the others leave and join under names of their own");
+                    + " share this name, which resolves to the first; have the others leave and rejoin with"
+                    + " unique names");
           }
         });
   }

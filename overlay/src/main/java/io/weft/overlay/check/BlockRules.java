@@ -45,8 +45,8 @@ final class BlockRules {
       } else if (!subnet.isUsed(lease.block())) {
         leak(
             lease,
-            "%s holds it, and no endpoint there has it",
-            "%s gives it back by itself within a minute; check again");
+            "%s holds it, but no endpoint there uses it",
+            "%s releases it automatically within a minute; check again");
       }
     }
     if (subnet.free() == 0) {
@@ -65,8 +65,9 @@ final class BlockRules {
             List.of(holder),
             "%s holds it, and %s".formatted(hosts.name(holder), hosts.absence(holder)),
             hosts.hasLeft(holder)
-                ? "the registry frees it, and its word may be on its way here; check again"
-                : "it stays %s's for when that comes back; if it never will, 'weft node remove %s', asked of a voter, frees it after %d s"
+                ? "the registry frees it automatically and this replica may be lagging; check again"
+                : ("it stays leased to %s in case it returns; otherwise run 'weft node remove %s' on a"
+                        + " voter to free it after %d s")
                     .formatted(hosts.name(holder), holder.shortForm(), quarantineMillis / 1000)));
   }
 
@@ -79,8 +80,9 @@ final class BlockRules {
         if (room) {
           leak(
               lease,
-              "%s holds it, has no endpoint in it, and room in another block",
-              "nothing has to be done while others are free: %s uses it when the other is full");
+              "%s holds it but has no endpoint in it, and has room in another block",
+              "no action is needed while other blocks are free: %s will use it when its other block is"
+                  + " full");
         }
         room = true;
       }
@@ -108,7 +110,7 @@ final class BlockRules {
         .limit(MAX_NAMED)
         .forEach(e -> parts.add(hosts.name(e.getKey()) + " holds " + e.getValue().size()));
     if (most.size() > MAX_NAMED) {
-      parts.add("%d further hosts hold the others".formatted(most.size() - MAX_NAMED));
+      parts.add("%d more hosts hold the rest".formatted(most.size() - MAX_NAMED));
     }
     List<Lease> resting = subnet.resting();
     if (!resting.isEmpty()) {
@@ -126,10 +128,9 @@ final class BlockRules {
                 .formatted(subnet.blockLength(), subnet.range(), String.join(", ", parts)),
             (resting.isEmpty()
                     ? ""
-                    : "one is free again in %d s; ".formatted(Math.ceilDiv(next - nowMillis, 1000)))
-                + "'weft leave' takes a host out of the cluster, with its endpoints, and gives back"
-                + " all that it holds, and 'weft node remove' does so for one that will not come"
-                + " back; 'weft network create' makes a network of more blocks"
-                + " (--subnet, --host-block)"));
+                    : "one becomes free in %d s; ".formatted(Math.ceilDiv(next - nowMillis, 1000)))
+                + "release a host's blocks by removing it and its endpoints with 'weft leave', or with"
+                + " 'weft node remove' if it has failed; or use 'weft network create' for a network with"
+                + " more blocks (--subnet, --host-block)"));
   }
 }

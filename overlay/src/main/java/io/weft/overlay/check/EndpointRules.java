@@ -33,7 +33,7 @@ final class EndpointRules {
             null,
             null,
             List.of(claim.host()),
-            "%s is in network %s, which is no more"
+            "%s is in network %s, which no longer exists"
                 .formatted(called(claim), claim.endpoint().networkId()),
             detach(claim)));
   }
@@ -92,7 +92,7 @@ final class EndpointRules {
           subnet.network().leasedWith(address),
           address,
           claim,
-          lease == null ? "in a block that nobody holds" : inBlockOf(lease));
+          lease == null ? "in an unleased block" : inBlockOf(lease));
     }
   }
 
@@ -113,7 +113,7 @@ final class EndpointRules {
             block,
             address,
             List.of(claim.host()),
-            "%s has %s, which lies %s".formatted(called(claim), address, where),
+            "%s has %s, which is %s".formatted(called(claim), address, where),
             attachAgain(claim)));
   }
 
@@ -122,7 +122,7 @@ final class EndpointRules {
   }
 
   private String detach(Claim claim) {
-    return "if it is still so at a second look, on %s: 'weft detach %s'"
+    return "if this persists, run on %s: 'weft detach %s'"
         .formatted(hosts.name(claim.host()), claim.endpoint().id());
   }
 

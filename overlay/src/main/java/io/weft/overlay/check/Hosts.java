@@ -40,7 +40,7 @@ final class Hosts {
   String absence(NodeId id) {
     Member member = members.get(id);
     if (member == null) {
-      return "has not been heard of here";
+      return "has not been seen by this host";
     }
     return switch (member.state()) {
       case ALIVE, SUSPECT -> throw new IllegalArgumentException(name(id) + " is present");

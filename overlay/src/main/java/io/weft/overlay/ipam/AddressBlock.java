@@ -19,7 +19,7 @@ public record AddressBlock(IpAddress base, int length) implements Comparable<Add
     BigInteger first = firstOf(base, length);
     if (!first.equals(base.value())) {
       throw new InvalidAddressException(
-          "%s/%d has bits set behind its prefix; did you mean %s/%d?"
+          "%s/%d has host bits set; did you mean %s/%d?"
               .formatted(base, length, new IpAddress(base.bits(), first), length));
     }
   }
@@ -29,13 +29,13 @@ public record AddressBlock(IpAddress base, int length) implements Comparable<Add
     int slash = text.indexOf('/');
     if (slash < 0) {
       throw new InvalidAddressException(
-          "'" + text + "' is no subnet: the prefix length is missing, as in 10.32.0.0/16");
+          "'" + text + "' is not a subnet: the prefix length is missing, as in 10.32.0.0/16");
     }
     IpAddress address = IpAddress.parse(text.substring(0, slash));
     String digits = text.substring(slash + 1);
     if (!digits.matches("[0-9]{1,3}")) {
       throw new InvalidAddressException(
-          "'%s' is no subnet: the prefix length is a number from 0 to %d"
+          "'%s' is not a subnet: the prefix length must be a number from 0 to %d"
               .formatted(text, address.bits()));
     }
     return new AddressBlock(address, Integer.parseInt(digits));

@@ -25,7 +25,7 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
       throw new InvalidAddressException("an address has 32 or 128 bits, not " + bits);
     }
     if (value.signum() < 0 || value.bitLength() > bits) {
-      throw new InvalidAddressException("no address of " + bits + " bits: " + value);
+      throw new InvalidAddressException("not a " + bits + "-bit address: " + value);
     }
   }
 
@@ -47,7 +47,7 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
 
   private static InvalidAddressException notAnAddress(String text) {
     return new InvalidAddressException(
-        "'" + text + "' is no IP address; write one such as 10.32.0.1 or fd00::1");
+        "'" + text + "' is not an IP address; use a form such as 10.32.0.1 or fd00::1");
   }
 
   /** The same address as the JDK holds it. */
@@ -74,7 +74,7 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
     try {
       return InetAddress.getByAddress(toBytes());
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are always an address", e);
+      throw new AssertionError("invalid address length", e);
     }
   }
 

@@ -137,16 +137,17 @@ public final class LocalAddresses {
       throws UnavailableException {
     if (!subnet.contains(wanted)) {
       throw new UnavailableException(
-          false, "%s lies outside the network's subnet %s".formatted(wanted, subnet));
+          false, "%s is outside the network's subnet %s".formatted(wanted, subnet));
     }
     if (isNeverGiven(subnet, wanted)) {
       throw new UnavailableException(
-          false, "%s is the first or last address of %s and never given".formatted(wanted, subnet));
+          false,
+          "%s is the first or last address of %s and cannot be assigned".formatted(wanted, subnet));
     }
     if (blocks.stream().noneMatch(block -> block.contains(wanted))) {
       throw new UnavailableException(
           false,
-          "%s lies outside the blocks %s that this host holds; choose one of those, or attach on the"
+          "%s is outside this host's blocks %s; choose an address in them, or attach on the"
                   .formatted(wanted, blocks)
               + " host that holds it ('weft leases')");
     }
@@ -158,6 +159,6 @@ public final class LocalAddresses {
 
   /** What whoever asks for it is told. */
   public static String inUseHere(IpAddress wanted) {
-    return wanted + " is in use on this host; 'weft endpoints' shows by whom";
+    return wanted + " is in use on this host; see 'weft endpoints'";
   }
 }

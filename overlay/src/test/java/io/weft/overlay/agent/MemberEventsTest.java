@@ -50,7 +50,7 @@ class MemberEventsTest {
     other.start();
     world.until("the labels are told", () -> updates(observer).size() == 1);
     assertThat(updates(observer).getFirst().subject()).isEqualTo(other.identity.name());
-    assertThat(updates(observer).getFirst().cause()).startsWith("its labels changed; told by ");
+    assertThat(updates(observer).getFirst().cause()).startsWith("its labels changed; reported by ");
 
     String before = other.address.toString();
     other.crash();

@@ -74,7 +74,7 @@ class AddressCheckTest {
                 .formatted(id(1, "10.32.0.5"), id(2, "10.32.0.5")));
     assertThat(finding.mend())
         .isEqualTo(
-            "if it is still so at a second look, on host1: 'weft detach %s', then attach it again",
+            "if this persists, run on host1: 'weft detach %s', then attach it again",
             id(1, "10.32.0.5"));
     assertThat(blue().endpoints()).isEqualTo(2);
     assertThat(blue().addresses()).isEqualTo(1);
@@ -106,10 +106,10 @@ class AddressCheckTest {
     assertThat(finding.network()).isEqualTo("blue");
     assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.4/30"));
     assertThat(finding.hosts()).containsExactly(host(1));
-    assertThat(finding.wrong()).endsWith(" of host1 has 10.32.0.5, which lies in a block of host2");
+    assertThat(finding.wrong()).endsWith(" of host1 has 10.32.0.5, which is in a block of host2");
     assertThat(finding.mend())
         .isEqualTo(
-            "if it is still so at a second look, on host1: 'weft detach %s', then attach it again",
+            "if this persists, run on host1: 'weft detach %s', then attach it again",
             id(1, "10.32.0.5"));
   }
 
@@ -120,7 +120,7 @@ class AddressCheckTest {
     assertThat(only().wrong()).endsWith("in a block that host2 no longer holds");
     cluster.endpoints.clear();
     cluster.endpoint(2, "blue", "10.32.0.14");
-    assertThat(only().wrong()).endsWith("in a block that nobody holds");
+    assertThat(only().wrong()).endsWith("in an unleased block");
     cluster.endpoints.clear();
     cluster.endpoint(2, "blue", "10.99.0.1");
     assertThat(only().wrong()).endsWith("outside the network");
@@ -147,10 +147,10 @@ class AddressCheckTest {
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.NO_NETWORK);
     assertThat(finding.network()).isEqualTo(blue);
-    assertThat(finding.wrong()).endsWith("of host2 is in network " + blue + ", which is no more");
+    assertThat(finding.wrong())
+        .endsWith("of host2 is in network " + blue + ", which no longer exists");
     assertThat(finding.mend())
-        .isEqualTo(
-            "if it is still so at a second look, on host2: 'weft detach %s'", id(2, "10.32.0.5"));
+        .isEqualTo("if this persists, run on host2: 'weft detach %s'", id(2, "10.32.0.5"));
   }
 
   @Test
@@ -168,9 +168,9 @@ class AddressCheckTest {
     assertThat(finding.kind()).isEqualTo(Kind.ORPHAN);
     assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.4/30"));
     assertThat(finding.hosts()).containsExactly(host(2));
-    assertThat(finding.wrong()).isEqualTo("host2 holds it, and has not been heard of here");
+    assertThat(finding.wrong()).isEqualTo("host2 holds it, and has not been seen by this host");
     assertThat(finding.mend())
-        .contains("'weft node remove 020000000000'", "asked of a voter", "after 600 s");
+        .contains("'weft node remove 020000000000'", "on a voter", "after 600 s");
     // And this does mend it.
     cluster.run(new RegistryCommand.RevokeHost(host(2)));
     assertThat(found()).isEmpty();
@@ -202,7 +202,7 @@ class AddressCheckTest {
     assertThat(finding.kind()).isEqualTo(Kind.LEAK);
     assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.8/30"));
     assertThat(finding.hosts()).containsExactly(host(1));
-    assertThat(finding.mend()).contains("host1 uses it when the other is full");
+    assertThat(finding.mend()).contains("host1 will use it when its other block is full");
     cluster.endpoint(1, "blue", "10.32.0.9");
     assertThat(found()).as("both are in use").isEmpty();
   }
@@ -227,7 +227,7 @@ class AddressCheckTest {
     assertThat(finding.wrong())
         .isEqualTo("no /30 is free in 10.32.0.0/28: host1 holds 2, host2 holds 1, host3 holds 1");
     assertThat(finding.mend())
-        .startsWith("'weft leave' takes a host")
+        .startsWith("release a host's blocks by removing it and its endpoints with 'weft leave'")
         .contains("weft network create");
   }
 
@@ -239,7 +239,7 @@ class AddressCheckTest {
     cluster.lease("blue", 2);
     cluster.nowMillis += 1_500;
     assertThat(only().wrong()).endsWith("host3 holds 1, 1 in quarantine");
-    assertThat(only().mend()).startsWith("one is free again in 599 s; ");
+    assertThat(only().mend()).startsWith("one becomes free in 599 s; ");
     cluster.nowMillis = 1_000 + Cluster.QUARANTINE_MILLIS;
     assertThat(found()).isEmpty();
   }
@@ -253,7 +253,7 @@ class AddressCheckTest {
     AddressFinding finding = large.check().findings().getFirst();
     assertThat(finding.hosts()).hasSize(16);
     assertThat(finding.wrong())
-        .contains("host8 holds 1, 8 further hosts hold the others")
+        .contains("host8 holds 1, 8 more hosts hold the rest")
         .doesNotContain("host9");
   }
 

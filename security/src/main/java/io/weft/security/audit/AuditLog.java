@@ -104,7 +104,7 @@ public final class AuditLog implements AutoCloseable {
       byte[] tail = tail(channel, end);
       int whole = lastNewline(tail, tail.length) + 1;
       if (tail.length - whole > MAX_LINE_BYTES || (end == 0 && length > MAX_LINE_BYTES)) {
-        throw new IOException(file + " is no audit log: it ends in a line that is too long");
+        throw new IOException(file + " is not an audit log: its last line is too long");
       }
       AuditLog log = new AuditLog(channel, clock);
       log.goOnAfter(file, tail, whole);
@@ -144,7 +144,7 @@ public final class AuditLog implements AutoCloseable {
     String last = new String(tail, from, whole - 1 - from, StandardCharsets.UTF_8);
     JsonNode entry = parse(last);
     if (entry == null) {
-      throw new IOException("the last line of " + file + " is no line of an audit log");
+      throw new IOException("the last line of " + file + " is not an audit log entry");
     }
     written = new Link(entry.path("index").asLong() + 1, entry.path("hash").asText());
     next = written;
@@ -239,13 +239,13 @@ public final class AuditLog implements AutoCloseable {
       while ((text = reader.readLine()) != null) {
         JsonNode entry = parse(text);
         if (!(entry instanceof ObjectNode object)) {
-          return new Verification.Broken(line + 1, "it is no entry");
+          return new Verification.Broken(line + 1, "it is not a valid entry");
         }
         if (!text.equals(new String(JSON.writeValueAsBytes(object), StandardCharsets.UTF_8))
             && !text.equals(JSON.writeValueAsString(object))) { // as earlier builds wrote emoji
           // A reader may take a repeated name, or what follows the object, for what it is not; the
           // hash is over what was parsed and would not show it.
-          return new Verification.Broken(line + 1, "it is not written as this log writes");
+          return new Verification.Broken(line + 1, "it is not in canonical form");
         }
         String hash = object.path("hash").asText();
         object.remove("hash");
@@ -254,10 +254,10 @@ public final class AuditLog implements AutoCloseable {
               line + 1, "its index is " + object.path("index").asText() + ", not " + line);
         }
         if (!object.path("previous").asText().equals(expected)) {
-          return new Verification.Broken(line + 1, "it does not follow the line before it");
+          return new Verification.Broken(line + 1, "it does not chain to the previous line");
         }
         if (!hash.equals(hash(JSON.writeValueAsBytes(object)))) {
-          return new Verification.Broken(line + 1, "its hash is not that of its content");
+          return new Verification.Broken(line + 1, "its hash does not match its content");
         }
         expected = hash;
         line++;
@@ -297,7 +297,7 @@ public final class AuditLog implements AutoCloseable {
     long from = end - length;
     while (bytes.hasRemaining()) {
       if (channel.read(bytes, from + bytes.position()) < 0) {
-        throw new IOException("the audit log shrinks while it is read");
+        throw new IOException("the audit log was truncated while being read");
       }
     }
     return bytes.array();

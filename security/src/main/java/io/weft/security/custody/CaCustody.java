@@ -50,7 +50,7 @@ public final class CaCustody {
    */
   public static byte[] wrap(ClusterCa ca, PublicKey voter) {
     if (!KeyPairs.isP256(voter)) {
-      throw new IllegalArgumentException("a voter's identity key is on P-256");
+      throw new IllegalArgumentException("a voter's identity key must be on P-256");
     }
     KeyPair ephemeral = KeyPairs.generate();
     byte[] ephemeralKey = ephemeral.getPublic().getEncoded();
@@ -111,7 +111,7 @@ public final class CaCustody {
     in.get(der);
     X509Certificate certificate = Pem.certificate(der);
     if (!voter.believes(ClusterCa.fingerprint(certificate))) {
-      throw new InvalidKeyException("the wrapped CA is not the one of this voter's cluster");
+      throw new InvalidKeyException("the wrapped CA does not belong to this voter's cluster");
     }
     byte[] pkcs8 = new byte[in.remaining()];
     in.get(pkcs8);
@@ -134,7 +134,7 @@ public final class CaCustody {
           .put(key)
           .array();
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("a CA certificate that has no encoding", e);
+      throw new IllegalArgumentException("cannot encode the CA certificate", e);
     } finally {
       Arrays.fill(key, (byte) 0);
     }

@@ -88,7 +88,8 @@ public final class SecretFiles {
   public static byte[] read(Path file) throws IOException {
     long size = Files.size(file);
     if (size > MAX_BYTES) {
-      throw new IOException(file + " has " + size + " bytes; at most " + MAX_BYTES + " are read");
+      throw new IOException(
+          file + " has " + size + " bytes; at most " + MAX_BYTES + " are allowed");
     }
     return Files.readAllBytes(file);
   }

@@ -127,7 +127,7 @@ public final class ClusterCa {
       X509Certificate certificate = Pem.certificate(builder.build(signer).getEncoded());
       return new ClusterCa(certificate, keys.getPrivate(), cluster);
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("this Java platform cannot make a CA certificate", e);
+      throw new IllegalStateException("this Java platform cannot create a CA certificate", e);
     }
   }
 

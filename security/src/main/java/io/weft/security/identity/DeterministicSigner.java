@@ -53,7 +53,7 @@ final class DeterministicSigner implements ContentSigner {
       BigInteger[] numbers = signer.generateSignature(hash);
       return StandardDSAEncoding.INSTANCE.encode(P256.getN(), numbers[0], numbers[1]);
     } catch (NoSuchAlgorithmException | IOException e) {
-      throw new IllegalStateException("a P-256 signature cannot be made", e);
+      throw new IllegalStateException("cannot create a P-256 signature", e);
     }
   }
 }

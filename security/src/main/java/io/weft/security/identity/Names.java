@@ -22,10 +22,10 @@ public final class Names {
       throw new IllegalArgumentException(
           "'"
               + shown
-              + "' is no "
+              + "' is not a valid "
               + what
-              + ": use 1 to 63 letters, digits, dots, dashes and underscores, beginning and ending"
-              + " with a letter or digit");
+              + ": use 1 to 63 letters, digits, dots, dashes and underscores, beginning and ending with"
+              + " a letter or digit");
     }
     return name;
   }

@@ -30,7 +30,7 @@ public record NodeCertificate(NodeId id, String name, String cluster) {
     String cluster = single(subject, BCStyle.O, "cluster (O)");
     NodeId id = NodeId.of(certificate.getPublicKey());
     if (!single(subject, BCStyle.UID, "id (UID)").equals(id.hex())) {
-      throw new CertificateException("the certificate's id is not that of its key");
+      throw new CertificateException("the certificate's id does not match its key");
     }
     return new NodeCertificate(id, name, cluster);
   }
@@ -47,7 +47,7 @@ public record NodeCertificate(NodeId id, String name, String cluster) {
       throws CertificateException {
     RDN[] found = subject.getRDNs(attribute);
     if (found.length != 1 || found[0].isMultiValued()) {
-      throw new CertificateException("the certificate's subject has no single " + what);
+      throw new CertificateException("the certificate's subject must have exactly one " + what);
     }
     return IETFUtils.valueToString(found[0].getFirst().getValue());
   }

@@ -69,7 +69,7 @@ public final class Pem {
     try {
       return certificate.getEncoded();
     } catch (CertificateEncodingException e) {
-      throw new IllegalArgumentException("a certificate that has no encoding", e);
+      throw new IllegalArgumentException("cannot encode the certificate", e);
     }
   }
 

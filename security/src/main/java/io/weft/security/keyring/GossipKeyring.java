@@ -117,7 +117,7 @@ public final class GossipKeyring {
   /** Seals a payload: header, ciphertext and tag, {@link #OVERHEAD_BYTES} longer than it. */
   public synchronized byte[] seal(byte[] plain) {
     if (counter == Long.MAX_VALUE) {
-      throw new IllegalStateException("no nonce is left in this generation");
+      throw new IllegalStateException("nonces are exhausted for this generation");
     }
     long number = counter++;
     byte[] header = DatagramHeader.write(label, keys.sealEpoch(), selfBytes, generation, number);
@@ -127,7 +127,7 @@ public final class GossipKeyring {
       cipher.updateAAD(header);
       cipher.doFinal(plain, 0, plain.length, datagram, DatagramHeader.BYTES);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("AES-GCM refuses to seal", e);
+      throw new IllegalStateException("AES-GCM encryption failed", e);
     }
     return datagram;
   }
@@ -173,7 +173,7 @@ public final class GossipKeyring {
     } catch (AEADBadTagException e) {
       return new Opened.Rejected(Opened.Cause.BAD_TAG);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("AES-GCM refuses to open", e);
+      throw new IllegalStateException("AES-GCM decryption failed", e);
     }
     if (known == null) {
       // Only now, when a member has shown itself: an outsider can neither fill the cache nor push
@@ -222,7 +222,7 @@ public final class GossipKeyring {
               .addIKM(new SecretKeySpec(secret, "Generic"))
               .thenExpand(info, GossipKeys.SECRET_BYTES));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("HKDF refuses to derive", e);
+      throw new IllegalStateException("HKDF key derivation failed", e);
     } finally {
       Arrays.fill(secret, (byte) 0);
     }

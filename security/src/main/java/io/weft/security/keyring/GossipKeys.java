@@ -38,13 +38,13 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
   public GossipKeys {
     if (secrets.isEmpty() || secrets.size() > MAX_EPOCHS) {
       throw new IllegalArgumentException(
-          "gossip keys come in 1 to " + MAX_EPOCHS + " epochs, not " + secrets.size());
+          "a gossip keyring must have 1 to " + MAX_EPOCHS + " epochs, not " + secrets.size());
     }
     TreeMap<Integer, byte[]> copy = new TreeMap<>();
     secrets.forEach(
         (epoch, secret) -> {
           if (epoch < 0) {
-            throw new IllegalArgumentException("a key epoch is not negative, as " + epoch + " is");
+            throw new IllegalArgumentException("key epoch must not be negative: " + epoch);
           }
           if (secret.length != SECRET_BYTES) {
             throw new IllegalArgumentException(
@@ -53,10 +53,11 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
           copy.put(epoch, secret.clone());
         });
     if (!copy.containsKey(sealEpoch)) {
-      throw new IllegalArgumentException("there is no key of epoch " + sealEpoch + " to seal with");
+      throw new IllegalArgumentException(
+          "there is no key of epoch " + sealEpoch + " to encrypt with");
     }
     if (revision < 0) {
-      throw new IllegalArgumentException("a revision is not negative, as " + revision + " is");
+      throw new IllegalArgumentException("revision must not be negative: " + revision);
     }
     secrets = copy;
   }
@@ -69,7 +70,7 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
   /** These secrets, of which the newest seals. */
   public static GossipKeys newestSeals(SortedMap<Integer, byte[]> secrets) {
     if (secrets.isEmpty()) {
-      throw new IllegalArgumentException("no gossip keys at all");
+      throw new IllegalArgumentException("the gossip keyring is empty");
     }
     return new GossipKeys(secrets, secrets.lastKey());
   }

@@ -37,7 +37,7 @@ public final class KeyringFile {
     try {
       return decode(SecretFiles.read(file));
     } catch (IllegalArgumentException e) {
-      throw new IOException(file + " is no gossip keyring: " + e.getMessage(), e);
+      throw new IOException(file + " is not a gossip keyring: " + e.getMessage(), e);
     }
   }
 
@@ -83,7 +83,7 @@ public final class KeyringFile {
         } else if (words[0].equals("key") && words.length == 3) {
           secrets.put(Integer.parseInt(words[1]), HexFormat.of().parseHex(words[2]));
         } else if (!lines[i].isEmpty()) {
-          throw new IllegalArgumentException("unknown word");
+          throw new IllegalArgumentException("unknown keyword");
         }
       } catch (IllegalArgumentException e) {
         // Its own message might repeat the secret.

@@ -69,9 +69,9 @@ public final class ClusterSecret {
     }
     if (colon < 0 || secret.length != BYTES) {
       throw new IllegalArgumentException(
-          "not a cluster secret: write the cluster's name, a colon and "
+          "not a cluster secret: expected the cluster name, a colon and "
               + 2 * BYTES
-              + " hexadecimal digits, as ClusterSecret.generate(NAME).format() gives it");
+              + " hexadecimal digits, as returned by ClusterSecret.generate(NAME).format()");
     }
     return new ClusterSecret(text.substring(0, colon), secret);
   }

@@ -67,7 +67,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
 
   private void check(X509Certificate @Nullable [] chain) throws CertificateException {
     if (chain == null || chain.length == 0) {
-      throw new CertificateException("the peer shows no certificate");
+      throw new CertificateException("the peer presented no certificate");
     }
     if (chain.length > MAX_CHAIN) {
       throw new CertificateException("the peer's certificate chain is too long");
@@ -77,7 +77,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     checkTime(ca, "the cluster CA's certificate");
     checkTime(leaf, "the peer's certificate");
     if (leaf.getBasicConstraints() >= 0) {
-      throw new CertificateException("the peer shows a CA's certificate as its own");
+      throw new CertificateException("the peer presented a CA certificate as its own");
     }
     if (!KeyPairs.isP256(leaf.getPublicKey())) {
       throw new CertificateException("the peer's key is not on P-256");
@@ -94,7 +94,9 @@ final class ClusterTrust extends X509ExtendedTrustManager {
       String is = "cluster '" + peer.cluster() + "', not '" + expected + "'";
       throw new CertificateException(
           knownCa == null
-              ? "that is " + is + ": mend cluster in the configuration, or leave it out"
+              ? "the server belongs to "
+                  + is
+                  + ": correct or remove the 'cluster' key in the configuration"
               : "the peer's certificate is for " + is);
     }
     if (peerCheck.revoked(peer.id())) {
@@ -108,16 +110,17 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     if (sent.isPresent() && !caFingerprints.contains(ClusterCa.fingerprint(sent.get()))) {
       throw new CertificateException(
           knownCa == null
-              ? "the server's CA is not the one that the join token names"
-              : "the peer's certificate is of another cluster's CA, or one of the two missed a rotation");
+              ? "the server's CA does not match the join token"
+              : "the peer's certificate is from another cluster's CA, or one side missed a CA rotation");
     }
     if (knownCa != null) {
       return sent.orElse(knownCa);
     }
     X509Certificate ca =
-        sent.orElseThrow(() -> new CertificateException("the server does not show its CA"));
+        sent.orElseThrow(() -> new CertificateException("the server did not present its CA"));
     if (ca.getBasicConstraints() < 0) {
-      throw new CertificateException("the certificate that the join token names is not a CA's");
+      throw new CertificateException(
+          "the certificate pinned by the join token is not a CA certificate");
     }
     return ca;
   }

@@ -27,7 +27,7 @@ final class HybridSslContext extends DelegatingSslContext {
   @Override
   protected void initEngine(SSLEngine engine) {
     if (!(engine instanceof BCSSLEngine hybridEngine)) {
-      throw new IllegalStateException("not an engine of Bouncy Castle: " + engine.getClass());
+      throw new IllegalStateException("not a Bouncy Castle engine: " + engine.getClass());
     }
     BCSSLParameters parameters = hybridEngine.getParameters();
     parameters.setNamedGroups(GROUPS);

@@ -34,7 +34,8 @@ public final class PeerIdentity {
               try {
                 return NodeCertificate.of(leaf);
               } catch (CertificateException e) {
-                throw new IllegalStateException("the handshake let in what is no node", e);
+                throw new IllegalStateException(
+                    "the handshake accepted an invalid node certificate", e);
               }
             });
   }

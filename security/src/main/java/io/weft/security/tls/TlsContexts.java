@@ -100,7 +100,7 @@ public final class TlsContexts {
               new String[] {TLS},
               false));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("no TLS context can be made from this identity", e);
+      throw new IllegalStateException("cannot create a TLS context from this identity", e);
     }
   }
 
@@ -122,7 +122,7 @@ public final class TlsContexts {
       factory.init(store, password);
       return factory.getKeyManagers();
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("no TLS keys can be made from this identity", e);
+      throw new IllegalStateException("cannot create TLS keys from this identity", e);
     }
   }
 }

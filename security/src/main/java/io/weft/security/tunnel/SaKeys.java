@@ -34,7 +34,7 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
   public SaKeys {
     if (key32.length != KEY_BYTES || salt4.length != SALT_BYTES || spi < MIN_SPI) {
       throw new IllegalArgumentException(
-          "an SA has an SPI from 256 on, a key of 32 and a salt of 4 bytes; here SPI "
+          "an SA needs an SPI of at least 256, a 32-byte key and a 4-byte salt; got SPI "
               + spi
               + ", "
               + key32.length

@@ -146,7 +146,8 @@ class AuditLogTest {
     assertThatThrownBy(() -> AuditLog.open(file, CLOCK)).isInstanceOf(IOException.class);
     assertThat(Files.readAllBytes(file)).isEqualTo(other);
     Files.writeString(file, "hello\n");
-    assertThatThrownBy(() -> AuditLog.open(file, CLOCK)).hasMessageContaining("no line");
+    assertThatThrownBy(() -> AuditLog.open(file, CLOCK))
+        .hasMessageContaining("not an audit log entry");
   }
 
   @Test

@@ -53,7 +53,7 @@ class CaCustodyTest {
     byte[] planted = CaCustody.wrap(foreign, voter.certificate().getPublicKey());
     assertThatThrownBy(() -> CaCustody.unwrap(planted, voter))
         .isInstanceOf(GeneralSecurityException.class)
-        .hasMessageContaining("not the one");
+        .hasMessageContaining("does not belong to this voter's cluster");
   }
 
   @Test

@@ -278,7 +278,7 @@ class TlsHandshakeTest {
   void aJoinerWithAnotherPinRefusesBeforeItSendsAnything() throws Exception {
     Meeting meeting =
         meet(TlsContexts.server(ALICE, PeerCheck.NONE), TlsContexts.joiner(FOREIGN.fingerprint()));
-    assertThat(meeting.clientCause).hasStackTraceContaining("join token names");
+    assertThat(meeting.clientCause).hasStackTraceContaining("does not match the join token");
     assertThat(meeting.heardByServer).isEmpty();
   }
 

@@ -45,7 +45,8 @@ public record IpPrefix(InetAddress address, int length) implements Comparable<Ip
       length = Integer.parseInt(text.substring(slash + 1));
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no address with a prefix length: write it like 10.32.0.5/16", wrong);
+          "'" + text + "' is not an address with a prefix length: write it like 10.32.0.5/16",
+          wrong);
     }
     return new IpPrefix(address, length);
   }

@@ -51,7 +51,7 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
       return of(COLONS.parseHex(text));
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no MAC address: write six octets like 02:00:5e:10:00:01", wrong);
+          "'" + text + "' is not a MAC address: use six octets like 02:00:5e:10:00:01", wrong);
     }
   }
 

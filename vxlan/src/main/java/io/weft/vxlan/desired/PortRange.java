@@ -41,7 +41,9 @@ public record PortRange(Protocol protocol, int first, int last) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no port: write it like tcp/5432, udp/53, tcp/8000-8100 or icmp");
+          "'"
+              + text
+              + "' is not a port: use a form such as tcp/5432, udp/53, tcp/8000-8100 or icmp");
     }
     int first = Integer.parseInt(parts.group(2));
     String last = parts.group(3);

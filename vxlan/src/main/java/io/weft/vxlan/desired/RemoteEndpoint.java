@@ -18,7 +18,7 @@ public record RemoteEndpoint(MacAddress mac, List<InetAddress> ips, InetAddress 
     Objects.requireNonNull(vtep);
     ips = List.copyOf(ips);
     if (mac.bits() == 0 || (mac.bits() >>> 40 & 1) != 0) {
-      throw new IllegalArgumentException(mac + " is not the address of one station");
+      throw new IllegalArgumentException(mac + " is not a unicast address");
     }
   }
 }

@@ -61,7 +61,7 @@ record ControlFolder(Path path) {
     if (!is.isDirectory()
         || !is.owner().equals(Files.getOwner(Path.of("/proc/self")))
         || !PosixFilePermissions.toString(is.permissions()).equals(OWNER_ONLY)) {
-      throw new IOException(path + " is not a folder of this user alone: remove it");
+      throw new IOException(path + " is not a directory private to this user: remove it");
     }
   }
 

@@ -79,7 +79,10 @@ public final class DetachedEncryptor implements Encryptor {
     } catch (IOException e) {
       if (folder.isAnsweredAt()) {
         throw new IOException(
-            e.getMessage() + " (the former one, process " + atWork.handle().pid() + ", goes on)",
+            e.getMessage()
+                + " (the previous encryptor, process "
+                + atWork.handle().pid()
+                + ", keeps running)",
             e);
       }
     }
@@ -169,12 +172,12 @@ public final class DetachedEncryptor implements Encryptor {
         } catch (TimeoutException e) {
           if (second == PATIENCE_SECONDS) {
             hangUp();
-            throw new IOException(name() + " does not answer", e);
+            throw new IOException(name() + " is not responding", e);
           }
         }
       }
     } catch (ExecutionException | RejectedExecutionException e) {
-      throw new IOException(name() + " is lost", e);
+      throw new IOException("lost the connection to " + name(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for " + name(), e);
@@ -182,7 +185,7 @@ public final class DetachedEncryptor implements Encryptor {
   }
 
   private String name() {
-    return "the encryptor's process " + process.handle().pid();
+    return "the encryptor process " + process.handle().pid();
   }
 
   @Override

@@ -165,7 +165,7 @@ public final class BridgeFirewall implements AutoCloseable {
     boolean there = present.stream().anyMatch(line -> line.contains(MARK));
     if (networks && !there && !present.equals(NO_RULES)) {
       run(program.get(), "-I", RULE);
-      found.add(family.program + " did not let frames pass inside of Weft's networks");
+      found.add(family.program + " could not allow traffic within Weft networks");
     } else if (!networks && there) {
       run(program.get(), "-D", RULE);
     }

@@ -37,7 +37,7 @@ final class ClearDataPlane implements DataPlane {
     try {
       PortCheck.vxlanPort(host, config.vxlanPort(), Setting.VXLAN_PORT);
       LOG.warn(
-          "NO ENCRYPTION: overlay frames of this host travel in clear on UDP port {}; whoever is on"
+          "NO ENCRYPTION: this host sends overlay frames in plaintext on UDP port {}; anyone on"
               + " the underlay can read and forge them",
           config.vxlanPort());
       SocketHolder.endAll();

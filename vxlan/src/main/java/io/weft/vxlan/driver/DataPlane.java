@@ -95,11 +95,11 @@ public interface DataPlane extends AutoCloseable {
       NetworkInterface link = NetworkInterface.getByInetAddress(local);
       if (link == null) {
         throw new IllegalArgumentException(
-            "no link of this host has the address " + local.getHostAddress());
+            "no interface on this host has the address " + local.getHostAddress());
       }
       return link.getMTU();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the MTU of the underlay's link", e);
+      throw new UncheckedIOException("cannot read the MTU of the underlay interface", e);
     }
   }
 }

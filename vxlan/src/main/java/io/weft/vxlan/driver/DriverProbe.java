@@ -29,17 +29,15 @@ public final class DriverProbe {
    */
   public static Result choose(DataPlaneConfig config) {
     return switch (config.driver()) {
-      case CLEAR -> new Result(DriverKind.CLEAR, "clear was asked for: NO ENCRYPTION");
-      case USER -> new Result(DriverKind.USER, "user was asked for");
+      case CLEAR -> new Result(DriverKind.CLEAR, "clear was requested: NO ENCRYPTION");
+      case USER -> new Result(DriverKind.USER, "user was requested");
       case KERNEL -> {
         XfrmProbe.Result found = probe(config);
         if (!found.usable()) {
           throw new DriverUnavailableException(
-              "the driver 'kernel' cannot be had here: "
-                  + found.reason()
-                  + "; take 'auto' or 'user'");
+              "the driver 'kernel' is not available: " + found.reason() + "; use 'auto' or 'user'");
         }
-        yield new Result(DriverKind.KERNEL, "kernel was asked for: " + found.reason());
+        yield new Result(DriverKind.KERNEL, "kernel was requested: " + found.reason());
       }
       case AUTO -> {
         XfrmProbe.Result found = probe(config);
@@ -63,8 +61,8 @@ public final class DriverProbe {
                 new DriverUnavailableException(
                     "esp.crypto is '"
                         + wanted
-                        + "', which this machine has not: install its library (libssl3, or on x86"
-                        + " with AVX2 libipsec-mb2 or -mb1), or take 'auto'"));
+                        + "', which is not available: install its library (libssl3, or on x86 with AVX2"
+                        + " libipsec-mb2 or -mb1), or use 'auto'"));
   }
 
   private static XfrmProbe.Result probe(DataPlaneConfig config) {

@@ -51,7 +51,7 @@ final class EncapsulationSocket implements AutoCloseable {
     List<String> damage =
         holder == null
             ? List.of()
-            : List.of("the process that holds UDP port " + port + " was gone");
+            : List.of("the process holding UDP port " + port + " had exited");
     try {
       if (own == NONE) {
         own = host.call(() -> bind(local, port));
@@ -61,10 +61,10 @@ final class EncapsulationSocket implements AutoCloseable {
     } catch (LibcException | PortTakenException e) {
       String text =
           own == NONE
-              ? "ESP in UDP does not arrive: " + e.getMessage()
-              : "ESP in UDP will not arrive while the agent is down: "
+              ? "cannot receive ESP in UDP: " + e.getMessage()
+              : "cannot receive ESP in UDP while the agent is down: "
                   + e.getMessage()
-                  + "; let it run sleep(1) from its PATH";
+                  + "; make sleep(1) available on the agent's PATH";
       return new ApplyReport(List.of(), List.of(new ApplyFailure(null, text)));
     }
   }

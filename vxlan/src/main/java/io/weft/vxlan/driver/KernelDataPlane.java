@@ -69,7 +69,7 @@ final class KernelDataPlane implements DataPlane {
     this.config = config;
     int wanted = config.tuning().sendersOn(Runtime.getRuntime().availableProcessors());
     processors = wanted > 0 && XfrmProbe.knowsProcessors(xfrm, config.vxlanPort()) ? wanted : 0;
-    this.why = processors == 0 ? why : why + "; associations for " + processors + " processors";
+    this.why = processors == 0 ? why : why + "; security associations for " + processors + " CPUs";
     this.xfrm = xfrm;
     this.encapsulation = encapsulation;
     networks = new NetworkApplier(host, VxlanFactory.IN_PLACE, config.vxlanPort());

@@ -88,7 +88,7 @@ final class NetworkApplier implements AutoCloseable {
         .orElseThrow(
             () ->
                 new DriverUnavailableException(
-                    "no link of this host has the address " + local.getHostAddress()))
+                    "no interface on this host has the address " + local.getHostAddress()))
         .mtu();
   }
 

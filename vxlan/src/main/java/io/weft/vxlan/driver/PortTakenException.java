@@ -16,9 +16,9 @@ public final class PortTakenException extends RuntimeException {
     super(
         "UDP port "
             + port
-            + " is taken by "
+            + " is in use by "
             + holder
-            + ": stop that, or choose another port for "
+            + ": stop it, or choose another port for "
             + setting
             + " on every host");
     this.port = port;

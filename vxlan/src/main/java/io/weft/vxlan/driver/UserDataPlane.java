@@ -94,9 +94,9 @@ final class UserDataPlane implements DataPlane {
     } catch (IOException e) {
       host.close();
       throw new DriverUnavailableException(
-          "the encryptor's process cannot begin: "
+          "cannot start the encryptor process: "
               + e.getMessage()
-              + "; with 'esp.detached: false' the agent does without it",
+              + "; set 'esp.detached: false' to encrypt inside the agent",
           e);
     } catch (RuntimeException | Error e) {
       host.close();
@@ -116,7 +116,7 @@ final class UserDataPlane implements DataPlane {
       }
       if (e.errno() == Errno.EADDRNOTAVAIL) {
         throw new DriverUnavailableException(
-            "no link of this host has the address " + config.local().getHostAddress(), e);
+            "no interface on this host has the address " + config.local().getHostAddress(), e);
       }
       throw e;
     }

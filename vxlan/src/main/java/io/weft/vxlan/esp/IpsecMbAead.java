@@ -175,7 +175,7 @@ final class IpsecMbAead implements Aead {
       } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
         return Optional.empty();
       } catch (IllegalAccessException e) {
-        throw new AssertionError("a nested class can be reached", e);
+        throw new AssertionError("cannot access a nested class", e);
       }
     }
 

@@ -45,7 +45,7 @@ final class JdkAead implements Aead {
       int sealed = cipher.doFinal(in, 0, length, out, 0);
       MemorySegment.copy(out, 0, to.segment(), JAVA_BYTE, toAt, sealed);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK's AES-GCM failed to seal", e);
+      throw new IllegalStateException("JDK AES-GCM encryption failed", e);
     }
   }
 
@@ -67,7 +67,7 @@ final class JdkAead implements Aead {
     } catch (AEADBadTagException e) {
       return false;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK's AES-GCM failed to open", e);
+      throw new IllegalStateException("JDK AES-GCM decryption failed", e);
     }
   }
 

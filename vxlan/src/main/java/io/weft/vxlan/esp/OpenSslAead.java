@@ -49,7 +49,7 @@ final class OpenSslAead implements Aead {
       int seals = (int) ENCRYPT_INIT.invokeExact(sealing, at, key.byteSize(), 0L, 0L, 0L);
       int opens = (int) DECRYPT_INIT.invokeExact(opening, at, key.byteSize(), 0L, 0L, 0L);
       key.fill((byte) 0);
-      must("taking the key", seals & opens);
+      must("setting the key", seals & opens);
     }
   }
 
@@ -57,7 +57,7 @@ final class OpenSslAead implements Aead {
     MemorySegment raw =
         (MemorySegment) OpenSslCipher.NEW.invokeExact(OpenSslCipher.PROVIDER_CONTEXT);
     if (raw.address() == 0) {
-      throw new OutOfMemoryError("OpenSSL makes no context for its cipher");
+      throw new OutOfMemoryError("OpenSSL cannot create a cipher context");
     }
     return raw.reinterpret(
         CONTEXT_UNKNOWN_SIZE,
@@ -162,7 +162,7 @@ final class OpenSslAead implements Aead {
       } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
         return Optional.empty();
       } catch (IllegalAccessException e) {
-        throw new AssertionError("a class of this package can be reached", e);
+        throw new AssertionError("cannot access a class in this package", e);
       }
     }
 

@@ -77,7 +77,7 @@ public final class OutboundSa {
       NativeBuffer from, int payloadAt, int payloadBytes, NativeBuffer to, int packetAt) {
     long number = sequence.incrementAndGet();
     if (number > LAST_SEQUENCE) {
-      throw new IllegalStateException("the sequence numbers of this SA are used up");
+      throw new IllegalStateException("the sequence numbers of this SA are exhausted");
     }
     to.put32(packetAt, spi);
     to.put32(packetAt + 4, (int) number);

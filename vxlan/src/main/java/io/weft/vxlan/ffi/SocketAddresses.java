@@ -77,7 +77,7 @@ public final class SocketAddresses {
       return new InetSocketAddress(
           InetAddress.getByAddress(bytes), Short.toUnsignedInt(sockaddr.get(PORT, 2)));
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("invalid address length", e);
     }
   }
 }

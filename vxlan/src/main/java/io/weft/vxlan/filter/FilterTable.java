@@ -94,7 +94,10 @@ final class FilterTable {
       return inside.links().stream()
           .filter(link -> link.kind().equals(LinkState.VETH) && port.mac().equals(link.mac()))
           .findFirst()
-          .orElseThrow(() -> new IllegalStateException("no interface there has " + port.mac()))
+          .orElseThrow(
+              () ->
+                  new IllegalStateException(
+                      "no interface in the namespace has the MAC " + port.mac()))
           .index();
     }
   }

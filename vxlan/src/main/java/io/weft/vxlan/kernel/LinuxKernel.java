@@ -109,7 +109,7 @@ public final class LinuxKernel implements Kernel {
       List<NetlinkMessage> messages, Function<NetlinkMessage, Optional<T>> decoder) {
     LinkedHashSet<T> found = new LinkedHashSet<>();
     return asking(
-        "read what the kernel says",
+        "decode the kernel's response",
         () -> {
           messages.forEach(message -> message.read(decoder).ifPresent(found::add));
           return List.copyOf(found);

@@ -54,7 +54,7 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
       return decoder.apply(this);
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
       throw new MalformedMessageException(
-          "a netlink message of type %d with %d octets makes no sense: %s"
+          "malformed netlink message of type %d with %d octets: %s"
               .formatted(type, payload.limit(), e.getMessage()));
     }
   }

@@ -173,7 +173,7 @@ public final class NetlinkSocket implements AutoCloseable {
           throw refused.get();
         }
         if (answer == null) {
-          throw new NetlinkException(Errno.ENOENT, "no answer but an acknowledgement");
+          throw new NetlinkException(Errno.ENOENT, "received an acknowledgement but no response");
         }
         return answer;
       }
@@ -270,7 +270,7 @@ public final class NetlinkSocket implements AutoCloseable {
       }
       if (length == -Errno.EAGAIN) {
         throw new NetlinkException(
-            Errno.ETIMEDOUT, "no answer within " + ANSWER_TIMEOUT_SECONDS + " s");
+            Errno.ETIMEDOUT, "no response within " + ANSWER_TIMEOUT_SECONDS + " s");
       }
       if (length < 0) {
         throw new LibcException("receive from netlink", (int) -length);

@@ -192,7 +192,7 @@ public final class NetworkNamespace implements AutoCloseable {
     } catch (FileAlreadyExistsException e) {
       throw new IllegalStateException("there is already a namespace at " + path, e);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make the mount point " + path, e);
+      throw new UncheckedIOException("cannot create the mount point " + path, e);
     }
     try {
       Processes.mount("/proc/self/fd/" + fd(), path, "none", Processes.MS_BIND);
@@ -221,7 +221,7 @@ public final class NetworkNamespace implements AutoCloseable {
     } catch (LibcException e) {
       throw notPermitted(e);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make " + directory, e);
+      throw new UncheckedIOException("cannot create " + directory, e);
     }
   }
 

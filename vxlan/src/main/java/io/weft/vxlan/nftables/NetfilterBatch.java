@@ -111,12 +111,12 @@ final class NetfilterBatch {
         continue;
       }
       if (length < 0) {
-        throw new LibcException("nf_tables does not answer", (int) -length);
+        throw new LibcException("no response from nf_tables", (int) -length);
       }
       for (long at = 0; at + HEADER_BYTES + Integer.BYTES <= length; ) {
         int size = buffer.get(JAVA_INT, at);
         if (size < HEADER_BYTES) {
-          throw new LibcException("nf_tables answers nonsense", Errno.EINVAL);
+          throw new LibcException("malformed response from nf_tables", Errno.EINVAL);
         }
         if (Short.toUnsignedInt(buffer.get(JAVA_SHORT, at + 4)) == TYPE_ERROR) {
           int error = buffer.get(JAVA_INT, at + HEADER_BYTES);

@@ -18,7 +18,7 @@ final class Damage {
       if (change instanceof KernelChange.CreateBridge
           || change instanceof KernelChange.CreateVxlan) {
         gone.add(change.device());
-        found.add(change.device() + " was gone");
+        found.add(change.device() + " was missing");
       } else if (!gone.contains(change.device())) {
         found.add(words(change));
       }
@@ -38,25 +38,31 @@ final class Damage {
   private static String words(KernelChange change) {
     String device = change.device();
     return switch (change) {
-      case KernelChange.DeleteLink c -> device + " was not one that Weft makes here";
+      case KernelChange.DeleteLink c -> device + " did not match the desired state";
       case KernelChange.SetUp c -> device + (c.up() ? " was down" : " was up");
       case KernelChange.SetMtu c -> "the MTU of " + device + " was not " + c.mtu();
       case KernelChange.SetMaster c ->
           device + (c.bridge() == null ? " was in a network" : " was not a port of " + c.bridge());
       case KernelChange.PutNeighbour c ->
-          device + " had no right neighbour " + c.neighbour().ip().getHostAddress();
+          device
+              + " had a missing or incorrect neighbour entry for "
+              + c.neighbour().ip().getHostAddress();
       case KernelChange.RemoveNeighbour c ->
-          device + " had a neighbour " + c.ip().getHostAddress() + " too many";
+          device + " had an unexpected neighbour entry for " + c.ip().getHostAddress();
       case KernelChange.PutFdb c ->
-          device + " had no way to " + c.entry().mac() + " by " + c.entry().vtep().getHostAddress();
+          device
+              + " had no FDB entry for "
+              + c.entry().mac()
+              + " via "
+              + c.entry().vtep().getHostAddress();
       case KernelChange.RemoveFdb c ->
-          "%s had a way to %s by %s too many"
+          "%s had an unexpected FDB entry for %s via %s"
               .formatted(device, c.entry().mac(), c.entry().vtep().getHostAddress());
       case KernelChange.PutBridgeFdb c ->
-          "the bridge did not know " + c.mac() + " behind " + device;
+          "the bridge had no FDB entry for " + c.mac() + " on " + device;
       case KernelChange.RemoveBridgeFdb c ->
-          "the bridge took " + c.mac() + " to be behind " + device;
-      default -> "the settings of " + device + " were others";
+          "the bridge had an unexpected FDB entry for " + c.mac() + " on " + device;
+      default -> "the settings of " + device + " were modified";
     };
   }
 }

@@ -146,7 +146,8 @@ final class Coalescer {
       }
       case NOT_AUTHENTIC -> {
         PeerCounters.add(peer.authDrops, 1);
-        drops.add(DropCause.NOT_AUTHENTIC, 1, peer, "a packet that is not authentic was dropped");
+        drops.add(
+            DropCause.NOT_AUTHENTIC, 1, peer, "a packet failed authentication and was dropped");
       }
       case BAD_PADDING, BAD_NEXT_HEADER -> drops.add(DropCause.BAD_PAYLOAD);
     }

@@ -230,7 +230,7 @@ final class EncryptorLoop {
     }
     OutboundSa sa = path.sa();
     if (sa == null) {
-      drops.add(DropCause.NO_KEY, 1, path.counters(), "no key for sending has been agreed yet");
+      drops.add(DropCause.NO_KEY, 1, path.counters(), "no outbound key has been negotiated yet");
       return;
     }
     boolean whole =

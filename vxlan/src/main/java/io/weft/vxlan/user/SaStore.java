@@ -185,7 +185,7 @@ final class SaStore {
       for (SecurityAssociation sa : tunnel.inbound()) {
         inboundKeys.add(fingerprint(sa));
         if (!spis.add(sa.spi())) {
-          throw new IllegalArgumentException("two inbound SAs have one SPI: " + sa);
+          throw new IllegalArgumentException("two inbound SAs have the same SPI: " + sa);
         }
       }
     }
@@ -201,7 +201,7 @@ final class SaStore {
     Window window =
         windows.computeIfAbsent(fingerprint(from), key -> new Window(queue, new ReplayWindow()));
     if (window.queue() != queue) {
-      throw new IllegalArgumentException("a key must stay with the peer it was made for: " + from);
+      throw new IllegalArgumentException("a key cannot be reused for another peer: " + from);
     }
     Owned<InboundSa> known = inbound.get(from.spi());
     if (known != null && known.from().equals(from)) {

@@ -134,7 +134,7 @@ final class SendBatch {
           DropCause.TOO_BIG,
           count,
           peer,
-          segmentBytes + " bytes of ESP are more than the underlay's MTU lets through");
+          "an ESP packet of " + segmentBytes + " bytes exceeds the underlay MTU");
     } else {
       drops.add(
           DropCause.SEND_FAILED,

@@ -106,9 +106,9 @@ final class TapDevice implements AutoCloseable {
     } catch (LibcException e) {
       throw new MissingCapabilityException(
           e.notPermitted() ? "access to /dev/net/tun" : "/dev/net/tun",
-          "make the encryptor's device",
+          "create the encryptor's device",
           e.notPermitted()
-              ? "let this user read and write it: 'chmod 0666 /dev/net/tun' is what most systems have"
+              ? "grant this user read and write access, usually with 'chmod 0666 /dev/net/tun'"
               : "load the module 'tun', or give the container this device",
           e);
     }
@@ -125,7 +125,7 @@ final class TapDevice implements AutoCloseable {
       if (e.notPermitted()) {
         throw new MissingCapabilityException(
             "CAP_NET_ADMIN",
-            "make the encryptor's device",
+            "create the encryptor's device",
             "run as root, or as an ordinary user inside 'unshare -Urnm'",
             e);
       }

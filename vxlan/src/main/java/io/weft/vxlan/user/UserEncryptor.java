@@ -134,7 +134,7 @@ public final class UserEncryptor implements Encryptor {
   public String description() {
     String turn =
         queues.getFirst().hasToWait()
-            ? "; waits for its turn, as it has neither CAP_SYS_NICE nor an RTPRIO of 1"
+            ? "; no real-time priority (needs CAP_SYS_NICE or an RTPRIO of 1)"
             : "";
     return "AES-GCM by " + crypto.name() + "; " + offload() + turn;
   }
@@ -161,11 +161,9 @@ public final class UserEncryptor implements Encryptor {
   private String offload() {
     String how =
         queues.getFirst().offloads() == Offloads.ALL
-            ? "super-frames through the kernel"
-            : "single packets through the kernel"
-                + (wanted == Offloads.ALL
-                    ? " (Linux 6.17 has what would make it faster)"
-                    : ", as configured");
+            ? "full segmentation offload"
+            : "no tunnel segmentation offload"
+                + (wanted == Offloads.ALL ? " (needs Linux 6.17)" : ", as configured");
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 

@@ -73,9 +73,9 @@ public final class LinuxXfrm implements Xfrm {
         .stream()
         .map(
             words ->
-                "frames may miss their tunnel: "
+                "frames may bypass their tunnel: "
                     + words
-                    + ", is somebody else's and may come before Weft's; give it a priority above "
+                    + ", is not managed by Weft and may take precedence; give it a priority above "
                     + BLOCK_PRIORITY
                     + " (ip xfrm policy), or use the user driver")
         .toList();

@@ -310,7 +310,7 @@ final class XfrmCodec {
     try {
       return InetAddress.getByAddress(octets);
     } catch (UnknownHostException impossible) {
-      throw new AssertionError("4 or 16 octets are an address", impossible);
+      throw new AssertionError("invalid address length", impossible);
     }
   }
 }

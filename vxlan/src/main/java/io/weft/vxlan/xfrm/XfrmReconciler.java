@@ -84,7 +84,7 @@ public final class XfrmReconciler {
     for (Policy block : blocks()) {
       if (!present.contains(block)) {
         xfrm.put(block);
-        missing.add(block.words() + ", was gone");
+        missing.add(block.words() + ", was missing");
       }
     }
     return missing;
@@ -183,7 +183,7 @@ public final class XfrmReconciler {
     }
     removeStale(run, wantedPolicies, presentPolicies, keep, present);
     afterwards.forEach(
-        send -> run.attempt(send.words() + ", was for one processor", () -> xfrm.put(send)));
+        send -> run.attempt(send.words() + ", was for a single CPU", () -> xfrm.put(send)));
     added.retainAll(wanted.keySet());
     wantedBefore = wantedPolicies;
     return new XfrmReport(run.found, run.damage, run.failures, run.lost, run.refusedPeers);
@@ -253,13 +253,13 @@ public final class XfrmReconciler {
     for (Policy policy : presentPolicies) {
       // A policy of the same selector with another SPI has just been replaced in place.
       if (!kept.contains(policy.withRule(new Policy.Block()))) {
-        run.attempt(policy.words() + ", was one too many", () -> xfrm.remove(policy));
+        run.attempt(policy.words() + ", was unexpected", () -> xfrm.remove(policy));
       }
     }
     for (Id id : present.keySet()) {
       if (!wanted.contains(id)) {
         run.attempt(
-            id.words() + " was one too many",
+            id.words() + " was unexpected",
             () -> xfrm.removeAssociation(id.destination(), id.spi()));
       }
     }
@@ -299,7 +299,7 @@ public final class XfrmReconciler {
 
     private void put(Policy policy, Set<Policy> present) {
       if (!present.contains(policy)) {
-        String what = policy.words() + ", was gone or another";
+        String what = policy.words() + ", was missing or modified";
         if (attempt(what, () -> xfrm.put(policy)) && wantedBefore.contains(policy)) {
           damage.add(what);
         }
@@ -331,13 +331,13 @@ public final class XfrmReconciler {
       }
       if (there != null || added.contains(id)) {
         String what =
-            there == null ? " was removed by somebody else" : " is not as the tunnel needs it now";
-        failures.add(id.words() + what + ": new keys must be agreed");
+            there == null ? " was removed by another process" : " no longer matches the tunnel";
+        failures.add(id.words() + what + ": new keys must be negotiated");
         InetAddress peer = spec.source().equals(local) ? spec.destination() : spec.source();
         lost.computeIfAbsent(peer, p -> new TreeSet<>()).add(agreedSpi);
         return false;
       }
-      if (attempt(id.words() + " was not there", () -> xfrm.add(spec))) {
+      if (attempt(id.words() + " was missing", () -> xfrm.add(spec))) {
         added.add(id);
         return true;
       }

@@ -135,7 +135,7 @@ class DetachedEncryptorTest {
   void itsEndIsNoticedAndTheNextRunStartsAnother() throws Exception {
     int mtu = hosts.up(USER);
     hosts.one.encryptors().forEach(EncryptorProcess::end);
-    assertThat(hosts.one.plane().failure().orElseThrow()).contains("is lost");
+    assertThat(hosts.one.plane().failure().orElseThrow()).contains("lost the connection");
     assertThat(hosts.one.stats().state()).isEqualTo(TunnelState.DOWN);
     hosts.one.plane().close();
     hosts.one.open(USER);
@@ -148,7 +148,7 @@ class DetachedEncryptorTest {
     Files.setPosixFilePermissions(
         Files.createDirectory(folder), PosixFilePermissions.fromString("rwxrwxrwx"));
     assertThatThrownBy(() -> hosts.one.open(USER))
-        .hasMessageContaining(folder + " is not a folder of this user alone");
+        .hasMessageContaining(folder + " is not a directory private to this user");
   }
 
   @Test
@@ -157,7 +157,7 @@ class DetachedEncryptorTest {
     hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 1);
     Namespaces.ip(hosts.one.namespace, "address flush eth0");
     assertThatThrownBy(() -> hosts.one.open(USER))
-        .hasMessageContainingAll("EADDRNOTAVAIL", "goes on");
+        .hasMessageContainingAll("EADDRNOTAVAIL", "keeps running");
     hosts.one.underlay();
     assertThat(carries(25)).isTrue();
   }

@@ -89,7 +89,7 @@ class KernelGuardTest {
       TwoHosts.Host host = start(hosts);
       sh(host.namespace, "ip address flush dev " + TwoHosts.CABLE + "; nft flush ruleset");
       assertThatThrownBy(() -> host.plane().apply(keyless(hosts)))
-          .hasMessageContaining("no link of this host has the address");
+          .hasMessageContaining("no interface on this host has the address");
       assertThat(sh(host.namespace, "nft list tables")).contains("weft-guard");
     }
   }
@@ -101,7 +101,7 @@ class KernelGuardTest {
       open(host, 7942);
       sh(host.namespace, "ip address flush dev " + TwoHosts.CABLE);
       assertThatThrownBy(() -> host.plane().apply(keyless(hosts)))
-          .hasMessageContaining("no link of this host has the address");
+          .hasMessageContaining("no interface on this host has the address");
       sh(
           host.namespace,
           "ip address add %s/24 dev %s".formatted(host.vtep().getHostAddress(), TwoHosts.CABLE));

@@ -103,7 +103,7 @@ class UserDriverTest {
     try (TwoHosts hosts = new TwoHosts(ipv6Underlay)) {
       hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.UDP, 1);
       int mtu = hosts.up(DriverChoice.USER);
-      assertThat(hosts.one.plane().why()).contains("single packets");
+      assertThat(hosts.one.plane().why()).contains("no tunnel segmentation offload");
       for (boolean six : new boolean[] {false, true}) {
         assertThat(hosts.echo(six, content(mtu - (six ? 48 : 28)), ATTEMPTS)).isTrue();
         byte[] much = new byte[2 << 20];
@@ -313,7 +313,7 @@ class UserDriverTest {
         assertThat(holder.isBound()).isTrue();
         assertThatThrownBy(() -> hosts.one.open(DriverChoice.USER))
             .isInstanceOf(PortTakenException.class)
-            .hasMessageContaining("UDP port 7942 is taken by process");
+            .hasMessageContaining("UDP port 7942 is in use by process");
       }
       hosts.one.kernel.change(
           new KernelChange.CreateVxlan(
@@ -338,7 +338,7 @@ class UserDriverTest {
         plane.close();
         assertThatThrownBy(() -> hosts.one.open(DriverChoice.KERNEL))
             .isInstanceOf(DriverUnavailableException.class)
-            .hasMessageContaining("take 'auto' or 'user'");
+            .hasMessageContaining("use 'auto' or 'user'");
       }
     }
   }

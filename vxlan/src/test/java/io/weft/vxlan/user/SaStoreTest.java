@@ -77,7 +77,7 @@ class SaStoreTest {
             () ->
                 store.build(
                     List.of(tunnel(PEER, null, sa(300, 1)), tunnel(OTHER, null, sa(300, 2)))))
-        .hasMessageContaining("one SPI");
+        .hasMessageContaining("the same SPI");
   }
 
   @Test
@@ -88,7 +88,7 @@ class SaStoreTest {
     assertThat(tables.get(steering.queueOf(PEER)).inbound().get(300)).isNotNull();
     assertThat(tables.get(steering.queueOf(OTHER)).inbound().get(300)).isNull();
     assertThatThrownBy(() -> two.build(List.of(tunnel(OTHER, null, sa(300, 1)))))
-        .hasMessageContaining("must stay with the peer");
+        .hasMessageContaining("cannot be reused for another peer");
   }
 
   @Test

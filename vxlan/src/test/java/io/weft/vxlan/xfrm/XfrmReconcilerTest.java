@@ -155,7 +155,7 @@ class XfrmReconcilerTest {
                 .reconcile(List.of(tunnel(List.of(sa(1001)), sa(2001))), XfrmReconcilerTest::any)
                 .damage())
         .containsExactly(
-            "the policy for what arrives, from 10.99.0.2/32 to 10.99.0.1/32, was gone or another");
+            "the policy for what arrives, from 10.99.0.2/32 to 10.99.0.1/32, was missing or modified");
   }
 
   @Test

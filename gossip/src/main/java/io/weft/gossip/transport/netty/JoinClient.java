@@ -48,7 +48,7 @@ public final class JoinClient {
       throws IOException {
     if (request.length > Transport.MAX_ANONYMOUS_MESSAGE_BYTES) {
       throw new IllegalArgumentException(
-          "a join request of "
+          "join request too large: "
               + request.length
               + " bytes; at most "
               + Transport.MAX_ANONYMOUS_MESSAGE_BYTES);
@@ -60,7 +60,7 @@ public final class JoinClient {
       return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new NotReachedException(
-          "no answer from " + member + " within " + timeoutMillis / 1_000 + " s", e);
+          "no response from " + member + " within " + timeoutMillis / 1_000 + " s", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof NotReachedException notReached) {
         throw notReached;
@@ -108,7 +108,7 @@ public final class JoinClient {
                         : LinkHandler.words(f.cause()).toLowerCase(Locale.ROOT);
                 answer.completeExceptionally(
                     new NotReachedException(
-                        "nothing answers at " + member + " (" + why + ")", f.cause()));
+                        "cannot connect to " + member + " (" + why + ")", f.cause()));
               }
             });
   }

@@ -100,13 +100,13 @@ final class LinkHandler extends ByteToMessageDecoder {
           case ClosedChannelException e -> {
             // The peer closed it: the channel's end comes by itself.
           }
-          case SslHandshakeTimeoutException e -> close("the TLS handshake took too long");
+          case SslHandshakeTimeoutException e -> close("the TLS handshake timed out");
           default -> end("the TLS handshake failed: " + words(done.cause()));
         }
       }
     } else if (event instanceof IdleStateEvent idle) {
       if (idle.state() == IdleState.READER_IDLE) {
-        close("no sign of life from the peer");
+        close("peer keepalive timed out");
       } else if (ready) {
         ctx.writeAndFlush(LinkFrames.keepalive(ctx.alloc()));
       }
@@ -120,10 +120,10 @@ final class LinkHandler extends ByteToMessageDecoder {
     Optional<NodeId> id = PeerIdentity.of(session);
     peer = id.orElse(null);
     if (dialled && peer == null) {
-      end("the peer showed no certificate");
+      end("the peer presented no certificate");
     } else if (expected != null && !expected.equals(peer)) {
       end(
-          "another node answers there: "
+          "unexpected node at that address: "
               + (peer == null ? "one without a certificate" : peer.shortForm()));
     } else {
       authenticated = true;

@@ -197,7 +197,7 @@ public final class NettyTransport implements Transport {
             + bind
             + " ("
             + why
-            + "): stop what holds the port, or configure another",
+            + "): stop the process using the port, or configure another port",
         cause);
   }
 
@@ -269,7 +269,7 @@ public final class NettyTransport implements Transport {
   public void send(long linkId, Channel channel, byte[] payload) {
     if (payload.length > MAX_MESSAGE_BYTES) {
       throw new IllegalArgumentException(
-          "a message of " + payload.length + " bytes; at most " + MAX_MESSAGE_BYTES);
+          "message too large: " + payload.length + " bytes; at most " + MAX_MESSAGE_BYTES);
     }
     LinkHandler link = links.get(linkId);
     ChannelHandlerContext ctx = link == null ? null : link.context();
@@ -280,7 +280,7 @@ public final class NettyTransport implements Transport {
         .execute(
             () -> {
               if (pendingBytes(ctx) + payload.length > MAX_PENDING_BYTES) {
-                link.end("the peer takes messages too slowly");
+                link.end("the peer is reading too slowly");
               } else {
                 ctx.writeAndFlush(LinkFrames.frame(ctx.alloc(), channel, payload));
               }
@@ -383,13 +383,13 @@ public final class NettyTransport implements Transport {
       counted = null;
       if (peer == null) {
         if (!joiners.take(from.ip())) {
-          link.end("too many hosts join from there at once");
+          link.end("too many concurrent joins from that address");
           return;
         }
         counted = joiners;
         links.put(id, link);
         ctx.executor()
-            .schedule(() -> link.end("joining took too long"), ANONYMOUS_SECONDS, TimeUnit.SECONDS);
+            .schedule(() -> link.end("the join timed out"), ANONYMOUS_SECONDS, TimeUnit.SECONDS);
         to.acceptedAnonymous(id, from);
       } else {
         links.put(id, link);

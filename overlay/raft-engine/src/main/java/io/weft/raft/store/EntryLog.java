@@ -72,7 +72,8 @@ public final class EntryLog implements AutoCloseable {
       throw new DamagedException(
           disk,
           last().name,
-          "is damaged at byte %d, or a file is missing: the log ends at entry %d, and went to entry %d"
+          ("is damaged at byte %d, or a file is missing: the log ends at entry %d, but previously"
+                  + " reached entry %d")
               .formatted(last().end(), lastIndex(), mark.index()));
     }
   }
@@ -105,7 +106,8 @@ public final class EntryLog implements AutoCloseable {
   public Entry read(long index) throws IOException {
     if (index <= baseIndex() || index > lastIndex()) {
       throw new IllegalArgumentException(
-          "entry %d of a log from %d to %d".formatted(index, baseIndex() + 1, lastIndex()));
+          "entry %d is outside the log range %d to %d"
+              .formatted(index, baseIndex() + 1, lastIndex()));
     }
     return segments.get(segmentOf(index)).read(index);
   }
@@ -204,7 +206,7 @@ public final class EntryLog implements AutoCloseable {
 
   private void trying(Step step) throws IOException {
     if (failure != null) {
-      throw new IOException("the log failed before", failure);
+      throw new IOException("the log is unusable after an earlier failure", failure);
     }
     try {
       step.run();

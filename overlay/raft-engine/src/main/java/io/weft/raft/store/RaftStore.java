@@ -97,7 +97,7 @@ public final class RaftStore implements AutoCloseable {
     if (vote.isPresent()
         && snapshot == null
         && disk.list().stream().noneMatch(Segment::isSegment)) {
-      throw new DamagedException(disk, VOTE, "stands alone: the log is missing");
+      throw new DamagedException(disk, VOTE, "exists, but the log is missing");
     }
     Forgotten forgotten = savedForgotten(disk);
     EntryLog log = EntryLog.open(disk, segmentBytes);
@@ -170,7 +170,7 @@ public final class RaftStore implements AutoCloseable {
       throw new DamagedException(
           disk,
           VOTE,
-          "is damaged or missing: it knows term %d, and the log term %d"
+          "is damaged or missing: it has term %d, but the log has term %d"
               .formatted(vote.term(), log.lastTerm()));
     }
   }

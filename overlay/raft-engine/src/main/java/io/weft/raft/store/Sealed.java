@@ -41,7 +41,7 @@ final class Sealed {
     int version = header.getInt(Long.BYTES);
     if (version != VERSION) {
       throw new IOException(
-          "%s is of version %d, and this Weft reads version %d: install the one that wrote it"
+          "%s has version %d, but this Weft reads version %d: install the version that wrote it"
               .formatted(disk.describe(name), version, VERSION));
     }
     return Optional.of(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));

@@ -151,7 +151,7 @@ final class Segment implements AutoCloseable {
     ByteBuffer record = ByteBuffer.allocate(end - at);
     file.read(at, record);
     if (Layout.whole(record, 0, index) == 0) {
-      throw new IOException("entry " + index + " in " + name + " cannot be read any more");
+      throw new IOException("cannot read entry " + index + " in " + name);
     }
     return Layout.entry(record);
   }

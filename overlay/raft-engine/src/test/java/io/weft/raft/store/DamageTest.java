@@ -129,7 +129,7 @@ class DamageTest {
       disk.full(false);
       assertThatThrownBy(() -> store.log().append(3, new byte[1]))
           .as("what is on the disk is not known any more")
-          .hasMessageContaining("failed before");
+          .hasMessageContaining("after an earlier failure");
     }
     try (RaftStore store = open(disk)) {
       assertThat(store.log().lastIndex()).isEqualTo(30);
@@ -169,7 +169,7 @@ class DamageTest {
     }
     for (String name : List.of(last, FIRST)) {
       disk.delete(name);
-      assertThatThrownBy(() -> open(disk)).hasMessageContaining("went to entry 30");
+      assertThatThrownBy(() -> open(disk)).hasMessageContaining("previously reached entry 30");
     }
   }
 

@@ -61,10 +61,10 @@ final class Admission {
 
   private void giveUp() {
     if (!done.isDone()) {
-      stop.accept("the join was given up");
+      stop.accept("the join was abandoned");
       done.completeExceptionally(
           new NoQuorumException(
-              "the voters did not take this node in within "
+              "the voters did not admit this node within "
                   + config.membershipTimeoutMillis()
                   + " ms",
               reachability.unreachable(others)));

@@ -91,7 +91,7 @@ public final class AtomixEngine implements ConsensusEngine {
         () -> {
           if (hasState()) {
             throw new IllegalStateException(
-                "there is a registry in " + config.directory() + " already: restart it, or leave");
+                "a registry already exists in " + config.directory() + ": restart it, or leave");
           }
           directory.wipe();
           Voter made = open();
@@ -117,7 +117,7 @@ public final class AtomixEngine implements ConsensusEngine {
               .ifPresent(
                   damage -> {
                     throw new IllegalStateException(
-                        damage + ": this voter has to be taken out by the others and to join anew");
+                        damage + ": this voter must be removed by the others and rejoin");
                   });
           if (content.stage() == StateFile.Stage.JOINING) {
             return joins.resume(content.voters());
@@ -163,7 +163,7 @@ public final class AtomixEngine implements ConsensusEngine {
     Voter present = voter;
     Forgotten out = present == null ? null : present.out();
     if (out != null && !leaves) {
-      stop("this node was taken out of the voters");
+      stop("this node was removed from the voters");
       forgetLog(out);
     }
   }
@@ -182,7 +182,7 @@ public final class AtomixEngine implements ConsensusEngine {
     return tasks.begin(
         () -> {
           if (dead.equals(config.self())) {
-            throw new IllegalArgumentException("a voter does not remove itself; it leaves");
+            throw new IllegalArgumentException("a voter cannot remove itself; it must leave");
           }
           return running().remove(dead, config.membershipTimeoutMillis());
         });
@@ -193,13 +193,13 @@ public final class AtomixEngine implements ConsensusEngine {
     if (command.length > MAX_COMMAND_BYTES) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
-              "a command of " + command.length + " bytes; at most " + MAX_COMMAND_BYTES + " fit"));
+              "the command has " + command.length + " bytes; the limit is " + MAX_COMMAND_BYTES));
     }
     byte[] copy = command.clone();
     return tasks.begin(
         () -> {
           if (voter == null) {
-            throw new NoQuorumException("this node is no voter of the registry", List.of());
+            throw new NoQuorumException("this node is not a registry voter", List.of());
           }
           return voter.submit(copy);
         });
@@ -263,7 +263,7 @@ public final class AtomixEngine implements ConsensusEngine {
       return; // its thread may be gone, and would never answer
     }
     if (!tasks.finish(this::closeNow, CLOSE_SECONDS)) {
-      LOG.warn("the registry's engine did not close in {} s", CLOSE_SECONDS);
+      LOG.warn("the Raft engine did not close within {} s", CLOSE_SECONDS);
     }
   }
 
@@ -308,7 +308,7 @@ public final class AtomixEngine implements ConsensusEngine {
    */
   private void broken(Throwable cause) {
     String why =
-        "the registry's engine cannot go on with its log in %s: %s"
+        "the Raft engine cannot use its log in %s: %s"
             .formatted(config.directory(), rootMessage(cause));
     tasks.end(why);
     LOG.error("{}", why, cause);
@@ -320,7 +320,7 @@ public final class AtomixEngine implements ConsensusEngine {
           try {
             stop(why);
           } catch (RuntimeException | Error e) { // whoever owns it has to hear of it in any case
-            LOG.warn("the registry's engine did not stop in good order", e);
+            LOG.warn("the Raft engine did not shut down cleanly", e);
           }
           publish(EngineStatus.STOPPED);
           listener.failed(why);
@@ -337,7 +337,7 @@ public final class AtomixEngine implements ConsensusEngine {
 
   private Voter running() {
     if (voter == null) {
-      throw new IllegalStateException("this node is no voter of the registry");
+      throw new IllegalStateException("this node is not a registry voter");
     }
     return voter;
   }
@@ -364,7 +364,7 @@ public final class AtomixEngine implements ConsensusEngine {
     return tasks.begin(
         () -> {
           if (voter != null || joins.retreats()) {
-            throw new IllegalStateException("the engine runs already");
+            throw new IllegalStateException("the engine is already running");
           }
           try {
             return task.get();

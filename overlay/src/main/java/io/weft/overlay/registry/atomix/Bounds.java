@@ -22,7 +22,7 @@ final class Bounds {
 
   static byte[] bytes(ByteString value, int max) {
     if (value.size() > max) {
-      throw new IllegalArgumentException(value.size() + " bytes where at most " + max + " fit");
+      throw new IllegalArgumentException(value.size() + " bytes exceed the limit of " + max);
     }
     return value.toByteArray();
   }

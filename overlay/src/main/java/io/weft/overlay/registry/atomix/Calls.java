@@ -81,7 +81,7 @@ final class Calls {
       Function<Frame, R> read) {
     if (open.size() >= MAX_OPEN_CALLS) {
       return CompletableFuture.failedFuture(
-          new ConnectException("more than " + MAX_OPEN_CALLS + " calls wait for an answer"));
+          new ConnectException("more than " + MAX_OPEN_CALLS + " calls are awaiting a response"));
     }
     long id = ++lastCall;
     CompletableFuture<Frame> answer = new CompletableFuture<>();
@@ -91,7 +91,7 @@ final class Calls {
             () -> {
               expire(id);
               answer.completeExceptionally(
-                  new TimeoutException(to + " gave no answer in " + timeoutMillis + " ms"));
+                  new TimeoutException(to + " did not respond within " + timeoutMillis + " ms"));
             });
     open.put(id, new Call(to, runtime.monotonicNanos(), expected, answer, timer));
     send.accept(to, frame.setVersion(VERSION).setCall(id).build());
@@ -105,7 +105,7 @@ final class Calls {
       if (call.expected() == Frame.BodyCase.POLL_REPLY) {
         call.timer().cancel();
         expire(entry.getKey());
-        call.answer().completeExceptionally(new TimeoutException("another voter stands first"));
+        call.answer().completeExceptionally(new TimeoutException("another candidate has priority"));
       }
     }
   }
@@ -141,7 +141,8 @@ final class Calls {
       patience.answered(from, call.askedNanos(), runtime.monotonicNanos());
     }
     if (failure) {
-      call.answer().completeExceptionally(new ConnectException(from + " cannot answer now"));
+      call.answer()
+          .completeExceptionally(new ConnectException(from + " is temporarily unavailable"));
     } else {
       call.answer().complete(frame);
     }
@@ -156,7 +157,7 @@ final class Calls {
 
   /** Ends all calls. */
   void failAll() {
-    end(call -> true, "the engine stops");
+    end(call -> true, "the engine is stopping");
   }
 
   private void end(java.util.function.Predicate<Call> which, String why) {

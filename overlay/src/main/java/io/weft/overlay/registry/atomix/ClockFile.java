@@ -67,7 +67,7 @@ final class ClockFile {
       tellIfFarFromWallClock(last);
       return Optional.of(last);
     } catch (IOException | NumberFormatException e) {
-      LOG.warn("{} cannot be read, so the registry begins with the wall clock", file, e);
+      LOG.warn("cannot read {}; starting the registry clock from the wall clock", file, e);
       return Optional.empty();
     }
   }
@@ -77,9 +77,9 @@ final class ClockFile {
     long ahead = now - System.currentTimeMillis();
     if (Math.abs(ahead) > FAR_MILLIS) {
       LOG.warn(
-          "the registry's clock is {} s {} the wall clock, and draws near it by a sixteenth of the"
-              + " time that passes; if the wall clock is right on all voters and you cannot wait,"
-              + " stop them all, delete {} on each, and start them",
+          "the registry clock is {} s {} the wall clock and is slewing toward it at 1/16 of"
+              + " elapsed time; to reset it now, check the wall clock on all voters, stop them all,"
+              + " delete {} on each, and restart them",
           Math.abs(ahead) / 1_000,
           ahead > 0 ? "ahead of" : "behind",
           file);
@@ -98,7 +98,7 @@ final class ClockFile {
       Files.writeString(fresh, "%s %d %d%n".formatted(boot, now.millis(), now.nanos()));
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      LOG.debug("the clock's reading was not kept", e); // the next start has the wall clock
+      LOG.debug("cannot save the registry clock", e); // the next start has the wall clock
     }
   }
 

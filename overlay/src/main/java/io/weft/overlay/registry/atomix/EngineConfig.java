@@ -29,13 +29,14 @@ public record EngineConfig(
 
   /** Refuses what cannot work. */
   public EngineConfig {
-    require(electionTimeoutMillis >= 50, "electionTimeoutMillis is at least 50");
+    require(electionTimeoutMillis >= 50, "electionTimeoutMillis must be at least 50");
     require(
         heartbeatMillis >= 10 && heartbeatMillis * 3 <= electionTimeoutMillis,
-        "heartbeatMillis is between 10 and a third of electionTimeoutMillis");
-    require(submitTimeoutMillis >= 100, "submitTimeoutMillis is at least 100");
-    require(membershipTimeoutMillis >= 100, "membershipTimeoutMillis is at least 100");
-    require(segmentBytes >= MIN_SEGMENT_BYTES, "segmentBytes is at least " + MIN_SEGMENT_BYTES);
+        "heartbeatMillis must be between 10 and a third of electionTimeoutMillis");
+    require(submitTimeoutMillis >= 100, "submitTimeoutMillis must be at least 100");
+    require(membershipTimeoutMillis >= 100, "membershipTimeoutMillis must be at least 100");
+    require(
+        segmentBytes >= MIN_SEGMENT_BYTES, "segmentBytes must be at least " + MIN_SEGMENT_BYTES);
   }
 
   /** A 1 s election timeout, heartbeats every 250 ms, 5 s for a command. */

@@ -71,7 +71,8 @@ public final class EraLogs implements EraEngine.Logs {
       throw new UncheckedIOException("cannot read " + pointer(), e);
     } catch (NumberFormatException e) {
       throw new IllegalStateException(
-          "%s is damaged: write the number into it that one of the directories %s-* has in its name"
+          ("%s is damaged: replace its contents with the numeric suffix of one of the directories"
+                  + " %s-*")
               .formatted(pointer(), config.directory()),
           e);
     }
@@ -87,7 +88,8 @@ public final class EraLogs implements EraEngine.Logs {
         delete(other);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot begin an era beside " + config.directory(), e);
+      throw new UncheckedIOException(
+          "cannot create a recovery epoch next to " + config.directory(), e);
     }
   }
 

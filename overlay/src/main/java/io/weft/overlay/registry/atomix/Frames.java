@@ -126,7 +126,7 @@ final class Frames {
     List<RaftLogEntry> entries = new ArrayList<>(in.getEntriesCount());
     for (LogEntry entry : in.getEntriesList()) {
       if (entry.getTerm() > in.getTerm()) {
-        throw new IllegalArgumentException("an entry of a later term than its leader's");
+        throw new IllegalArgumentException("entry term is later than the leader's term");
       }
       entries.add(LogCodec.read(entry));
     }

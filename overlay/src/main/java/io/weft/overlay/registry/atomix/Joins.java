@@ -57,7 +57,8 @@ final class Joins {
       return retreat(voters).thenCompose(none -> resume(voters));
     }
     if (state.isPresent() && state.get().stage() == StateFile.Stage.VOTER) {
-      throw new IllegalStateException("this node is a voter already, by " + config.directory());
+      throw new IllegalStateException(
+          "this node is already a voter according to " + config.directory());
     }
     return resume(voters);
   }
@@ -76,9 +77,7 @@ final class Joins {
         .whenComplete((last, error) -> retreat = null)
         .thenAccept(
             last -> {
-              LOG.warn(
-                  "what is left of a log in {} is dropped, as nobody counts on it",
-                  config.directory());
+              LOG.warn("discarding the obsolete Raft log in {}", config.directory());
               try {
                 directory.forgetLog(last);
               } catch (RuntimeException e) {
@@ -91,7 +90,7 @@ final class Joins {
   private List<NodeId> others(List<NodeId> voters) {
     List<NodeId> others = voters.stream().filter(v -> !v.equals(config.self())).sorted().toList();
     if (others.isEmpty()) {
-      throw new IllegalArgumentException("nobody to join: the list names no other voter");
+      throw new IllegalArgumentException("cannot join: the list contains no other voter");
     }
     return others;
   }

@@ -36,7 +36,8 @@ final class LogCodec extends EntryCodec {
       case Configuration configuration -> stored.setConfiguration(Members.write(configuration));
       case ServiceConfig _ -> stored.setOptions(Stored.ServiceOptions.getDefaultInstance());
       default ->
-          throw new IllegalArgumentException("the log holds no " + object.getClass().getName());
+          throw new IllegalArgumentException(
+              "unsupported log entry type " + object.getClass().getName());
     }
     return stored.build().toByteArray();
   }
@@ -88,7 +89,8 @@ final class LogCodec extends EntryCodec {
                       .setSequence(e.sequenceNumber())
                       .setValue(ByteString.copyFrom(e.operation().value())));
       default ->
-          throw new IllegalArgumentException("the log holds no " + entry.getClass().getName());
+          throw new IllegalArgumentException(
+              "unsupported log entry type " + entry.getClass().getName());
     }
     return out.build();
   }
@@ -126,7 +128,7 @@ final class LogCodec extends EntryCodec {
               Bounds.count(in.getCommand().getSession(), "session"),
               Bounds.count(in.getCommand().getSequence(), "sequence"),
               operation(Bounds.bytes(in.getCommand().getValue(), MAX_ENTRY_BYTES)));
-      case KIND_NOT_SET -> throw new IllegalArgumentException("an entry of no kind");
+      case KIND_NOT_SET -> throw new IllegalArgumentException("log entry has no type");
     };
   }
 

@@ -87,7 +87,7 @@ final class Receiver {
         throw new IllegalArgumentException("version " + frame.getVersion());
       }
       if (outside && !wantsOut(from, frame) && !configurations.committedHave(from)) {
-        throw new IllegalArgumentException(from + " is no voter");
+        throw new IllegalArgumentException(from + " is not a voter");
       }
       handle(from, frame);
       return true;
@@ -207,7 +207,7 @@ final class Receiver {
           FAILURE -> {
         if (!calls.answered(from, frame)) {
           heardOf(from);
-          throw new IllegalArgumentException("an answer that nobody waits for");
+          throw new IllegalArgumentException("unexpected response");
         }
       }
       case BODY_NOT_SET -> throw new IllegalArgumentException("an empty frame");
@@ -247,7 +247,8 @@ final class Receiver {
   private void membership(MemberId from, Frame frame, MembershipCall call) {
     RaftMember member = Members.read(call.getMember());
     if (!Frames.sameMember(member.memberId(), from) && raft.getCluster().getMember(from) == null) {
-      throw new IllegalArgumentException(from + " is no member and speaks for another");
+      throw new IllegalArgumentException(
+          from + " is not a member and sent a request for another node");
     }
     heardOf(member.memberId());
     switch (call.getChange()) {
@@ -277,7 +278,7 @@ final class Receiver {
                   .build(),
               Receiver::membershipReply);
       case CHANGE_UNSPECIFIED, UNRECOGNIZED ->
-          throw new IllegalArgumentException("an unknown change of members");
+          throw new IllegalArgumentException("unknown membership change");
     }
   }
 

@@ -41,13 +41,13 @@ final class RegistryType implements PrimitiveType, PrimitiveTypeRegistry {
 
   @Override
   public PrimitiveConfig newConfig() {
-    throw new IllegalStateException("the registry is not reached as a client of Atomix");
+    throw new IllegalStateException("Atomix clients are not supported by the registry");
   }
 
   @Override
   public PrimitiveBuilder<?, ?, ? extends SyncPrimitive> newBuilder(
       String primitiveName, PrimitiveConfig config, PrimitiveManagementService management) {
-    throw new IllegalStateException("the registry is not reached as a client of Atomix");
+    throw new IllegalStateException("Atomix clients are not supported by the registry");
   }
 
   @Override

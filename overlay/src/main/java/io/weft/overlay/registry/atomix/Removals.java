@@ -64,7 +64,7 @@ final class Removals {
     if (stopped || runtime.monotonicNanos() > deadlineNanos) {
       removed.completeExceptionally(
           new NoQuorumException(
-              "no majority of the voters took " + member.shortForm() + " out", unreachable.get()));
+              "no quorum confirmed the removal of " + member.shortForm(), unreachable.get()));
       return;
     }
     // An answer that never comes must not hold up the next try.

@@ -63,7 +63,7 @@ final class Retreat {
     if (runtime.monotonicNanos() > deadlineNanos) {
       out.completeExceptionally(
           new NoQuorumException(
-              "the log here is damaged or lost, and no majority of the voters took this node out",
+              "the local log is damaged or lost, and no quorum confirmed this node's removal",
               others));
       return;
     }

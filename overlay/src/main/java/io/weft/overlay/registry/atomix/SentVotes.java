@@ -23,7 +23,7 @@ public final class SentVotes {
       Vote saved = RaftStore.savedVote(disk);
       return saved.term() <= reply.getTerm() && !saved.equals(new Vote(reply.getTerm(), to.hex()));
     } catch (IOException e) {
-      throw new UncheckedIOException("what an engine has just written cannot be read", e);
+      throw new UncheckedIOException("cannot decode an outgoing Raft message", e);
     }
   }
 }

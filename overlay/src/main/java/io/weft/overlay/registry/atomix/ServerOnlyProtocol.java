@@ -120,7 +120,7 @@ abstract class ServerOnlyProtocol implements RaftServerProtocol {
 
   private static <R> CompletableFuture<R> refused() {
     return CompletableFuture.failedFuture(
-        new IllegalStateException("clients' messages do not cross links"));
+        new IllegalStateException("client messages are not supported on links"));
   }
 
   @Override

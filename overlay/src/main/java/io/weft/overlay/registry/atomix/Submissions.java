@@ -56,7 +56,7 @@ final class Submissions {
     private void expire() {
       end();
       answer.completeExceptionally(
-          new NoQuorumException("no majority of the voters committed it", unreachable.get()));
+          new NoQuorumException("not committed by a quorum", unreachable.get()));
     }
 
     private void end() {
@@ -82,7 +82,7 @@ final class Submissions {
   CompletableFuture<byte[]> submit(byte[] command) {
     if (pending.size() >= MAX_PENDING) {
       return CompletableFuture.failedFuture(
-          new NoQuorumException("already " + MAX_PENDING + " commands wait", List.of()));
+          new NoQuorumException(MAX_PENDING + " commands are already pending", List.of()));
     }
     Pending made = new Pending(command);
     pending.add(made);

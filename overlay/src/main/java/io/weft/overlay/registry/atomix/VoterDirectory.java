@@ -91,7 +91,7 @@ final class VoterDirectory {
         RaftStore.replaceVote(disk, new Vote(out.term(), config.self().hex()));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot forget the log in " + config.directory(), e);
+      throw new UncheckedIOException("cannot delete the log in " + config.directory(), e);
     }
     wipeLog();
   }
@@ -106,7 +106,7 @@ final class VoterDirectory {
     try {
       RaftStore.write(disk, config.segmentBytes(), vote(), null, null, 0, List.of());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot begin a log in " + config.directory(), e);
+      throw new UncheckedIOException("cannot create a log in " + config.directory(), e);
     }
     stateFile.write(StateFile.Stage.JOINING, voters);
   }

@@ -35,7 +35,7 @@ class DamagedLogTest {
     Node back = damaged();
     assertThatThrownBy(() -> cluster.await(back.engine.restart()))
         .hasMessageContaining("node-3/log-0000000000000000001 is damaged at byte")
-        .hasMessageContaining("join anew");
+        .hasMessageContaining("rejoin");
     cluster.await(back.engine.join(List.of(Node.idOf(1), Node.idOf(2))));
     cluster.submit(cluster.leader(), "afterwards");
     cluster.converge();
@@ -53,7 +53,7 @@ class DamagedLogTest {
     }
     assertThatThrownBy(() -> cluster.await(back.engine.restart()))
         .hasMessageContaining("node-3/vote is missing")
-        .hasMessageContaining("join anew");
+        .hasMessageContaining("rejoin");
   }
 
   @Test
@@ -62,7 +62,7 @@ class DamagedLogTest {
     cluster.isolate(3);
     List<NodeId> others = List.of(Node.idOf(1), Node.idOf(2));
     assertThatThrownBy(() -> cluster.await(back.engine.join(others)))
-        .hasMessageContaining("no majority of the voters took this node out");
+        .hasMessageContaining("no quorum confirmed this node's removal");
     cluster.heal();
     cluster.await(back.engine.join(others));
     cluster.converge();

@@ -42,7 +42,7 @@ class EngineFaultTest {
       cluster.submit(leader, i + LONG);
     }
     assertThat(cluster.world.runUntil(() -> !failing.faults.isEmpty(), 10_000)).isTrue();
-    assertThat(failing.faults).singleElement().asString().contains("cannot go on with its log");
+    assertThat(failing.faults).singleElement().asString().contains("cannot use its log");
     assertThat(failing.role()).isEqualTo(EngineStatus.Role.STOPPED);
 
     int held = failing.machine.commands().size();
@@ -53,7 +53,7 @@ class EngineFaultTest {
         .filteredOn(voter -> voter.id().equals(failing.id))
         .allMatch(voter -> voter.matchIndex() < leader.engine.status().commitIndex());
     assertThatThrownBy(() -> cluster.submit(failing, "here"))
-        .hasMessageContaining("cannot go on with its log");
+        .hasMessageContaining("cannot use its log");
     assertThat(failing.faults).hasSize(1);
   }
 

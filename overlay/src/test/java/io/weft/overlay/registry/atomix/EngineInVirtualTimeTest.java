@@ -241,7 +241,7 @@ class EngineInVirtualTimeTest {
     byte[] long1 = new byte[ConsensusEngine.MAX_COMMAND_BYTES + 1];
     assertThatThrownBy(() -> cluster.await(cluster.get(1).engine.submit(long1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("at most");
+        .hasMessageContaining("the limit is");
     byte[] longest = "y".repeat(ConsensusEngine.MAX_COMMAND_BYTES).getBytes(StandardCharsets.UTF_8);
     cluster.await(cluster.get(1).engine.submit(longest));
     assertThat(cluster.get(1).machine.commands()).hasSize(1);
@@ -261,14 +261,14 @@ class EngineInVirtualTimeTest {
   void whatCannotStartSaysWhy() {
     cluster.grown(1);
     assertThatThrownBy(() -> cluster.await(cluster.get(1).engine.bootstrap()))
-        .hasMessageContaining("runs already");
+        .hasMessageContaining("already running");
     cluster.kill(1);
     assertThatThrownBy(() -> cluster.await(cluster.add(1).engine.bootstrap()))
         .hasMessageContaining("already");
     assertThatThrownBy(() -> cluster.await(cluster.add(2).engine.restart()))
         .hasMessageContaining("no registry");
     assertThatThrownBy(() -> cluster.await(cluster.get(2).engine.join(List.of(Node.idOf(2)))))
-        .hasMessageContaining("nobody to join");
+        .hasMessageContaining("contains no other voter");
     assertThatThrownBy(() -> cluster.submit(cluster.get(2), "x"))
         .isInstanceOf(NoQuorumException.class);
   }
