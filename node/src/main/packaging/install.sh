@@ -6,15 +6,15 @@ install_usage() {
   cat <<EOF
 Usage: ./weft install [--prefix DIR]
        ./weft uninstall [--prefix DIR]
-Install what this checkout builds, or remove an installation. Installing again brings it up to date.
+Install this checkout's build, or remove an installation. Install again to upgrade.
 
-      --prefix DIR   Where to (default: /usr/local; of an installed weft, where it lies).
+      --prefix DIR   Installation prefix (default: /usr/local, or an installed weft's own prefix).
 
-What is laid out:
+Installed files:
   DIR/bin/weft                       the command; it needs a JDK $needed on the machine
   DIR/lib/weft                       its libraries
   DIR/lib/systemd/system/weft.service, DIR/lib/sysusers.d/weft.conf
-Neither touches /etc/weft and /var/lib/weft.
+Neither command changes /etc/weft or /var/lib/weft.
 
 Example:
   ./weft install --prefix /usr
@@ -43,11 +43,11 @@ put() { # FILE TARGET MODE: replaces the target in one step
 installed_files="bin/weft lib/systemd/system/weft.service lib/sysusers.d/weft.conf"
 
 do_install() {
-  [ "$checkout" = yes ] || fail 2 "this weft is installed already; 'install' is a command of a checkout"
+  [ "$checkout" = yes ] || fail 2 "this weft is already installed; run 'install' from a source checkout"
   marker=$prefix/lib/weft/installed
   if [ ! -f "$marker" ]; then
     for file in $installed_files lib/weft; do
-      [ ! -e "$prefix/$file" ] || fail 5 "$prefix/$file is there, but not from 'weft install': remove it, or choose another --prefix"
+      [ ! -e "$prefix/$file" ] || fail 5 "$prefix/$file exists but was not created by 'weft install': remove it, or choose another --prefix"
     done
   fi
   ensure_built
@@ -88,7 +88,7 @@ end_port_holders() {
 
 do_uninstall() {
   marker=$prefix/lib/weft/installed
-  [ -f "$marker" ] || fail 1 "there is no installation of 'weft install' in $prefix"
+  [ -f "$marker" ] || fail 1 "there is no installation in $prefix"
   made=$(cat "$marker")
   [ -w "$prefix/lib/weft" ] || not_there
   end_port_holders
@@ -126,7 +126,7 @@ install_command() { # install|uninstall ARGS...
   esac
   prefix=${prefix%/}
   case $prefix in
-    *[!A-Za-z0-9._/+-]*) fail 2 "the prefix $prefix has other characters than letters, digits and . _ / + -" ;;
+    *[!A-Za-z0-9._/+-]*) fail 2 "the prefix $prefix may contain only letters, digits and . _ / + -" ;;
   esac
   "do_$what"
 }

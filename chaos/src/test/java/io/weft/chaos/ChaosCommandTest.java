@@ -81,7 +81,8 @@ class ChaosCommandTest {
                     .contains("'x': take one of names, addresses, members, traffic, watch"))
         .anySatisfy(line -> assertThat(line).contains("'sabotage' needs endpoints"))
         .anySatisfy(
-            line -> assertThat(line).contains("aimed at 'nobody'; its targets are one, leader"))
+            line ->
+                assertThat(line).contains("cannot target 'nobody'; its targets are one, leader"))
         .anySatisfy(line -> assertThat(line).contains("'flood': take kill, stop, storm, "));
     assertThat(dir).isEmptyDirectory();
   }
@@ -119,7 +120,7 @@ class ChaosCommandTest {
   void aHoldIsATimeOrARangeWithTheShorterFirst() {
     assertThat(weft("chaos", "run", "--hold", "9s..2s")).isEqualTo(2);
     assertThat(weft("chaos", "run", "--hold", "1s..")).isEqualTo(2);
-    assertThat(err.toString()).contains("write the shorter time first", "is not a duration");
+    assertThat(err.toString()).contains("put the shorter time first", "is not a duration");
   }
 
   @Test
@@ -141,7 +142,8 @@ class ChaosCommandTest {
         .isEqualTo(2);
     assertThat(err.toString())
         .contains(
-            "was begun with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --calm 0s --rounds 9 and another --seed");
+            "was started with --backend lab --nodes 5 --rate 40.0 --hold 0s..1500ms --calm 0s"
+                + " --rounds 9 and a different --seed");
   }
 
   /** The others run this build, and not the one that the upgrade begins with. */
@@ -165,7 +167,7 @@ class ChaosCommandTest {
     out.getBuffer().setLength(0);
 
     assertThat(weft("chaos", "report", matrix, "--check")).isEqualTo(5);
-    assertThat(out.toString()).contains("upgrade", "not judged: ");
+    assertThat(out.toString()).contains("upgrade", "not checked: ");
   }
 
   /** A network that was made, acknowledged, and is gone after the heal, in the second part. */

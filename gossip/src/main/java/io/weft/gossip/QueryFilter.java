@@ -27,9 +27,7 @@ public record QueryFilter(SortedSet<NodeId> nodes, SortedMap<String, String> lab
       // Neither is null by its type; but what reads requests knows no such types.
       if ((Object) label.getKey() == null || (Object) label.getValue() == null) {
         throw new IllegalArgumentException(
-            "label '"
-                + label.getKey()
-                + "' of the filter has no value; give it one, or leave it out");
+            "filter label '" + label.getKey() + "' has no value; set one or omit the label");
       }
     }
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));

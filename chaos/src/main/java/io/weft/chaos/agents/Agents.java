@@ -88,7 +88,7 @@ public final class Agents {
         cluster.hosts().stream()
             .filter(other -> !other.equals(host) && "TtXZ".indexOf(state(other)) < 0)
             .findFirst()
-            .orElseThrow(() -> new ClusterException("no other agent runs beside " + host));
+            .orElseThrow(() -> new ClusterException("no agent is running other than " + host));
     join(host, addresses.apply(member), token(member, 1));
   }
 
@@ -109,13 +109,13 @@ public final class Agents {
             .strip();
     pids.put(host, pid);
     await(
-        "the agent of " + host + " answers, or has ended",
+        "the agent of " + host + " responds or exits",
         START_LIMIT_MILLIS,
         () ->
             cluster.exec(host, "weft", "status", "-o", "json").ok()
                 || !cluster.exec(host, "kill", "-0", pid).ok());
     if (!cluster.exec(host, "kill", "-0", pid).ok()) {
-      throw new ClusterException("the agent of " + host + " has ended\n" + logs());
+      throw new ClusterException("the agent of " + host + " exited\n" + logs());
     }
   }
 
@@ -199,7 +199,8 @@ public final class Agents {
       }
       pause();
     }
-    throw new ClusterException("not within " + limitMillis + " ms: " + what + last + "\n" + logs());
+    throw new ClusterException(
+        "timed out after " + limitMillis + " ms waiting until " + what + last + "\n" + logs());
   }
 
   /** The ends of all agents' logs. */

@@ -17,8 +17,8 @@ final class CalmOption {
       paramLabel = "T",
       converter = DurationConverter.class,
       description =
-          "For how long a round goes on after the heal, with traffic that must lose nothing: 60s"
-              + " outlasts what an agent waits for after its start; default: 0s.")
+          "How long each round continues after healing, with no traffic loss allowed; 60s covers"
+              + " an agent's startup grace periods. Default: 0s.")
   private @Nullable Duration calm;
 
   boolean isGiven() {
@@ -27,7 +27,7 @@ final class CalmOption {
 
   long millis() {
     if (calm != null && calm.compareTo(LONGEST) > 0) {
-      throw new ApiException(ErrorKind.USAGE, "--calm is at most 1h");
+      throw new ApiException(ErrorKind.USAGE, "--calm must be at most 1h");
     }
     return calm == null ? 0 : calm.toMillis();
   }

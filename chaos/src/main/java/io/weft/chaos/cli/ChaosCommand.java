@@ -7,9 +7,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "chaos",
     description = {
-      "Kill, freeze and cut off real agents while clients write, and judge what the clients are told.",
-      "The agents are a lab's on this machine; nothing of it is left afterwards.",
-      "With 'run --socket' they are those of a cluster in service, which is handled with care."
+      "Inject faults into real agents under client load and check the results.",
+      "By default the agents run in a temporary lab on this machine.",
+      "With 'run --socket', a restricted set of tests runs against a live cluster."
     },
     subcommands = {
       ChaosRunCommand.class,

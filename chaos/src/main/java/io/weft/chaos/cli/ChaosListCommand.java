@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 /** {@code weft chaos list}. */
 @Command(
     name = "list",
-    description = "What clients can do, and which faults there are.",
+    description = "List the workloads and faults.",
     footer = {"", "Example:", "  weft chaos list"})
 final class ChaosListCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();

@@ -30,11 +30,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "matrix",
     description = {
-      "Do some rounds of each workload with each nemesis, aimed at each of its targets.",
-      "What the folder holds already is not done again: call it until nothing is left. Where a round"
-          + " did not hold, no more are done: remove that folder to have it tried again.",
-      "Several of the same command may run at once: each takes what no other has.",
-      "Exit code 0: all held so far; 1: something did not; 5: something could not be done or judged."
+      "Run every combination of workload, nemesis and target.",
+      "Completed rounds are skipped, so rerun the command until none are left. A combination"
+          + " stops at its first violation; delete its directory to retry it.",
+      "Several instances of the same command can run in parallel and share the work.",
+      "Exit codes: 0 no violations so far; 1 violation; 5 something could not be run or"
+          + " checked."
     },
     footer = {
       "",
@@ -59,7 +60,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       names = "--workload",
       split = ",",
       paramLabel = "W",
-      description = "Only these, by comma; all but 'flood' else.")
+      description = "Comma-separated workloads; default: all except 'flood'.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -67,8 +68,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "N",
       description =
-          "Only these, by comma, aimed ('kill:leader') or not; else all that need no lab or kernel"
-              + " of their own, but 'none'.")
+          "Comma-separated nemeses, optionally with a target ('kill:leader'); default: all that"
+              + " need no special lab or kernel, except 'none'.")
   private List<String> nemeses = List.of();
 
   @Option(names = "--nodes", defaultValue = "5", paramLabel = "N", description = "Default: 5.")
@@ -78,7 +79,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       names = "--rounds",
       defaultValue = "3",
       paramLabel = "N",
-      description = "How many of each; default: 3.")
+      description = "Rounds per combination; default: 3.")
   private int rounds;
 
   @Option(
@@ -92,13 +93,13 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       names = "--rate",
       defaultValue = "20",
       paramLabel = "N",
-      description = "About how many calls a second clients make, 1 to 10000; default: 20.")
+      description = "Approximate client calls per second, 1 to 10000; default: 20.")
   private double rate;
 
   @Option(names = "--seed", defaultValue = "1", paramLabel = "N", description = "Default: 1.")
   private long seed;
 
-  @Option(names = "--dir", required = true, paramLabel = "DIR", description = "Keeps all of it.")
+  @Option(names = "--dir", required = true, paramLabel = "DIR", description = "Output directory.")
   private Path directory = Path.of("");
 
   /** One workload with one aim. */
@@ -108,7 +109,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     long untilNanos = timeLimit.untilNanos();
     if (hosts < FEWEST_HOSTS) {
-      throw new ApiException(ErrorKind.USAGE, "--nodes is at least " + FEWEST_HOSTS);
+      throw new ApiException(ErrorKind.USAGE, "--nodes must be at least " + FEWEST_HOSTS);
     }
     ChaosRunCommand.checkRounds(rounds);
     ChaosRunCommand.checkRate(rate);
@@ -228,7 +229,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       }
     }
     if (cells.isEmpty()) {
-      throw new ApiException(ErrorKind.USAGE, "none of these nemeses fits any of these workloads");
+      throw new ApiException(
+          ErrorKind.USAGE, "none of these nemeses is compatible with these workloads");
     }
     return cells.stream().distinct().toList();
   }
@@ -237,7 +239,10 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     List<Aim> round = Nemeses.named(name).getFirst();
     if (round.size() > 1) {
       throw new ApiException(
-          ErrorKind.USAGE, "'" + name + "': a matrix has one at a time; see 'weft chaos run'");
+          ErrorKind.USAGE,
+          "'"
+              + name
+              + "': a matrix runs one nemesis at a time; combine them with 'weft chaos run'");
     }
     return round.getFirst();
   }

@@ -20,8 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = {
-      "Sum up a run or a matrix from its folder, and draw its page anew.",
-      "Exit code 0: all held; 1: something did not; 5: something could not be judged, or nothing was done yet."
+      "Summarize a run or matrix and regenerate its HTML report.",
+      "Exit codes: 0 no violations; 1 violation; 5 something could not be checked, or nothing"
+          + " has run yet."
     },
     footer = {
       "",
@@ -34,12 +35,10 @@ final class ChaosReportCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
-      description = "The folder that 'weft chaos run' or 'weft chaos matrix' has made.")
+      description = "Output directory of 'weft chaos run' or 'weft chaos matrix'.")
   private Path folder = Path.of("");
 
-  @Option(
-      names = "--check",
-      description = "Judge the histories again, of a run or of all in a matrix.")
+  @Option(names = "--check", description = "Recheck the recorded histories.")
   private boolean check;
 
   /** What {@code --check} prints. */
@@ -77,11 +76,11 @@ final class ChaosReportCommand implements Callable<Integer> {
   }
 
   private static String text(List<Judgement> all, boolean many) {
-    StringBuilder text = new StringBuilder(all.isEmpty() ? "there is nothing to judge\n" : "");
+    StringBuilder text = new StringBuilder(all.isEmpty() ? "there is nothing to check\n" : "");
     for (Judgement judged : all) {
       text.append(many ? judged.run() + "  " : "");
       text.append(
-          "part %d  %-14s %-8s %d answers, beliefs or packets judged%n"
+          "part %d  %-14s %-8s %d responses, views or packets checked%n"
               .formatted(judged.part(), judged.checker(), judged.outcome(), judged.judged()));
       judged
           .verdict()
@@ -96,7 +95,7 @@ final class ChaosReportCommand implements Callable<Integer> {
       judged
           .verdict()
           .gaps()
-          .forEach(gap -> text.append("  not judged: ").append(gap).append('\n'));
+          .forEach(gap -> text.append("  not checked: ").append(gap).append('\n'));
     }
     return text.toString();
   }

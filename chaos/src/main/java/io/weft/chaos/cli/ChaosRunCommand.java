@@ -34,9 +34,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "run",
     description = {
-      "Disturb a cluster for many rounds, or go on with a run that was cut short.",
-      "Exit code 0: all held; 1: something did not, and the folder has history and logs; 2: wrong use;"
-          + " 4: the lab may not be built; 5: it could not be, a fault did not take hold, or a round could not be judged."
+      "Run rounds of fault injection, or resume an interrupted run.",
+      "Exit codes: 0 no violations; 1 violation (history and logs are in the output"
+          + " directory); 2 usage error; 4 no permission to create the lab; 5 the lab failed to"
+          + " start, a fault did not take effect, or a round could not be checked."
     },
     footer = {
       "",
@@ -65,35 +66,37 @@ final class ChaosRunCommand implements Callable<Integer> {
       description = "Where the agents run: ${COMPLETION-CANDIDATES}; default: lab.")
   private @Nullable Backend backend;
 
-  @Option(names = "--workload", paramLabel = "W", description = "What clients do; default: names.")
+  @Option(names = "--workload", paramLabel = "W", description = "Client workload; default: names.")
   private @Nullable String workload;
 
   @Option(
       names = "--nemesis",
       paramLabel = "N",
       description =
-          "Which faults; default: kill, with --socket none, with --stop-with roll. By comma: each round has one of them; by plus: at once."
-              + " 'kill:leader' aims; see 'weft chaos list'.")
+          "Faults to inject; default: kill (none with --socket, roll with --stop-with). 'a,b'"
+              + " picks one per round, 'a+b' injects both, and 'kill:leader' selects a target; see 'weft"
+              + " chaos list'.")
   private @Nullable String nemesis;
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many hosts, at least 3; default: 3.")
+      description = "Number of hosts, at least 3; default: 3.")
   private @Nullable Integer hosts;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       description =
-          "How many rounds, over all parts, up to 1000000; default: 10, with --socket 1, or with --time-limit as many as fit.")
+          "Total rounds, including resumed parts, up to 1000000; default: 10 (1 with --socket, as"
+              + " many as fit with --time-limit).")
   private @Nullable Integer rounds;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "About how many calls a second clients make, 1 to 10000; default: 40, with --socket 10.")
+          "Approximate client calls per second, 1 to 10000; default: 40 (10 with --socket).")
   private @Nullable Double rate;
 
   @Option(
@@ -103,19 +106,22 @@ final class ChaosRunCommand implements Callable<Integer> {
       description = HoldConverter.HELP)
   private @Nullable Hold hold;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of all that is drawn; default: any.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Random seed; default: chosen at random.")
   private @Nullable Long seed;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where the report goes, a new folder; default: chaos-SEED, then chaos-SEED-2.")
+      description = "New output directory; default: chaos-SEED, then chaos-SEED-2.")
   private @Nullable Path directory;
 
   @Option(
       names = "--resume",
       paramLabel = "DIR",
-      description = "Go on with the run of this folder; its rounds count.")
+      description = "Resume the run in this directory, counting its completed rounds.")
   private @Nullable Path resumed;
 
   @Override
@@ -125,7 +131,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       if (claim == null) {
         throw new ApiException(
             ErrorKind.USAGE,
-            "another process goes on with " + folder.path() + ": wait for its end");
+            "another process is using " + folder.path() + ": wait for it to finish");
       }
       if (resumed != null && rounds != null) {
         folder.resize(rounds);
@@ -152,12 +158,12 @@ final class ChaosRunCommand implements Callable<Integer> {
     Access access = plan.access();
     if (access != null) {
       Reached reached = ServiceOptions.reach(plan, access); // again: the run may be an old one
-      tell("%d hosts in service; report: %s%n".formatted(plan.hosts(), folder.path()));
+      tell("live cluster of %d hosts; report: %s%n".formatted(plan.hosts(), folder.path()));
       return new Stage(
           ServiceCluster.enter(access, reached, plan.seed(), folder.commandsLog(), this::note));
     }
     tell(
-        "%s %s: %d hosts come up; report: %s%n"
+        "%s %s: starting %d hosts; report: %s%n"
             .formatted(plan.backend(), Stage.name(), plan.hosts(), folder.path()));
     return new Stage(Backend.valueOf(plan.backend()), plan.hosts(), Nemeses.needs(plan.nemesis()));
   }
@@ -185,7 +191,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (access != null && (backend != null || hosts != null)) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "--socket names the hosts of a cluster in service: leave out --backend and --nodes");
+          "--socket selects a live cluster and cannot be combined with --backend or --nodes");
     }
     int many = access == null ? Objects.requireNonNullElse(hosts, HOSTS) : access.sockets().size();
     int usual = access == null ? ROUNDS : 1; // each may restart all agents, or upgrade them
@@ -215,7 +221,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     }
     if (plan.hosts() < HOSTS) {
       throw new ApiException(
-          ErrorKind.USAGE, "--nodes is at least 3: fewer have no majority to lose");
+          ErrorKind.USAGE, "--nodes must be at least 3 for a quorum to survive a failure");
     }
     Backend.valueOf(plan.backend()).check(plan.hosts(), Nemeses.needs(plan.nemesis()));
     return plan;
@@ -223,13 +229,14 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   static void checkRounds(int rounds) {
     if (rounds < 1 || rounds > RunPlan.MAX_ROUNDS) {
-      throw new ApiException(ErrorKind.USAGE, "--rounds is 1 to " + RunPlan.MAX_ROUNDS);
+      throw new ApiException(ErrorKind.USAGE, "--rounds must be 1 to " + RunPlan.MAX_ROUNDS);
     }
   }
 
   static void checkRate(double rate) {
     if (!(rate >= 1 && rate <= MAX_RATE)) {
-      throw new ApiException(ErrorKind.USAGE, "--rate is 1 to " + MAX_RATE + " calls a second");
+      throw new ApiException(
+          ErrorKind.USAGE, "--rate must be 1 to " + MAX_RATE + " calls per second");
     }
   }
 
@@ -238,7 +245,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (!aim.nemesis().fits(clients.hasEndpoints())) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "'%s' needs endpoints, and '%s' makes none: take the workload 'addresses' or 'traffic'"
+          "'%s' needs endpoints, but '%s' creates none: use the workload 'addresses' or 'traffic'"
               .formatted(aim.nemesis().name(), clients.name()));
     }
   }
@@ -250,7 +257,7 @@ final class ChaosRunCommand implements Callable<Integer> {
             .anyMatch(Objects::nonNull)) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "--resume goes on as the run began: beside it only --rounds and --time-limit are taken");
+          "--resume reuses the original settings and accepts only --rounds and --time-limit");
     }
     if (rounds != null) {
       checkRounds(rounds);

@@ -45,7 +45,7 @@ record MatrixFolder(Path directory) {
             && !Files.exists(directory.resolve(Page.INDEX.file()));
     if (!empty && !holdsOne()) {
       throw new ApiException(
-          ErrorKind.USAGE, directory + " is there and holds no matrix: name a new --dir");
+          ErrorKind.USAGE, directory + " exists but contains no matrix: use a new --dir");
     }
   }
 
@@ -102,7 +102,8 @@ record MatrixFolder(Path directory) {
     if (!begun.withRounds(plan.rounds()).equals(plan) || begun.rounds() > plan.rounds()) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "%s was begun with --backend %s --nodes %d --rate %s --hold %s --calm %s --rounds %d%s: only --rounds may be another, and more; or name another --dir"
+          ("%s was started with --backend %s --nodes %d --rate %s --hold %s --calm %s --rounds"
+                  + " %d%s: only --rounds may be increased; use another --dir for other settings")
               .formatted(
                   path,
                   begun.backend(),
@@ -111,7 +112,7 @@ record MatrixFolder(Path directory) {
                   begun.hold().text(),
                   Hold.text(begun.calmMillis()),
                   begun.rounds(),
-                  begun.seed() == plan.seed() ? "" : " and another --seed"));
+                  begun.seed() == plan.seed() ? "" : " and a different --seed"));
     }
     if (!begun.equals(plan)) {
       folder.resize(plan.rounds());

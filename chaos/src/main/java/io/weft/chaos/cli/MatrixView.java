@@ -142,6 +142,6 @@ record MatrixView(
                 calls,
                 done > 0 ? RunText.word(outcome) : "nothing done yet",
                 left)
-        + (errors.isEmpty() ? "" : "%d could not be done, see above%n".formatted(errors.size()));
+        + (errors.isEmpty() ? "" : "%d could not be run, see above%n".formatted(errors.size()));
   }
 }

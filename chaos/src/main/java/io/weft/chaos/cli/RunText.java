@@ -46,10 +46,9 @@ final class RunText {
                     .append('\n'));
     Long starved = round.figures() == null ? null : round.figures().get(RoundResult.PROCESSOR_WAIT);
     if (!round.holds() && starved != null) {
-      text.append(
-          "       a thread of an agent waited %d s for a processor\n".formatted(starved / 1_000));
+      text.append("       an agent thread waited %d s for a CPU\n".formatted(starved / 1_000));
     }
-    round.gaps().forEach(gap -> text.append("       not judged: ").append(gap).append('\n'));
+    round.gaps().forEach(gap -> text.append("       not checked: ").append(gap).append('\n'));
     return text.toString();
   }
 
@@ -94,7 +93,7 @@ final class RunText {
                     .append(v.detail())
                     .append('\n'));
     if (!run.gaps().isEmpty()) {
-      text.append("not judged: ")
+      text.append("not checked: ")
           .append(run.gaps().size())
           .append(", the first in ")
           .append(run.gaps().getFirst())
@@ -103,7 +102,7 @@ final class RunText {
     text.append("report: ").append(run.report()).append('\n');
     text.append(run.ok() ? "again: " : "repeat: ").append(run.command()).append('\n');
     if (run.rounds() < run.wanted()) {
-      text.append("go on: weft chaos run --resume ").append(run.report());
+      text.append("to resume: weft chaos run --resume ").append(run.report());
       text.append(run.wanted() == RunPlan.MAX_ROUNDS ? " --time-limit 1h\n" : "\n");
     }
     return text.append(word(run.outcome())).append('\n').toString();

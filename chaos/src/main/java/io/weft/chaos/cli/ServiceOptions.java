@@ -36,8 +36,8 @@ final class ServiceOptions {
       names = "--socket",
       paramLabel = "PATH",
       description =
-          "In place of a lab, a cluster in service: an agent's socket, forwarded by 'ssh -L' if"
-              + " need be. Once for each of three hosts or more.")
+          "Test a live cluster through this agent socket, forwarded with 'ssh -L' if needed."
+              + " Repeat for at least three hosts.")
   private List<Path> sockets = List.of();
 
   @Option(
@@ -50,7 +50,7 @@ final class ServiceOptions {
       names = "--stop-with",
       paramLabel = "COMMAND",
       description =
-          "With --socket: a shell's command that ends the agent of $WEFT_HOST. Without it no agent"
+          "With --socket: shell command that stops the agent on $WEFT_HOST. Without it, no agent"
               + " is stopped.")
   private @Nullable String stop;
 
@@ -58,8 +58,8 @@ final class ServiceOptions {
       names = "--start-with",
       paramLabel = "COMMAND",
       description =
-          "With --stop-with: one that starts it. It is tried on each host first, and must do"
-              + " nothing where the agent runs.")
+          "With --stop-with: shell command that starts the agent. It is tested on each host first,"
+              + " and must do nothing if the agent is running.")
   private @Nullable String start;
 
   boolean isGiven() {
@@ -72,10 +72,10 @@ final class ServiceOptions {
       return null;
     }
     if (sockets.size() < FEWEST_SOCKETS) {
-      throw usage("a cluster in service is asked at three hosts or more: give a --socket for each");
+      throw usage("testing a live cluster requires three hosts or more: pass a --socket for each");
     }
     if (subnet != null && !SIXTEEN.matcher(subnet).matches()) {
-      throw usage("--subnet is a /16 of IPv4, such as " + SUBNET);
+      throw usage("--subnet must be an IPv4 /16, such as " + SUBNET);
     }
     return new Access(
         sockets.stream().map(path -> path.toAbsolutePath().toString()).toList(),
@@ -89,7 +89,7 @@ final class ServiceOptions {
       return null;
     }
     if (stop == null || start == null || stop.isBlank() || start.isBlank()) {
-      throw usage("--stop-with and --start-with go together: give a command with each");
+      throw usage("--stop-with and --start-with must be used together, each with a command");
     }
     return new Access.Commands(stop, start);
   }
@@ -119,18 +119,18 @@ final class ServiceOptions {
   private static void check(RunPlan plan, Access access) {
     if (!WORKLOADS.contains(plan.workload())) {
       throw usage(
-          "a cluster in service takes the workloads names and watch; '%s' needs a lab"
+          "a live cluster supports only the workloads names and watch; '%s' needs a lab"
               .formatted(plan.workload()));
     }
     for (List<Aim> round : Nemeses.named(plan.nemesis())) {
       String name = round.getFirst().name();
       if (round.size() > 1 || !(OUTAGES.contains(name) || name.startsWith("none"))) {
         throw usage(
-            "a cluster in service loses one agent at a time: take the nemesis roll, stop:one,"
-                + " stop:leader or none, or a lab");
+            "a live cluster may only lose one agent at a time: use the nemesis roll, stop:one,"
+                + " stop:leader or none, or use a lab");
       }
       if (OUTAGES.contains(name) && access.commands() == null) {
-        throw usage("'%s' stops agents: say how, by --stop-with and --start-with".formatted(name));
+        throw usage("'%s' stops agents and requires --stop-with and --start-with".formatted(name));
       }
     }
   }

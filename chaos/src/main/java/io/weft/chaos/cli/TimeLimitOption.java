@@ -14,14 +14,12 @@ final class TimeLimitOption {
       paramLabel = "T",
       converter = DurationConverter.class,
       description =
-          "No round begins later than this after the command's start, for example 20m; the cluster"
-              + " has to come up first.")
+          "Start no new round after this time, for example 20m. Includes cluster startup.")
   private @Nullable Duration limit;
 
   /** What is wrong where it let no round begin. */
   static final String TOO_SHORT =
-      "no round was begun within --time-limit, which counts from the start of the command: give it"
-          + " more";
+      "no round started within --time-limit, which includes cluster startup: increase it";
 
   boolean isGiven() {
     return limit != null;

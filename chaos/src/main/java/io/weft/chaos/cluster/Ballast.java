@@ -34,20 +34,20 @@ public record Ballast(Path disk) {
       if (!full) {
         Files.deleteIfExists(file);
         if (!grows(file)) {
-          throw new ClusterException("there is still no room in " + disk);
+          throw new ClusterException("there is still no free space in " + disk);
         }
         Files.delete(file);
         return;
       }
       // Were it not mounted, this would fill the machine's own.
       if (device(disk).equals(device(disk.resolve("..")))) {
-        throw new ClusterException(disk + " is no file system of its own");
+        throw new ClusterException(disk + " is not a separate file system");
       }
       String all = Long.toString(Files.getFileStore(disk).getTotalSpace());
       int _ = ShortCommand.exitCode(List.of("fallocate", "-l", all, file.toString())); // it fails
       boolean _ = leavesNoRoom();
     } catch (IOException e) {
-      throw new ClusterException("the room in " + disk + " cannot be changed: " + e, e);
+      throw new ClusterException("cannot change the free space in " + disk + ": " + e, e);
     }
   }
 
@@ -75,7 +75,8 @@ public record Ballast(Path disk) {
       if (isNoSpace(String.valueOf(e.getMessage()))) {
         return false;
       }
-      throw new ClusterException(file + " cannot be written, and not for want of room: " + e, e);
+      throw new ClusterException(
+          "cannot write " + file + ", for a reason other than a full disk: " + e, e);
     }
   }
 

@@ -22,7 +22,7 @@ public record CommandResult(int exitCode, String output, String errors) {
   public String outputOrThrow(String what) {
     if (!ok()) {
       throw new ClusterException(
-          what + " ended with " + exitCode + ": " + (output + errors).strip());
+          what + " exited with code " + exitCode + ": " + (output + errors).strip());
     }
     return output;
   }

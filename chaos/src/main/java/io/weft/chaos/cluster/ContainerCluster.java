@@ -108,7 +108,8 @@ public final class ContainerCluster implements Cluster {
                 create -> {
                   HostConfig host = create.getHostConfig();
                   if (host == null) {
-                    throw new ClusterException("the engine's client gave no host configuration");
+                    throw new ClusterException(
+                        "the container engine client returned no host configuration");
                   }
                   create.withHostName(name);
                   // NET_ADMIN and SYS_ADMIN are what the agent's documentation asks for: links,
@@ -146,7 +147,7 @@ public final class ContainerCluster implements Cluster {
   public String networkNamespace(String host) {
     Long pid = container(host).getCurrentContainerInfo().getState().getPidLong();
     if (pid == null || pid == 0) {
-      throw new ClusterException(host + " does not run");
+      throw new ClusterException(host + " is not running");
     }
     return "/proc/" + pid + "/ns/net";
   }

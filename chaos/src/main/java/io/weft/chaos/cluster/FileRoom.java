@@ -27,8 +27,7 @@ public record FileRoom(String pid, List<String> inside) {
     List<String> command = new ArrayList<>(inside);
     command.addAll(List.of("prlimit", "--pid", pid, full ? "--fsize=0:" : "--fsize=unlimited:"));
     if (ShortCommand.exitCode(command) != 0) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "the limit for files of process " + pid + " cannot be set");
+      throw new ApiException(ErrorKind.REFUSED, "cannot set the file size limit of process " + pid);
     }
   }
 }

@@ -339,7 +339,7 @@ public final class LabCluster implements LiveCluster {
       lab("heal"); // which ends losses too
       Map.copyOf(lossPercents).forEach(this::lose);
     } catch (ApiException e) {
-      throw new ClusterException("the lab's wires are not healed: " + e.line(), e);
+      throw new ClusterException("cannot heal the lab's network: " + e.line(), e);
     }
   }
 
@@ -366,7 +366,7 @@ public final class LabCluster implements LiveCluster {
       }
       JsonNode end = heard.get();
       if (end == null) {
-        throw new ApiException(ErrorKind.REFUSED, "the wires of the lab could not be listened to");
+        throw new ApiException(ErrorKind.REFUSED, "cannot capture packets in the lab");
       }
       JsonNode packets = end.path("packets");
       SortedMap<String, Long> found = new TreeMap<>();

@@ -22,11 +22,11 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
   /** One thing more. */
   public enum Part {
     /** A wall clock for each agent. */
-    CLOCKS("--clocks", "all agents have the machine's clock", "libfaketime"),
+    CLOCKS("--clocks", "all agents share the machine's clock", "libfaketime"),
     /** A file system for each host. */
-    DISKS("--disks", "all agents have the machine's disk", "root", "loop devices", "e2fsprogs"),
+    DISKS("--disks", "all agents share the machine's disk", "root", "loop devices", "e2fsprogs"),
     /** Fenced blocks are free again within a round. */
-    SHORT_QUARANTINE("--quarantine=10s", "fenced blocks rest for longer than a round lasts"),
+    SHORT_QUARANTINE("--quarantine=10s", "fenced blocks are quarantined for longer than a round"),
     /** Associations and policies stand in the kernel. */
     KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen", "a kernel with ESP"),
     /** Agents can call iptables: any lab's can. */
@@ -63,7 +63,7 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
    */
   public Outfit and(Outfit more) {
     if (otherBuild != null && more.otherBuild != null && !otherBuild.equals(more.otherBuild)) {
-      throw new ApiException(ErrorKind.USAGE, "a run upgrades from one build: name only one");
+      throw new ApiException(ErrorKind.USAGE, "a run upgrades from one build: specify only one");
     }
     Set<Part> both = new TreeSet<>(parts);
     both.addAll(more.parts);
@@ -102,10 +102,9 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
               .sorted()
               .map(part -> part.without)
               .findFirst()
-              .orElse("all agents are of the image's build");
+              .orElse("all agents run the image's build");
       throw new ApiException(
-          ErrorKind.USAGE,
-          "in containers " + why + ": take the lab (--backend lab), or another nemesis");
+          ErrorKind.USAGE, "in containers " + why + ": use --backend lab, or another nemesis");
     }
   }
 }

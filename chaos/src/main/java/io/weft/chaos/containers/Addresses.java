@@ -43,7 +43,7 @@ final class Addresses {
     String old = of(host);
     String next = next(old);
     if (!network.run("next=" + next + " old=" + old + "\n" + RENUMBER)) {
-      throw new ApiException(ErrorKind.REFUSED, host + " does not take the address " + next);
+      throw new ApiException(ErrorKind.REFUSED, "cannot assign " + next + " to " + host);
     }
     byHost.put(host, next);
   }

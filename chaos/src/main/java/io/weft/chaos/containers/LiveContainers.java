@@ -69,17 +69,16 @@ public final class LiveContainers implements LiveCluster {
     if (!"root".equals(System.getProperty("user.name"))) {
       throw new ApiException(
           ErrorKind.NOT_PERMITTED,
-          "faults are put into the containers' network namespaces: run this as root");
+          "injecting faults into container network namespaces requires root: run this as root");
     }
     if (hosts > ContainerCluster.MAX_HOSTS) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "--nodes is at most %d in containers".formatted(ContainerCluster.MAX_HOSTS));
+          "--nodes must be at most %d in containers".formatted(ContainerCluster.MAX_HOSTS));
     }
     if (!DockerClientFactory.instance().isDockerAvailable()) {
       throw new ApiException(
-          ErrorKind.REFUSED,
-          "no container engine answers: start one, or say where it listens in DOCKER_HOST");
+          ErrorKind.REFUSED, "cannot connect to a container engine: start one, or set DOCKER_HOST");
     }
   }
 
@@ -123,7 +122,7 @@ public final class LiveContainers implements LiveCluster {
           "ip -o link show dev %s | grep -q 'ether %s '".formatted(DEVICE, device(host, "address"));
       if (!Files.exists(socket(host)) || !run(host, isItsOwn)) {
         throw new ClusterException(
-            "the containers run, but are not seen from here: the engine must share this machine's"
+            "the containers are running but not visible: the engine must share this machine's"
                 + " processes and files");
       }
     }
@@ -175,7 +174,7 @@ public final class LiveContainers implements LiveCluster {
                         "sh",
                         "-c",
                         "setsid busybox unshare -n sleep 1000000 >/dev/null 2>&1 </dev/null & echo $!")
-                    .outputOrThrow("making a network namespace")
+                    .outputOrThrow("creating a network namespace")
                     .strip());
     Path there = Path.of("/proc", pid, "ns", "net");
     return new Namespace(there, seenFromHere(host, there));
@@ -273,7 +272,7 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public void putClocksOff(List<String> hosts, long millis) {
-    throw new ApiException(ErrorKind.USAGE, "agents in containers have the machine's clock");
+    throw new ApiException(ErrorKind.USAGE, "agents in containers share the machine's clock");
   }
 
   @Override
@@ -361,7 +360,7 @@ public final class LiveContainers implements LiveCluster {
     return told(() ->
             cluster
                 .exec(host, "cat", "/sys/class/net/" + DEVICE + "/" + attribute)
-                .outputOrThrow("asking for the " + attribute + " of " + DEVICE))
+                .outputOrThrow("reading the " + attribute + " of " + DEVICE))
         .strip();
   }
 

@@ -22,13 +22,13 @@ final class Losses {
   private record Rule(HostNetwork network, String match) {
     void put() {
       if (!network.run("iptables -w -t raw -I " + match)) {
-        throw new ClusterException("iptables does not take the rule " + match);
+        throw new ClusterException("cannot add the iptables rule " + match);
       }
     }
 
     void remove() {
       if (!network.run("iptables -w -t raw -D " + match)) {
-        throw new ClusterException("iptables does not give up the rule " + match);
+        throw new ClusterException("cannot delete the iptables rule " + match);
       }
     }
   }

@@ -27,7 +27,7 @@ record SharedFiles(Path folder) {
     try {
       return new SharedFiles(Files.createTempDirectory("weft-chaos-"));
     } catch (IOException e) {
-      throw new ApiException(ErrorKind.REFUSED, "cannot make a folder: " + e.getMessage(), e);
+      throw new ApiException(ErrorKind.REFUSED, "cannot create a directory: " + e.getMessage(), e);
     }
   }
 

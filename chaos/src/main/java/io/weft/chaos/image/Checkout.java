@@ -37,7 +37,7 @@ public final class Checkout {
         return new Checkout(at);
       }
     }
-    throw new ImageException(directory + " lies in no checkout of the project");
+    throw new ImageException(directory + " is not inside a checkout of the project");
   }
 
   /** The checkout that this program was built in. */
@@ -46,7 +46,7 @@ public final class Checkout {
       return around(
           Path.of(Checkout.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
     } catch (URISyntaxException e) {
-      throw new ImageException("cannot tell where this program lies: " + e.getMessage(), e);
+      throw new ImageException("cannot locate this program: " + e.getMessage(), e);
     }
   }
 

@@ -67,7 +67,7 @@ final class ImageArchive {
       case "amd64", "x86_64" -> "amd64";
       case "aarch64" -> "arm64";
       case String other ->
-          throw new ImageException("no image can be made for the processor " + other);
+          throw new ImageException("cannot build an image for the architecture " + other);
     };
   }
 }

@@ -110,14 +110,14 @@ public final class ImageBuilder {
           .awaitCompletion();
     } catch (DockerException | DockerClientException | IllegalArgumentException e) {
       throw new ImageException(
-          "the base image %s cannot be had; without %s one is made here: %s"
+          "the base image %s is not available; unset %s to build one locally: %s"
               .formatted(base, BASE_VARIABLE, e.getMessage()),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ImageException("interrupted while pulling " + base, e);
     }
-    return id(base).orElseThrow(() -> new ImageException("the engine did not take " + base));
+    return id(base).orElseThrow(() -> new ImageException("the engine rejected " + base));
   }
 
   private interface Making {
@@ -136,10 +136,10 @@ public final class ImageBuilder {
         FileUtils.deleteDirectory(scratch.toFile());
       }
     } catch (IOException e) {
-      throw new ImageException("cannot make the image " + tag + ": " + e.getMessage(), e);
+      throw new ImageException("cannot build the image " + tag + ": " + e.getMessage(), e);
     }
     if (id(tag).isEmpty()) {
-      throw new ImageException("the engine did not take the image " + tag);
+      throw new ImageException("the engine rejected the image " + tag);
     }
     return tag;
   }

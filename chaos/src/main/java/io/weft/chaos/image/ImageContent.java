@@ -29,8 +29,8 @@ public record ImageContent(Path jdkHome, Path busybox, List<Path> jars, Path lau
       throw new ImageException("an image needs at least one jar: build the project first");
     }
     require(busybox, "install the package busybox-static");
-    require(jdkHome.resolve("bin/jlink"), "JAVA_HOME must name a whole JDK 25, not a runtime");
-    require(launcher, "it stands at the root of the project's sources");
+    require(jdkHome.resolve("bin/jlink"), "JAVA_HOME must point to a full JDK 25, not a runtime");
+    require(launcher, "it belongs in the root of the source tree");
     jars.forEach(jar -> require(jar, "build the project first"));
   }
 

@@ -31,12 +31,12 @@ final class Tool {
                 .start();
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
           process.destroyForcibly();
-          throw new ImageException(command + " did not end within " + LIMIT_SECONDS + " s");
+          throw new ImageException(command + " did not finish within " + LIMIT_SECONDS + " s");
         }
         String printed = Files.readString(output, StandardCharsets.UTF_8);
         if (process.exitValue() != 0) {
           throw new ImageException(
-              command + " ended with " + process.exitValue() + ": " + printed.strip());
+              command + " exited with code " + process.exitValue() + ": " + printed.strip());
         }
         return printed;
       } finally {

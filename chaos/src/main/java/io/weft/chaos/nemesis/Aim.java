@@ -21,7 +21,7 @@ public record Aim(Nemesis nemesis, @Nullable String target) {
     if (!nemesis.targets().contains(target)) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "'%s' cannot be aimed at '%s'; its targets are %s"
+          "'%s' cannot target '%s'; its targets are %s"
               .formatted(nemesis.name(), target, String.join(", ", nemesis.targets())));
     }
     return new Aim(nemesis, target);

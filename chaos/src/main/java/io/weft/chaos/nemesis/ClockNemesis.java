@@ -32,7 +32,10 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
 
   @Override
   public String description() {
-    return "wall clocks of " + ANY + " jump by 5 to 120 seconds" + (strobes ? ", to and fro" : "");
+    return "wall clocks of "
+        + ANY
+        + " jump by 5 to 120 seconds"
+        + (strobes ? ", back and forth" : "");
   }
 
   @Override
@@ -95,7 +98,8 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
       } catch (StuckException e) {
         // Who does not answer at all has hung of the jump, and that is the cluster's failure.
         StuckException.unlessDone(() -> running.forEach(host -> secondsOff(cluster.client(host))));
-        throw new ApiException(ErrorKind.REFUSED, "the fault did not hold: " + e.getMessage(), e);
+        throw new ApiException(
+            ErrorKind.REFUSED, "the fault did not take effect: " + e.getMessage(), e);
       }
     }
 

@@ -112,7 +112,7 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
     public void awaitMended() {
       for (String host : hosts) {
         Insistence.until(
-            "all hosts vote again since a file was damaged on " + host,
+            "all hosts are voters again after a file was damaged on " + host,
             () -> Victims.isVoter(cluster, host) && reachable(cluster, host) >= voters);
       }
     }

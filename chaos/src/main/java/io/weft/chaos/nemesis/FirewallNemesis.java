@@ -25,7 +25,7 @@ final class FirewallNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "flush a firewall that forwards nothing else, on " + ANY;
+    return "flush a default-deny firewall on " + ANY;
   }
 
   @Override
@@ -55,7 +55,7 @@ final class FirewallNemesis implements HostsNemesis {
       if (!cluster.run(host, SEES_BRIDGES)) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "no firewall is asked about bridged frames: install iptables, and load br_netfilter");
+            "bridged frames bypass the firewall: install iptables, and load br_netfilter");
       }
       Insistence.until(host + " has a network", () -> KernelTable.SABOTAGE.hasAny(cluster, host));
     }

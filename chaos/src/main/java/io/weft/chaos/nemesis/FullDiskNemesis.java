@@ -24,7 +24,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
 
   @Override
   public String description() {
-    return shortage.text + " " + ANY + "; who ends of it is started again";
+    return shortage.text + " " + ANY + "; agents that exit are restarted";
   }
 
   @Override
@@ -89,7 +89,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     public void prove() {
       for (String host : cluster.alive(hosts)) {
         if (!shortage.holds(cluster, host) && Shortage.runs(cluster, host)) {
-          throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " may still write");
+          throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " can still write");
         }
       }
     }
@@ -114,7 +114,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     /** Again in the end, for those that another fault had frozen. */
     @Override
     public void awaitMended() {
-      Insistence.until("all agents answer since there is room on their disks", this::allAnswer);
+      Insistence.until("all agents respond after disk space is freed", this::allAnswer);
     }
 
     private boolean allAnswer() {

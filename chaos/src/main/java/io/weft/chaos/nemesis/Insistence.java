@@ -38,10 +38,11 @@ public final class Insistence {
         }
         last = "";
       } catch (ApiException e) {
-        last = "; last answer: " + e.getMessage();
+        last = "; last response: " + e.getMessage();
       }
       if (System.nanoTime() - beganNanos > LIMIT_SECONDS * 1_000_000_000L) {
-        throw new StuckException("not within " + LIMIT_SECONDS + " s: " + what + last);
+        throw new StuckException(
+            "timed out after " + LIMIT_SECONDS + " s waiting until " + what + last);
       }
       Pause.millis(POLL_MILLIS);
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 enum KernelTable {
   /** Bridges and VXLAN devices. */
   SABOTAGE(
-      "devices of Weft's",
+      "Weft devices",
       "ip -o link show | grep -oP '^[0-9]+: \\Kwf[bx][0-9]+(?=[:@])'",
       "ip link delete $1"),
   FDB(

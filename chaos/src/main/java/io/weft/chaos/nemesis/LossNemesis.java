@@ -24,7 +24,7 @@ final class LossNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "lose 10 to 40 % of all packets from and to " + ANY;
+    return "drop 10 to 40 % of all packets from and to " + ANY;
   }
 
   @Override
@@ -90,7 +90,10 @@ final class LossNemesis implements HostsNemesis {
         }
       }
       throw new ClusterException(
-          "'loss' " + (lossy ? "did not take hold" : "has not ended") + " on the way to " + victim);
+          "'loss' "
+              + (lossy ? "did not take effect" : "has not ended")
+              + " on the path to "
+              + victim);
     }
 
     @Override

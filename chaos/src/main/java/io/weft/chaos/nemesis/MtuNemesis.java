@@ -91,7 +91,8 @@ final class MtuNemesis implements HostsNemesis {
     private void expect(int mtu) {
       for (String host : hosts) {
         if (!has(cluster, host, mtu)) {
-          throw new ClusterException("%s of %s has no MTU of %d".formatted(UNDERLAY, host, mtu));
+          throw new ClusterException(
+              "%s of %s does not have an MTU of %d".formatted(UNDERLAY, host, mtu));
         }
       }
     }

@@ -80,20 +80,20 @@ public final class Nemeses {
       if (aims.size() > 1 && aim.nemesis().standsAlone()) {
         throw new ApiException(
             ErrorKind.USAGE,
-            "'%s' takes hosts away that another fault may strike: put a comma between them"
+            "'%s' removes hosts that another fault may target: put a comma between them"
                 .formatted(aim.nemesis().name()));
       }
       if (!seen.add(aim.nemesis().name()) && !aim.nemesis().stacks()) {
         throw new ApiException(
             ErrorKind.USAGE,
-            "'%s' cannot be in place twice at a time: put a comma between them"
+            "'%s' cannot be injected twice at once: put a comma between them"
                 .formatted(aim.nemesis().name()));
       }
     }
     if (aims.stream().filter(aim -> aim.nemesis().losesLogs()).count() > 1) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "'%s' may cost most voters their logs, which nobody can give back: put a comma between them"
+          "'%s' could permanently destroy the logs of a quorum: put a comma between them"
               .formatted(entry));
     }
     return aims;
@@ -115,7 +115,7 @@ public final class Nemeses {
             () ->
                 new ApiException(
                     ErrorKind.USAGE,
-                    "there is no nemesis '%s': take %s; several by comma (one a round) or plus (at"
+                    "there is no nemesis '%s': use %s; combine them with a comma (one per round) or plus (at"
                             .formatted(
                                 name, String.join(", ", ALL.stream().map(Nemesis::name).toList()))
                         + " once)"));
@@ -130,7 +130,7 @@ public final class Nemeses {
 
     @Override
     public String description() {
-      return "leave all in peace: what a run without faults looks like";
+      return "inject no faults, as a baseline";
     }
 
     @Override

@@ -25,7 +25,7 @@ final class NetemNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "have the kernel's netem lose, double, delay and reorder the packets of " + ANY;
+    return "use netem to drop, duplicate, delay and reorder the packets of " + ANY;
   }
 
   @Override
@@ -71,7 +71,7 @@ final class NetemNemesis implements HostsNemesis {
           unseen.removeAll(marks(host));
         }
         if (!unseen.isEmpty()) {
-          throw new ClusterException("'netem' did not take hold at " + host + ": no " + unseen);
+          throw new ClusterException("'netem' did not take effect at " + host + ": no " + unseen);
         }
       }
     }

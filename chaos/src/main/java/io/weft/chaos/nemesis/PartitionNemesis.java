@@ -48,10 +48,12 @@ final class PartitionNemesis implements Nemesis {
 
   @Override
   public String description() {
-    return "cut the network into halves, cut one host, the leader or a region off, lose what one host sends,"
-        + " leave one host as the only bridge, give each host another majority (from "
+    return "split the network in half; isolate one host, the leader or a region; drop one host's"
+        + " outbound traffic; leave one host as the only bridge; give each host a different"
+        + " majority ("
         + FEWEST_IN_RING
-        + " hosts on), cut one host off again and again, or lose only UDP or only TCP between halves";
+        + " hosts or more); isolate one host repeatedly; or drop only UDP or only TCP between"
+        + " halves";
   }
 
   @Override

@@ -22,13 +22,13 @@ final class ProcessNemesis implements HostsNemesis {
     /** SIGKILL, and another start. */
     KILL("kill -9", true),
     /** SIGTERM, and another start. */
-    STOP("orderly end", true),
+    STOP("graceful shutdown", true),
     /** SIGKILL again and again, each time that it has just answered, and another start. */
-    STORM("kill -9, and twice more as soon as the agent answers,", true),
+    STORM("kill -9, repeated twice as soon as the agent responds,", true),
     /** SIGKILL of the encryptor, of which its agent has to end, and another start of both. */
-    WRECK("kill -9 of the encryptor, which has to end the agent,", true),
+    WRECK("kill -9 of the encryptor, which must stop the agent,", true),
     /** SIGKILL, the disk loses what was not synced, and another start. */
-    POWERCUT("power cut, which loses what was not synced,", true),
+    POWERCUT("power cut, losing unsynced writes,", true),
     /** SIGSTOP, and SIGCONT. */
     PAUSE("freeze", false);
 
@@ -62,8 +62,8 @@ final class ProcessNemesis implements HostsNemesis {
         + " of "
         + ANY
         + "; "
-        + (blow.deadly ? "started again" : "let go on")
-        + " after a drawn time";
+        + (blow.deadly ? "restarted" : "resumed")
+        + " after a random delay";
   }
 
   @Override
@@ -150,7 +150,7 @@ final class ProcessNemesis implements HostsNemesis {
         cluster.kill(others);
       }
       Insistence.until(
-          "the agents of " + String.join(", ", struck) + " have ended without their encryptors",
+          "the agents of " + String.join(", ", struck) + " exit after losing their encryptors",
           () -> cluster.alive(struck).isEmpty());
     }
 
@@ -183,7 +183,7 @@ final class ProcessNemesis implements HostsNemesis {
         if (state != wanted) {
           throw new ApiException(
               ErrorKind.REFUSED,
-              "the fault did not hold: the agent of %s should be %s and is %s"
+              "the fault did not take effect: the agent of %s should be %s but is %s"
                   .formatted(host, wanted, state));
         }
       }

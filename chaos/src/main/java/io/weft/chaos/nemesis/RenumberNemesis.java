@@ -14,7 +14,8 @@ final class RenumberNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "give one host, the leader, a minority or a majority another address, as a DHCP server may";
+    return "change the address of one host, the leader, a minority or a majority, as a DHCP server"
+        + " might";
   }
 
   /** Not all: somebody must be where the others look for it. */

@@ -18,9 +18,9 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
   /** How they go. */
   enum Parting {
     /** By {@code weft leave --purge}: the cluster is smaller while it holds. */
-    LEAVE("replace", "leave for good"),
+    LEAVE("replace", "leave permanently"),
     /** By SIGKILL, with all that they kept: they count as voters until they are removed. */
-    WIPE("wipe", "die with their disks, are removed by an operator in the end,");
+    WIPE("wipe", "crash and lose their disks, are removed by an operator,");
 
     private final String nemesis;
     private final String words;
@@ -38,7 +38,7 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
 
   @Override
   public String description() {
-    return "one host, the leader or a minority " + parting.words + " and join again as new ones";
+    return "one host, the leader or a minority " + parting.words + " and rejoin as new hosts";
   }
 
   @Override
@@ -120,10 +120,10 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
       try {
         cluster.client(host).leave(new LeaveRequest(true));
       } catch (ApiException e) {
-        throw new StuckException(host + " cannot leave a cluster that is whole: " + e.line());
+        throw new StuckException(host + " cannot leave a healthy cluster: " + e.line());
       }
       Insistence.until(
-          "the agent of " + host + " ends", () -> cluster.alive(List.of(host)).isEmpty());
+          "the agent of " + host + " exits", () -> cluster.alive(List.of(host)).isEmpty());
     }
 
     private static void empty(Path directory) {
@@ -139,7 +139,8 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
       for (String host : hosts()) {
         if (!cluster.alive(List.of(host)).isEmpty()
             || Files.exists(cluster.data(host).resolve("identity").resolve("key.pem"))) {
-          throw new ApiException(ErrorKind.REFUSED, host + " still runs, or has its identity");
+          throw new ApiException(
+              ErrorKind.REFUSED, host + " is still running or still has its identity");
         }
       }
     }

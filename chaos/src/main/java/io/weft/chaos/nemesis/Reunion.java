@@ -13,7 +13,7 @@ final class Reunion {
    */
   static void await(LiveCluster cluster, String since) {
     Insistence.until(
-        "all hosts see all others alive since " + since,
+        "all hosts see all others alive after " + since,
         () -> cluster.hosts().stream().allMatch(host -> seesAll(cluster, host)));
   }
 

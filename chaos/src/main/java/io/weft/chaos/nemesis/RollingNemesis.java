@@ -16,7 +16,7 @@ final class RollingNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "orderly end of all hosts, one after the other, each started again before the next";
+    return "graceful rolling restart of all hosts, one at a time";
   }
 
   @Override
@@ -78,7 +78,7 @@ final class RollingNemesis implements HostsNemesis {
     @Override
     public void prove() {
       if (!cluster.alive(hosts.subList(0, 1)).isEmpty()) {
-        throw new StuckException("the agent of " + hosts.getFirst() + " has not ended on SIGTERM");
+        throw new StuckException("the agent of " + hosts.getFirst() + " did not exit on SIGTERM");
       }
     }
 

@@ -99,7 +99,7 @@ final class RotationNemesis implements Nemesis {
 
     @Override
     public void awaitMended() {
-      Insistence.until("only new keys are used since " + kind, this::isDone);
+      Insistence.until("only new keys are used after " + kind, this::isDone);
     }
 
     @Override
@@ -131,7 +131,7 @@ final class RotationNemesis implements Nemesis {
           all.stream().allMatch(k -> k.phase().equals(GossipKeysView.STEADY) && k.epoch() == epoch);
       if (steady && epoch <= formerEpoch) {
         if (setback == null) {
-          setback = "the rotation of the gossip key was given up";
+          setback = "the gossip key rotation was abandoned";
         }
         begin();
       }

@@ -27,10 +27,10 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
   @Override
   public String description() {
     return switch (mischief) {
-          case DELAY -> "hold for 50 to 150 ms all packets to";
-          case REORDER -> "let others overtake a third of the packets to";
-          case DUPLICATE -> "send twice a third of the packets of";
-          case REPLAY -> "send again, a second later and when all else is lifted, the datagrams of";
+          case DELAY -> "add 50 to 150 ms of delay to all packets to";
+          case REORDER -> "reorder a third of the packets to";
+          case DUPLICATE -> "duplicate a third of the packets of";
+          case REPLAY -> "replay, after one second and again after healing, the datagrams of";
         }
         + " "
         + ANY;
@@ -105,7 +105,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
       }
       throw new ClusterException(
           "'%s' %s between %s and %s"
-              .formatted(name(), disturbed ? "did not take hold" : "has not ended", from, to));
+              .formatted(name(), disturbed ? "did not take effect" : "has not ended", from, to));
     }
   }
 }

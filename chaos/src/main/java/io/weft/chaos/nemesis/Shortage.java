@@ -13,7 +13,7 @@ import java.util.List;
 /** How an agent comes to have no room for its files. */
 enum Shortage {
   /** Every write fails, on any backend. */
-  LIMIT("full", "no room (EFBIG) on the disk of", Outfit.PLAIN, Turn.ANY) {
+  LIMIT("full", "failing writes (EFBIG) on the disk of", Outfit.PLAIN, Turn.ANY) {
     @Override
     void set(LiveCluster cluster, String host, boolean full) {
       try {
@@ -22,7 +22,8 @@ enum Shortage {
         }
       } catch (ApiException e) {
         if (runs(cluster, host)) {
-          throw new ClusterException("the room of " + host + " is as it was: " + e.getMessage(), e);
+          throw new ClusterException(
+              "cannot change the free space of " + host + ": " + e.getMessage(), e);
         } // else it has ended meanwhile, as it may
       }
     }
@@ -43,7 +44,7 @@ enum Shortage {
    * outlives the agent, so it is lifted first: no other fault could start one on that disk.
    */
   BALLAST(
-      "enospc", "no free block (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS), Turn.ROOM) {
+      "enospc", "no free space (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS), Turn.ROOM) {
     @Override
     void set(LiveCluster cluster, String host, boolean full) {
       new Ballast(cluster.data(host)).set(full);

@@ -27,7 +27,7 @@ final class SlowDiskNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "the disk of " + ANY + " stalls again and again," + " for 0.3 to 2 s";
+    return "the disk of " + ANY + " stalls repeatedly for 0.3 to 2 s";
   }
 
   @Override

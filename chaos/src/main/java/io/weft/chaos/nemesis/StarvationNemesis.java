@@ -33,7 +33,7 @@ final class StarvationNemesis implements HostsNemesis {
 
   @Override
   public String description() {
-    return "the agent of " + ANY + " runs for some milliseconds only, four times a second";
+    return "the agent of " + ANY + " gets only a few milliseconds of CPU, four times a second";
   }
 
   /** It would wake what another fault freezes, and miss what another starts. */
@@ -128,7 +128,7 @@ final class StarvationNemesis implements HostsNemesis {
               awakeMillis);
       while (!lifted && runs(process)) {
         if (!cluster.runAmongProcesses(host, command) && runs(process)) {
-          throw new ClusterException("the agent of " + host + " cannot be sent signals");
+          throw new ClusterException("cannot signal the agent of " + host);
         }
       }
     }
@@ -158,7 +158,7 @@ final class StarvationNemesis implements HostsNemesis {
           return;
         }
       }
-      throw new ClusterException("the agent of " + host + " does not starve");
+      throw new ClusterException("the agent of " + host + " is not starved of CPU");
     }
 
     @Override

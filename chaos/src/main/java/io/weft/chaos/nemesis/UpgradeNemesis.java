@@ -29,7 +29,8 @@ record UpgradeNemesis(String launcher) implements Nemesis {
     if (!Files.isRegularFile(Path.of(launcher)) || !Files.isExecutable(Path.of(launcher))) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "'upgrade:%s' names no program: give the 'weft' of another build, as in upgrade:/usr/local/bin/weft"
+          ("'upgrade:%s' is not an executable: specify the 'weft' launcher of another build, as in"
+                  + " upgrade:/usr/local/bin/weft")
               .formatted(launcher));
     }
     return new UpgradeNemesis(launcher);
@@ -42,8 +43,8 @@ record UpgradeNemesis(String launcher) implements Nemesis {
 
   @Override
   public String description() {
-    return "upgrade:PATH takes one host after the other from the 'weft' at PATH to this one,"
-        + " and the next time back";
+    return "upgrade:PATH alternates between a rolling upgrade from the 'weft' at PATH to this build"
+        + " and a rollback";
   }
 
   @Override
@@ -75,7 +76,7 @@ record UpgradeNemesis(String launcher) implements Nemesis {
       return Files.readString(cluster.process(host).resolve("cmdline"))
           .contains("\0" + System.getProperty("java.class.path") + "\0");
     } catch (IOException e) {
-      throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " does not run", e);
+      throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " is not running", e);
     }
   }
 
@@ -146,7 +147,7 @@ record UpgradeNemesis(String launcher) implements Nemesis {
         boolean there = runsThisBuild(cluster, host) == (build == null);
         if (there != changed.contains(host)) {
           throw new ClusterException(
-              host + " does not run the build that it should: are the two the same?");
+              host + " is not running the expected build: are the two builds the same?");
         }
       }
     }

@@ -75,7 +75,8 @@ enum Victims {
         }
       }
       if (System.nanoTime() > deadlineNanos) {
-        throw new StuckException("no host led the registry within " + LEADER_LIMIT_SECONDS + " s");
+        throw new StuckException(
+            "no registry leader was elected within " + LEADER_LIMIT_SECONDS + " s");
       }
       Pause.millis(POLL_MILLIS);
     }

@@ -140,7 +140,7 @@ public final class ChaosRun {
       if (judged.violations.isEmpty()) {
         throw failed;
       }
-      judged.gaps.add("the round was cut short: " + failed.getMessage());
+      judged.gaps.add("the round was aborted: " + failed.getMessage());
     }
     RoundResult result = judged.result(number, (System.nanoTime() - roundNanos) / 1e9);
     folder.add(result);
@@ -162,7 +162,7 @@ public final class ChaosRun {
   }
 
   private void round(int number, Judged judged) {
-    Insistence.until(voters + " hosts vote and are alive", this::hasVoters);
+    Insistence.until(voters + " voters are alive", this::hasVoters);
     // The parts of a run draw as one run would.
     SplittableRandom random = new SplittableRandom(plan.seed() * 1_000_003 + number);
     List<Aim> chosen = nemeses.get(random.nextInt(nemeses.size()));
@@ -187,7 +187,7 @@ public final class ChaosRun {
       disturb(number, faults, load.acknowledged(), random, judged);
       long liftedNanos = System.nanoTime();
       Insistence.until(
-          "a write is acknowledged after all faults were lifted",
+          "a write is acknowledged after all faults were healed",
           () -> load.acknowledged().firstAfter(liftedNanos).isPresent());
     }
   }
@@ -264,7 +264,7 @@ public final class ChaosRun {
   private static long nextWrite(Acknowledged writes) {
     long nowNanos = System.nanoTime();
     Insistence.until(
-        "a write is acknowledged though a majority runs and is connected",
+        "a write is acknowledged while a quorum is running and connected",
         () -> writes.firstAfter(nowNanos).isPresent());
     return writes.firstAfter(nowNanos).orElseThrow();
   }

@@ -36,7 +36,7 @@ public record Judgement(
             Verdict.of(
                 checker.name(),
                 List.of(),
-                List.of("'" + checker.name() + "' had nothing to judge"),
+                List.of("'" + checker.name() + "' had nothing to check"),
                 0));
       }
     }
@@ -81,7 +81,7 @@ public record Judgement(
             int lines = missing.getOrDefault(number, 0);
             lastHasNoLength.set(counts && lines == 0);
             if (history.size() < lines) {
-              add.accept(lacks("the history of round " + number + " is cut off"));
+              add.accept(lacks("the history of round " + number + " is truncated"));
             }
             missing.keySet().removeIf(round -> number == 0 || round == number);
             of(workload, history).stream()
@@ -89,7 +89,8 @@ public record Judgement(
                 .forEach(add);
           });
       if (lastHasNoLength.get() && run.isCutOff(part)) {
-        add.accept(lacks("the history ends in half a line, which may be of a round that counts"));
+        add.accept(
+            lacks("the history ends in a partial line, which may belong to a completed round"));
       }
       missing
           .keySet()

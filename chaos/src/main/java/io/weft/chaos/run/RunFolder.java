@@ -63,8 +63,8 @@ public final class RunFolder {
       throw new ApiException(
           ErrorKind.USAGE,
           Files.isRegularFile(path.resolve(PLAN))
-              ? path + " is there already: name another --dir, or go on with --resume " + path
-              : path + " is there already and holds no run: name a new --dir");
+              ? path + " already exists: use another --dir, or continue with --resume " + path
+              : path + " already exists and contains no run: use a new --dir");
     }
     Files.createDirectories(path);
     RunFolder folder = new RunFolder(path);
@@ -82,8 +82,8 @@ public final class RunFolder {
       throw new ApiException(
           ErrorKind.USAGE,
           path
-              + " holds no run: name a folder that 'weft chaos run' has made, or one of a matrix,"
-              + " such as DIR/names/kill-one");
+              + " contains no run: specify a directory created by 'weft chaos run', or a run of a"
+              + " matrix, such as DIR/names/kill-one");
     }
     return new RunFolder(path);
   }
@@ -136,7 +136,7 @@ public final class RunFolder {
       return JSON.readValue(Files.readString(file), RunPlan.class);
     } catch (JsonProcessingException e) {
       throw new ApiException(
-          ErrorKind.USAGE, file + " is damaged: put a copy back, or begin a new run", e);
+          ErrorKind.USAGE, file + " is damaged: restore it from a copy, or start a new run", e);
     }
   }
 
@@ -155,7 +155,7 @@ public final class RunFolder {
         } catch (JsonProcessingException e) {
           throw new ApiException(
               ErrorKind.USAGE,
-              "%s is damaged in line %d: put a copy back, or cut it off before that line"
+              "%s is damaged in line %d: restore it from a copy, or truncate it before that line"
                   .formatted(file, rounds.size() + 1),
               e);
         }

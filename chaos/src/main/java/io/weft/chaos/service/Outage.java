@@ -110,9 +110,9 @@ final class Outage {
       }
       fate = "ended with " + code;
     } catch (TimeoutException e) {
-      fate = "has not ended within " + LIMIT_MINUTES + " minutes, and runs on";
+      fate = "is still running after " + LIMIT_MINUTES + " minutes";
     } catch (ExecutionException e) {
-      fate = "was lost from sight";
+      fate = "could not be monitored";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       fate = "was not waited for";

@@ -47,7 +47,7 @@ public final class Reached {
       }
       if (known.stream().noneMatch(member -> member.id().equals(agent.node()))) {
         throw usage(
-            "%s and %s lead to different clusters: give the sockets of one"
+            "%s and %s lead to different clusters: use sockets from one cluster"
                 .formatted(paths.getFirst(), path));
       }
     }
@@ -67,7 +67,7 @@ public final class Reached {
     nodes().forEach(lacking::remove);
     if (!lacking.isEmpty()) {
       throw usage(
-          "each voter must have a --socket: give that of "
+          "each voter must have a --socket: add one for "
               + ask(hosts().getFirst()).members().members().stream()
                   .filter(member -> lacking.contains(member.id()))
                   .map(MemberView::name)
@@ -125,7 +125,7 @@ public final class Reached {
         (host, agent) -> {
           VotersView view = ask(host).voters();
           if (view.stale() || view.leader() == null) {
-            throw unwell(host + " does not hear from the registry");
+            throw unwell(host + " has no contact with the registry");
           }
           if (view.voters().size() < FEWEST_VOTERS) {
             throw unwell("the registry has fewer than three voters");
@@ -137,13 +137,13 @@ public final class Reached {
               && agent.node().equals(view.leader())
               && view.voters().stream()
                   .anyMatch(one -> !one.id().equals(agent.node()) && one.matchIndex() < index)) {
-            throw unwell("a voter lags behind " + host + ", which leads");
+            throw unwell("a voter lags behind the leader " + host);
           }
         });
   }
 
   private static ApiException unwell(String why) {
-    return new ApiException(ErrorKind.REFUSED, why + ": mend that first; see 'weft voters'");
+    return new ApiException(ErrorKind.REFUSED, why + ": fix that first; see 'weft voters'");
   }
 
   private static ApiException usage(String line) {

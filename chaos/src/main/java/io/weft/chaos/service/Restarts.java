@@ -66,7 +66,7 @@ final class Restarts {
       begin(host).awaitStop();
       awaitGone(host);
       String other = reached.hosts().get(reached.hosts().indexOf(host) == 0 ? 1 : 0);
-      Insistence.on("a write is acknowledged while " + host + " is away", () -> write(other));
+      Insistence.on("a write is acknowledged while " + host + " is down", () -> write(other));
     } catch (RuntimeException e) {
       finish();
       throw e;
@@ -88,12 +88,13 @@ final class Restarts {
   private void awaitWell(String host) {
     try {
       long index = reached.commitIndex();
-      Insistence.on("the cluster could do without it", () -> reached.checkWell(index));
+      Insistence.on("the cluster can tolerate stopping it", () -> reached.checkWell(index));
       if (!reached.voters().equals(voters)) {
-        throw new ClusterException(host + " is not stopped: the voters have changed; run anew");
+        throw new ClusterException(
+            host + " was not stopped: the voters have changed; start a new run");
       }
     } catch (StuckException | ApiException e) {
-      throw new ClusterException(host + " is not stopped: " + e.getMessage(), e);
+      throw new ClusterException(host + " was not stopped: " + e.getMessage(), e);
     }
   }
 
@@ -110,7 +111,7 @@ final class Restarts {
 
   private synchronized void checkOver() {
     if (over || outage != null) {
-      throw new ClusterException("no more agents are stopped in this cluster");
+      throw new ClusterException("no more agents will be stopped in this cluster");
     }
   }
 
@@ -132,14 +133,14 @@ final class Restarts {
     outage = null;
     try {
       open.end();
-      Insistence.until(open.host() + " answers again", () -> reached.answers(open.host()));
+      Insistence.until(open.host() + " responds again", () -> reached.answers(open.host()));
       away = null;
       tell.accept("the agent of " + open.host() + " runs");
     } catch (ClusterException | StuckException e) {
       over = true;
       // Said here, as another failure may be the one that the round tells of.
       tell.accept(
-          "THE AGENT OF %s MAY STILL BE STOPPED: start it by hand; see %s"
+          "THE AGENT OF %s MAY STILL BE STOPPED: start it manually; see %s"
               .formatted(open.host(), log));
       throw new StuckException(String.valueOf(e.getMessage()));
     }
@@ -159,6 +160,6 @@ final class Restarts {
   Optional<String> changeOfVoters() {
     return reached.voters().equals(voters)
         ? Optional.empty()
-        : Optional.of("other hosts vote than before the run: see 'weft voters'");
+        : Optional.of("the voters changed during the run: see 'weft voters'");
   }
 }

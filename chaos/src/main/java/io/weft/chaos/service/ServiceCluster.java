@@ -78,7 +78,7 @@ public final class ServiceCluster extends UntouchableHosts {
           new CreateNetworkRequest(name, sandbox.range(), null, null, null, null, null));
     } catch (ApiException e) {
       throw new ApiException(
-          e.kind(), "the run's networks cannot be made in its --subnet: " + e.line(), e);
+          e.kind(), "cannot create the run's networks in its --subnet: " + e.line(), e);
     }
     agent.removeNetwork(name);
   }
@@ -126,7 +126,7 @@ public final class ServiceCluster extends UntouchableHosts {
   @Override
   public void terminate(List<String> hosts) {
     if (restarts == null || hosts.size() != 1) {
-      throw new ClusterException("a cluster in service loses one agent, and that by --stop-with");
+      throw new ClusterException("a live cluster may only lose one agent, through --stop-with");
     }
     restarts.stop(hosts.getFirst());
   }
@@ -160,7 +160,7 @@ public final class ServiceCluster extends UntouchableHosts {
     for (String host : hosts()) {
       if (!reached.answers(host)) {
         tell.accept(
-            "%s does not answer at %s: its agent has ended, or what forwards that socket"
+            "%s is not responding at %s: check its agent and the socket forwarding"
                 .formatted(host, socket(host)));
       }
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class UntouchableHosts implements LiveCluster {
   private static ClusterException refused() {
-    return new ClusterException("that is not done to a cluster in service: take a lab");
+    return new ClusterException("this fault is not allowed on a live cluster: use a lab");
   }
 
   @Override

@@ -57,7 +57,8 @@ public final class Conversation implements AutoCloseable {
       try {
         flow.bind();
       } catch (IOException e) {
-        throw new ApiException(ErrorKind.REFUSED, "endpoints cannot talk: " + e.getMessage(), e);
+        throw new ApiException(
+            ErrorKind.REFUSED, "endpoints cannot communicate: " + e.getMessage(), e);
       }
       repeat(() -> flow.stream(pace));
     }

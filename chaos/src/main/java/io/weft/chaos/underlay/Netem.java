@@ -31,8 +31,8 @@ public record Netem(int millis) {
     if (!host.run("tc qdisc add dev eth0 root netem limit 16384 " + habits)) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "there is no netem here: install iproute2 and load sch_netem, or take"
-              + " 'loss+duplicate+delay+reorder', which need none");
+          "netem is not available: install iproute2 and load sch_netem, or use"
+              + " 'loss+duplicate+delay+reorder' instead");
     }
   }
 

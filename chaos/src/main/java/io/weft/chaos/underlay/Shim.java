@@ -182,7 +182,7 @@ public final class Shim implements AutoCloseable {
     // Also when it has failed: its rule must not stay.
     work.exceptionally(_ -> null).join();
     if (!network.run(rule("-D", mischief))) {
-      throw new ClusterException("iptables does not give up the shim's rule");
+      throw new ClusterException("cannot delete the shim's iptables rule");
     }
     work.join();
   }

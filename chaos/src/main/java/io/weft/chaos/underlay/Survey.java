@@ -82,8 +82,10 @@ public final class Survey {
     for (Way way : ways) {
       if (open.contains(way) != wanted.test(way)) {
         String wrong =
-            open.contains(way) ? " is open though it was cut" : " is closed though nothing cuts it";
-        throw new ClusterException("the way from " + way + wrong);
+            open.contains(way)
+                ? " is open but should be blocked"
+                : " is blocked but should be open";
+        throw new ClusterException("the path from " + way + wrong);
       }
     }
   }

@@ -62,7 +62,8 @@ final class AddressesWorkload implements Workload {
 
   @Override
   public String description() {
-    return "attach and detach endpoints on all hosts; nothing is given twice or lost";
+    return "attach and detach endpoints on all hosts; checks for duplicate addresses and lost"
+        + " endpoints";
   }
 
   @Override

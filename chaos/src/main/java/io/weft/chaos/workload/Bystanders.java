@@ -53,6 +53,6 @@ final class Bystanders {
 
   private void violated(long nanos, String what) {
     violations.add(
-        new Verdict.Violation("INV-MEM-2", nanos, what + ", though no fault has struck either"));
+        new Verdict.Violation("INV-MEM-2", nanos, what + ", although no fault affected either"));
   }
 }

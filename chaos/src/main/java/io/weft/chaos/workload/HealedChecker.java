@@ -52,7 +52,7 @@ final class HealedChecker implements Checker {
       }
       Optional<MembersRead> read = MembersRead.of(operation.value());
       if (operation.type() != OperationType.OK || read.isEmpty()) {
-        gaps.add("a host did not say whom it holds alive: " + operation.error());
+        gaps.add("a host did not report its members: " + operation.error());
         continue;
       }
       judged++;
@@ -63,11 +63,11 @@ final class HealedChecker implements Checker {
             new Verdict.Violation(
                 "INV-MEM-5",
                 operation.timeNanos(),
-                "%s holds %s to be %s after the heal"
+                "%s sees %s as %s after the heal"
                     .formatted(
                         read.get().observer(),
                         host,
-                        read.get().states().getOrDefault(host, "nobody it knows"))));
+                        read.get().states().getOrDefault(host, "unknown"))));
       }
     }
     return Verdict.of(name(), violations, gaps, judged);

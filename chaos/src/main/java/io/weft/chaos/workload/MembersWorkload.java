@@ -35,7 +35,7 @@ final class MembersWorkload implements Workload {
 
   @Override
   public String description() {
-    return "ask all hosts whom they hold alive; who is gone is found, and nobody else";
+    return "poll membership on all hosts; checks that exactly the failed hosts are detected";
   }
 
   /** Some reads beyond the bound. */
@@ -87,7 +87,7 @@ final class MembersWorkload implements Workload {
     public void settle() {
       SortedMap<String, MembersRead> last = new TreeMap<>();
       try {
-        Insistence.until("all hosts hold all others alive after the heal", () -> allAlive(last));
+        Insistence.until("all hosts see all others alive after the heal", () -> allAlive(last));
       } finally {
         for (String host : cluster.hosts()) {
           MembersRead read = last.get(host);

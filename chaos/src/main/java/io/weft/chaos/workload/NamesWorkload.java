@@ -40,7 +40,7 @@ final class NamesWorkload implements Workload {
 
   @Override
   public String description() {
-    return "make, read and remove the same few networks at all hosts; what all are told must have an order";
+    return "create, read and remove the same few networks on all hosts; checks linearizability";
   }
 
   @Override
@@ -126,7 +126,7 @@ final class NamesWorkload implements Workload {
 
     private static @Nullable String idOf(NetworksView read, String name) {
       if (read.stale()) {
-        throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the answer is marked stale");
+        throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the response is marked stale");
       }
       return read.networks().stream()
           .filter(network -> network.name().equals(name))

@@ -77,7 +77,7 @@ final class NetworkCalls {
         () -> {
           LeasesView read = cluster.client(host).leases();
           if (read.stale()) {
-            throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the answer is marked stale");
+            throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the response is marked stale");
           }
           ObjectNode value = JsonNodeFactory.instance.objectNode().put("observer", host);
           ArrayNode all = value.putArray("leases");
@@ -114,7 +114,7 @@ final class NetworkCalls {
 
   void insistOnRemoving(Client client, String host, String name) {
     Insistence.until(
-        host + " brings a write before the registry",
+        host + " submits a write to the registry",
         () -> remove(client, host, name) == OperationType.OK);
   }
 }

@@ -30,7 +30,7 @@ final class RotationWorkload implements Workload {
 
   @Override
   public String description() {
-    return "as 'traffic', while the tunnels' keys are rotated all the time; that loses nothing";
+    return "like 'traffic', with continuous tunnel key rotation; checks that nothing is lost";
   }
 
   @Override

@@ -49,7 +49,7 @@ final class RoundNetwork {
     String subnet = "10.%d.%d.0/%d".formatted(128 + number / 64 % 64, number % 64 * 4, length);
     String first = cluster.hosts().getFirst();
     Insistence.until(
-        "the network of the round is made",
+        "the network of the round is created",
         () -> calls.create(client, first, name(), subnet, hostBlock) == OperationType.OK);
     for (String host : cluster.hosts()) {
       Namespace _ = place(host); // before a fault is in the way

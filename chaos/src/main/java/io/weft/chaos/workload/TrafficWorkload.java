@@ -19,11 +19,11 @@ record TrafficWorkload(String name, String description, Pace pace) implements Wo
   static final TrafficWorkload LIGHT =
       new TrafficWorkload(
           "traffic",
-          "endpoints on all hosts talk to each other; nothing is lost, doubled or in clear",
+          "send traffic between endpoints on all hosts; checks for loss, duplicates and plaintext",
           Pace.LIGHT);
   static final TrafficWorkload FULL =
       new TrafficWorkload(
-          "flood", "as 'traffic', with all that the machine carries: for a soak", Pace.FULL);
+          "flood", "like 'traffic', at maximum throughput, for soak tests", Pace.FULL);
 
   @Override
   public boolean hasEndpoints() {

@@ -113,7 +113,7 @@ final class WatchChecker implements Checker {
           .ifPresent(
               entry ->
                   violations.add(
-                      violation(told, "left out entry %d: %s", entry.getKey(), entry.getValue())));
+                      violation(told, "skipped entry %d: %s", entry.getKey(), entry.getValue())));
     }
     List<String> gaps = new ArrayList<>();
     if (ends.size() > 1) {
@@ -123,7 +123,7 @@ final class WatchChecker implements Checker {
           || toldOneByOne(all, first, ends.getLast().upTo())) {
         untold(history, String.join("; ", known.values()) + ";", violations);
       } else if (!mayAllHaveStartedAnew(history)) {
-        gaps.add("some entries were told by resets only, though not all agents started anew");
+        gaps.add("some entries were delivered only by resets, although not all agents restarted");
       }
     }
     return Verdict.of(name(), violations, gaps, all.size());
@@ -164,7 +164,7 @@ final class WatchChecker implements Checker {
       if (!changes.contains(change + (made ? " " : ";"))) {
         violations.add(
             new Verdict.Violation(
-                INVARIANT, write.timeNanos(), "no follower was told that " + change));
+                INVARIANT, write.timeNanos(), "no watcher was notified that " + change));
       }
     }
   }
@@ -190,7 +190,7 @@ final class WatchChecker implements Checker {
         told = new Told(told.timeNanos(), told.host(), index, told.upTo(), new TreeMap<>());
       } else if (index <= told.after()
           || (!told.entries().isEmpty() && index <= told.entries().lastKey())) {
-        violations.add(violation(told, "told of entry %d again: %s", index, entry.path(CHANGES)));
+        violations.add(violation(told, "delivered entry %d again: %s", index, entry.path(CHANGES)));
       } else {
         told.entries().put(index, entry.path(CHANGES).asText());
       }
@@ -206,7 +206,8 @@ final class WatchChecker implements Checker {
       List<Verdict.Violation> violations) {
     String before = known.putIfAbsent(index, changes);
     if (before != null && !before.equals(changes)) {
-      violations.add(violation(told, "had entry %d otherwise than another: %s", index, changes));
+      violations.add(
+          violation(told, "disagrees with another watcher on entry %d: %s", index, changes));
     }
   }
 

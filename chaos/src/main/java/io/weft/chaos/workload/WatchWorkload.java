@@ -37,7 +37,7 @@ final class WatchWorkload implements Workload {
 
   @Override
   public String description() {
-    return "follow the registry from host to host while it is written to; nobody misses a change";
+    return "watch the registry from changing hosts during writes; checks that no change is missed";
   }
 
   @Override
@@ -114,7 +114,7 @@ final class WatchWorkload implements Workload {
     private void insistOnFollowing(String host, long after) {
       new NetworkCalls(cluster).catchUp(last, host);
       Insistence.until(
-          host + " tells of the registry's changes",
+          host + " streams registry changes",
           () -> follow(last, WatchChecker.CATCH_UP, host, after) == OperationType.OK);
     }
 

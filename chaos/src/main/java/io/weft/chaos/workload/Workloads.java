@@ -36,7 +36,7 @@ public final class Workloads {
             () ->
                 new ApiException(
                     ErrorKind.USAGE,
-                    "there is no workload '%s': take one of %s ('weft chaos matrix' does several)"
+                    "there is no workload '%s': use one of %s ('weft chaos matrix' runs several)"
                         .formatted(
                             name, String.join(", ", ALL.stream().map(Workload::name).toList()))));
   }

@@ -22,6 +22,7 @@ class CalmOptionTest {
 
   @Test
   void moreThanARoundCanHoldIsRefused() {
-    assertThatThrownBy(() -> plan("--calm", "2h")).hasMessageContaining("--calm is at most 1h");
+    assertThatThrownBy(() -> plan("--calm", "2h"))
+        .hasMessageContaining("--calm must be at most 1h");
   }
 }

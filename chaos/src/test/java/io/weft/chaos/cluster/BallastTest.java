@@ -26,6 +26,6 @@ class BallastTest {
 
     assertThatThrownBy(() -> new Ballast(disk).leavesNoRoom())
         .isInstanceOf(ClusterException.class)
-        .hasMessageContaining("not for want of room");
+        .hasMessageContaining("for a reason other than a full disk");
   }
 }

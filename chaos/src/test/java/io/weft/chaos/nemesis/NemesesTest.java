@@ -49,11 +49,11 @@ final class NemesesTest {
     assertThatThrownBy(() -> Nemeses.named("partition:one+partition"))
         .hasMessageContaining("put a comma");
     assertThatThrownBy(() -> Nemeses.named("renumber+renumber")).hasMessageContaining("twice");
-    assertThatThrownBy(() -> Nemeses.named("roll+wipe")).hasMessageContaining("takes hosts away");
+    assertThatThrownBy(() -> Nemeses.named("roll+wipe")).hasMessageContaining("removes hosts");
     assertThatThrownBy(() -> Nemeses.named("upgrade"))
-        .hasMessageContaining("give the 'weft' of another build");
+        .hasMessageContaining("specify the 'weft' launcher of another build");
     assertThatThrownBy(() -> Nemeses.needs("upgrade:/bin/sh,upgrade:/bin/ls"))
-        .hasMessageContaining("name only one");
+        .hasMessageContaining("specify only one");
   }
 
   @ParameterizedTest
@@ -73,7 +73,7 @@ final class NemesesTest {
     Outfit needed = Nemeses.needs("kill," + nemesis);
 
     assertThatThrownBy(needed::checkContainers)
-        .hasMessageContainingAll("in containers", "take the lab");
+        .hasMessageContainingAll("in containers", "use --backend lab");
   }
 
   @Test

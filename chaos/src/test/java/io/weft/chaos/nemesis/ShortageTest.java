@@ -32,7 +32,7 @@ class ShortageTest {
   void aLimitThatStaysIsTheRunsErrorAndNoViolation() {
     assertThatThrownBy(() -> Shortage.LIMIT.set(withoutPrlimit(false), "a", false))
         .isInstanceOf(ClusterException.class)
-        .hasMessageContaining("the room of a");
+        .hasMessageContaining("the free space of a");
   }
 
   @Test

@@ -105,7 +105,7 @@ class KeptRunTest {
       assertThat(report(folder)).isEqualTo(5);
       assertThat(report(folder, "--check")).isEqualTo(5);
     }
-    assertThat(out.toString()).contains("UNJUDGED", "'membership' had nothing to judge");
+    assertThat(out.toString()).contains("UNJUDGED", "'membership' had nothing to check");
   }
 
   @Test
@@ -188,7 +188,7 @@ class KeptRunTest {
     counts(1);
     Files.writeString(run.part(1).resolve("history.jsonl"), rest, StandardOpenOption.APPEND);
     assertThat(report(run.path(), "--check")).isEqualTo(5);
-    assertThat(out.toString()).contains("the history of round 1 is cut off");
+    assertThat(out.toString()).contains("the history of round 1 is truncated");
   }
 
   @Test

@@ -35,8 +35,7 @@ class HealedCheckerTest {
     assertThat(believes(HealedChecker.HEALED, Map.of("a", "alive", "b", "failed")).violations())
         .extracting(Verdict.Violation::invariant, Verdict.Violation::detail)
         .containsExactly(
-            org.assertj.core.groups.Tuple.tuple(
-                "INV-MEM-5", "a holds b to be failed after the heal"));
+            org.assertj.core.groups.Tuple.tuple("INV-MEM-5", "a sees b as failed after the heal"));
     assertThat(believes(HealedChecker.HEALED, Map.of("a", "alive")).violations()).hasSize(2);
   }
 

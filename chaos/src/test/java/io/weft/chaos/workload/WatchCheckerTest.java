@@ -81,14 +81,14 @@ class WatchCheckerTest {
     news("a", 3, 4);
     told("b", 3, 4, entry(4, false, "x"));
 
-    assertInvalid("b had entry 4 otherwise than another: network x is gone");
+    assertInvalid("b disagrees with another watcher on entry 4: network x is gone");
   }
 
   @Test
   void whatIsToldTwiceIsFound() {
     news("a", 4, 4, 5);
 
-    assertInvalid("a told of entry 4 again: \"network n4 is gone\"");
+    assertInvalid("a delivered entry 4 again: \"network n4 is gone\"");
   }
 
   @Test
@@ -118,7 +118,7 @@ class WatchCheckerTest {
     removed("n5");
     caughtUp(3, 5, entry(4, false, "n4"));
 
-    assertInvalid("no follower was told that network n5 is gone");
+    assertInvalid("no watcher was notified that network n5 is gone");
   }
 
   @ParameterizedTest

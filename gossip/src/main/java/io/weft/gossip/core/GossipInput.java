@@ -214,7 +214,7 @@ public sealed interface GossipInput {
               + (asking == null ? "name and payload" : "name, payload and filter")
               + "; at most "
               + UserItem.MAX_BYTES
-              + " are told on");
+              + " are allowed");
     }
   }
 

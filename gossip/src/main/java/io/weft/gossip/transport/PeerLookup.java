@@ -45,7 +45,8 @@ public final class PeerLookup {
           "'" + seed + "' is not an address: use host:port, such as 10.0.0.1:7940", e);
     } catch (UnknownHostException e) {
       UnknownHostException clear =
-          new UnknownHostException("no address for '" + seed + "': check the name, or give an IP");
+          new UnknownHostException(
+              "cannot resolve '" + seed + "': check the name, or use an IP address");
       clear.initCause(e);
       throw clear;
     }

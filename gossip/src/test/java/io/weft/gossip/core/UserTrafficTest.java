@@ -340,11 +340,11 @@ class UserTrafficTest {
   @Test
   void whatIsTooLongIsRefusedInOneLineThatSaysWhatIsAllowed() {
     assertThatThrownBy(() -> new GossipInput.FireEvent(0, "big", new byte[600]))
-        .hasMessage("event 'big' has 603 bytes of name and payload; at most 512 are told on");
+        .hasMessage("event 'big' has 603 bytes of name and payload; at most 512 are allowed");
     assertThatThrownBy(() -> new GossipInput.FireEvent(0, "a\nb", new byte[0]))
         .hasMessage("the name of an event must have 1 to 128 bytes and no control characters");
     assertThatThrownBy(() -> new GossipInput.Ask(0, "q", new byte[512], QueryFilter.ALL, 1_000))
-        .hasMessage("query 'q' has 513 bytes of name, payload and filter; at most 512 are told on");
+        .hasMessage("query 'q' has 513 bytes of name, payload and filter; at most 512 are allowed");
     TreeMap<String, String> labels = new TreeMap<>();
     for (int i = 0; i < 60; i++) {
       labels.put("" + (char) ('A' + i), "");

@@ -32,7 +32,7 @@ class PeerLookupTest {
     }
     assertThatThrownBy(() -> PeerLookup.resolve("no-such-host.invalid", 7940))
         .isInstanceOf(UnknownHostException.class)
-        .hasMessageContaining("check the name, or give an IP");
+        .hasMessageContaining("check the name, or use an IP");
   }
 
   @Test

@@ -99,7 +99,7 @@ final class AgentRehearsal {
       one.sendDatagram(other.localAddress(), new byte[1]);
       one.dial(2, other.localAddress(), null);
       if (!up.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("no link to this host itself");
+        throw new IllegalStateException("cannot open a loopback link");
       }
     }
   }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** What a starting agent finds in its data directory and its kernel, and what it makes of it. */
 final class AgentStart {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
-  static final String SHUT_OUT = "is shut out of its cluster (its identity is revoked)";
+  static final String SHUT_OUT = "has been revoked from its cluster";
 
   private final WeftConfig settings;
   private final HostFiles files;
@@ -141,8 +141,8 @@ final class AgentStart {
       if (kept.stream().noneMatch(endpoint -> endpoint.record().id().equals(id))) {
         wiring.detach(id);
         LOG.warn(
-            "event=endpoint-removed endpoint={} cause=\"none of this host's endpoints: left over"
-                + " from a crash, or from an agent with another dataDir\"",
+            "event=endpoint-removed endpoint={} cause=\"orphaned by a crash or by an agent with a"
+                + " different dataDir\"",
             id);
       }
     }
@@ -187,7 +187,7 @@ final class AgentStart {
       return new HostCore(
           options, new HybridExchange(), new IdentitySigner(options.identity()), random);
     } catch (MalformedRegistryException e) {
-      throw new IllegalStateException("a registry that was read before cannot be read now", e);
+      throw new IllegalStateException("cannot decode a previously valid registry snapshot", e);
     }
   }
 }

@@ -43,7 +43,7 @@ final class CoreCalls {
       if (e.getCause() instanceof ApiException refused) {
         throw refused;
       }
-      throw new ApiException(ErrorKind.REFUSED, "the agent did not answer; see its log", e);
+      throw new ApiException(ErrorKind.REFUSED, "the agent did not respond; see its log", e);
     }
   }
 

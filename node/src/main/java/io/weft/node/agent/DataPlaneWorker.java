@@ -122,7 +122,7 @@ final class DataPlaneWorker implements AutoCloseable {
     try {
       work();
     } catch (Error e) {
-      failed.accept("the data plane's thread ended: " + e);
+      failed.accept("the data plane thread exited: " + e);
       throw e;
     }
   }

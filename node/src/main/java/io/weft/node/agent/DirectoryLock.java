@@ -38,7 +38,7 @@ final class DirectoryLock implements AutoCloseable {
       channel.close();
       throw new ApiException(
           ErrorKind.REFUSED,
-          "another agent, init or join is at work on %s: stop it first, or set another dataDir"
+          "another agent, init or join is using %s: stop it first, or use a different dataDir"
               .formatted(dataDir));
     }
     return new DirectoryLock(channel);

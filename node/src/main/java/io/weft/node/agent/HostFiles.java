@@ -157,7 +157,7 @@ public final class HostFiles {
         last = Long.parseLong(text);
       } catch (NumberFormatException e) {
         throw new IOException(
-            generation() + " holds no number; write the number of the last start into it", e);
+            generation() + " does not contain a number; write the last generation number to it", e);
       }
     }
     long next = HostOptions.nextGeneration(last, wallMillis);
@@ -307,6 +307,6 @@ public final class HostFiles {
 
   private static IOException damaged(Path file, @Nullable Exception cause) {
     return new IOException(
-        file + " is damaged; move it away: the agent then learns anew what it can", cause);
+        file + " is damaged; move it aside and the agent will rebuild what it can", cause);
   }
 }

@@ -55,7 +55,8 @@ final class HostOrders {
   CompletableFuture<TokenView> createToken(TokenRequest request) {
     if (request.ttlMillis() < 1_000 || request.ttlMillis() > MAX_TTL.toMillis()) {
       throw new ApiException(
-          ErrorKind.USAGE, "a token lives 1 second to %d days".formatted(MAX_TTL.toDays()));
+          ErrorKind.USAGE,
+          "token lifetime must be 1 second to %d days".formatted(MAX_TTL.toDays()));
     }
     JoinToken token = JoinToken.create(calls.look(HostCore::identity).caFingerprint(), random);
     Instant expires = Instant.now().plusMillis(request.ttlMillis());
@@ -115,7 +116,8 @@ final class HostOrders {
     Integer count = request.count();
     if (count != null && (!request.hosts().isEmpty() || count == 0)) {
       throw new ApiException(
-          ErrorKind.USAGE, "give a count of 1, 3, 5 or 7, or the hosts, but not both");
+          ErrorKind.USAGE,
+          "specify either a count of 1, 3, 5 or 7, or a list of hosts, but not both");
     }
     Long after = request.replaceAfterMillis();
     VoterPolicy policy =

@@ -83,7 +83,7 @@ final class LocalStateFile {
     JsonNode file = JSON.readTree(bytes);
     JsonNode content = file.path("state");
     if (!content.isObject() || file.path("crc32c").asLong(-1) != checksum(content)) {
-      throw new IOException("the checksum is not that of the content");
+      throw new IOException("checksum mismatch");
     }
     try {
       List<LocalEndpoint> endpoints = new ArrayList<>();
@@ -95,7 +95,7 @@ final class LocalStateFile {
       }
       return new LocalState(endpoints, given, content.path("releaseAsked").asBoolean());
     } catch (IllegalArgumentException e) {
-      throw new IOException("a field has no such value", e);
+      throw new IOException("invalid field value", e);
     }
   }
 

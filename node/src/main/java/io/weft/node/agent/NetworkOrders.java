@@ -75,7 +75,7 @@ final class NetworkOrders {
     if (answer instanceof CommandResult.NetworkAnswer network) {
       return views.view(network.network());
     }
-    throw new IllegalStateException("the registry answered with something else than a network");
+    throw new IllegalStateException("unexpected registry response: expected a network");
   }
 
   CompletableFuture<NetworkView> remove(String network) {

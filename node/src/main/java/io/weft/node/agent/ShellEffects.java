@@ -171,7 +171,7 @@ final class ShellEffects implements HostEffects {
     } catch (IOException e) {
       // An address that is not on disk must not be given out: the step fails, and the agent with
       // it.
-      throw new UncheckedIOException("cannot keep the endpoints on disk", e);
+      throw new UncheckedIOException("cannot save the endpoints to disk", e);
     }
   }
 

@@ -71,7 +71,7 @@ final class Staging implements AutoCloseable {
     } catch (FileSystemException e) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "cannot make the data directory %s: %s; set dataDir to another"
+          "cannot create the data directory %s: %s; use a different dataDir"
               .formatted(dataDir, e.getMessage()),
           e);
     }
@@ -87,15 +87,16 @@ final class Staging implements AutoCloseable {
     if (files.initialised()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          ("%1$s belongs to a host of a cluster already: 'weft leave' where its agent runs, then"
-                  + " remove %1$s; or set another dataDir")
+          ("%1$s already belongs to a cluster member: run 'weft leave' on its agent, then remove"
+                  + " %1$s; or use a different dataDir")
               .formatted(files.directory()));
     }
     List<String> leftovers = files.stateWithoutIdentity();
     if (!leftovers.isEmpty()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%s has no identity, but %s of a former host; move them away, or set another dataDir"
+          ("%s has no identity, but contains %s from a previous host; move them aside, or use a"
+                  + " different dataDir")
               .formatted(files.directory(), String.join(", ", leftovers)));
     }
   }

@@ -30,7 +30,8 @@ public record Underlay(InetAddress local, InetAddress advertised) {
       if (!settings.bind().isEmpty()) {
         throw new ApiException(
             ErrorKind.USAGE,
-            "bind: is for a host behind a NAT: set advertise: to the NAT's address, or leave bind out");
+            "'bind' is only for a host behind NAT: set 'advertise' to the NAT's address, or remove"
+                + " 'bind'");
       }
       InetAddress found = routed(peers);
       return new Underlay(found, found);
@@ -40,7 +41,7 @@ public record Underlay(InetAddress local, InetAddress advertised) {
         settings.bind().isEmpty() ? advertised : InetAddress.ofLiteral(settings.bind());
     if (local.getAddress().length != advertised.getAddress().length) {
       throw new ApiException(
-          ErrorKind.USAGE, "bind: and advertise: must both be IPv4, or both IPv6");
+          ErrorKind.USAGE, "'bind' and 'advertise' must both be IPv4, or both IPv6");
     }
     return new Underlay(local, advertised);
   }
@@ -61,8 +62,8 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     } catch (IllegalArgumentException e) {
       String mend =
           behindNat()
-              ? "set bind: to one that it has"
-              : "mend advertise:, or if that is a NAT's address, set bind: to this host's own";
+              ? "set 'bind' to a local address"
+              : "correct 'advertise', or if it is a NAT's address, set 'bind' to a local address";
       throw new ApiException(ErrorKind.REFUSED, e.getMessage() + ": " + mend, e);
     }
   }
@@ -73,8 +74,7 @@ public record Underlay(InetAddress local, InetAddress advertised) {
             () ->
                 new ApiException(
                     ErrorKind.USAGE,
-                    "cannot tell which address peers reach this host at: set advertise: in the"
-                        + " configuration"));
+                    "cannot detect an address that peers can reach: set 'advertise' in the configuration"));
   }
 
   /** The addresses of "host" or "host:port", all that a name resolves to. */

@@ -21,12 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "attach",
     description = {
-      "Put a network namespace on an overlay network.",
-      "Without --netns or --pid it is the namespace that the command runs in."
+      "Attach a network namespace to an overlay network.",
+      "Without --netns or --pid, attaches the current namespace."
     },
     footer = {"", "Example:", "  weft attach blue --netns web1 --name web1 --label app=web"})
 final class AttachCommand extends AgentCall<EndpointView> {
-  @Parameters(paramLabel = "NETWORK", description = "The network's name.")
+  @Parameters(paramLabel = "NETWORK", description = "Network name.")
   private String network = "";
 
   @ArgGroup(exclusive = true)
@@ -36,17 +36,17 @@ final class AttachCommand extends AgentCall<EndpointView> {
       names = "--ip",
       paramLabel = "ADDRESS",
       description =
-          "The address wanted, out of this host's block or of the network's reserved part"
-              + " (default: the next free one).")
+          "Address to assign, from this host's block or the network's reserved range (default: the"
+              + " next free address).")
   private @Nullable String ip;
 
   @Option(
       names = "--service",
       paramLabel = "NAME",
-      description = "Take this service's address ('weft service create').")
+      description = "Use this service's address (see 'weft service create').")
   private @Nullable String service;
 
-  @Option(names = "--name", paramLabel = "NAME", description = "The endpoint's name.")
+  @Option(names = "--name", paramLabel = "NAME", description = "Endpoint name.")
   private @Nullable String name;
 
   @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label; may be repeated.")
@@ -63,10 +63,10 @@ final class AttachCommand extends AgentCall<EndpointView> {
     @Option(
         names = "--netns",
         paramLabel = "NAME",
-        description = "A namespace of /run/netns, or a path to one.")
+        description = "Name of a namespace in /run/netns, or a path to one.")
     private @Nullable String netns;
 
-    @Option(names = "--pid", paramLabel = "P", description = "The namespace of that process.")
+    @Option(names = "--pid", paramLabel = "P", description = "Use the namespace of this process.")
     private @Nullable Long pid;
 
     Path path() {
@@ -83,7 +83,7 @@ final class AttachCommand extends AgentCall<EndpointView> {
         throw new ApiException(
             ErrorKind.NOT_FOUND_OR_FALSE,
             name != null
-                ? "there is no network namespace " + path + ": make it with 'ip netns add'"
+                ? "there is no network namespace " + path + ": create it with 'ip netns add'"
                 : "there is no process " + pid);
       }
       return path.toAbsolutePath();
@@ -107,7 +107,7 @@ final class AttachCommand extends AgentCall<EndpointView> {
       return ip;
     }
     if (ip != null) {
-      throw new ApiException(ErrorKind.USAGE, "give --ip or --service, but not both");
+      throw new ApiException(ErrorKind.USAGE, "--ip and --service cannot be used together");
     }
     return client.services().services().stream()
         .filter(s -> s.name().equals(service) && s.network().equals(network))
@@ -117,7 +117,7 @@ final class AttachCommand extends AgentCall<EndpointView> {
             () ->
                 new ApiException(
                     ErrorKind.NOT_FOUND_OR_FALSE,
-                    "network '%s' has no service '%s'; 'weft service ls' shows those there are"
+                    "network '%s' has no service '%s'; list services with 'weft service ls'"
                         .formatted(network, service)));
   }
 

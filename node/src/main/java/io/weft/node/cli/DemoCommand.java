@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = {
-      "Show the main job on a lab of hosts on this machine, and leave nothing behind.",
+      "Run a demo on a temporary cluster on this machine.",
       "A cluster, an encrypted network, a ping between every two, a partition that is detected and",
       "heals."
     },
@@ -32,7 +32,7 @@ final class DemoCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
   @Mixin private final LabShapeOptions shape = new LabShapeOptions();
 
-  @Option(names = "--keep", description = "Leave the lab up afterwards, to look round.")
+  @Option(names = "--keep", description = "Keep the lab running after the demo.")
   private boolean keep;
 
   private final CountDownLatch finished = new CountDownLatch(1);

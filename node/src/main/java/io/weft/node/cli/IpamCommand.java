@@ -85,7 +85,7 @@ final class IpamCommand extends CommandGroup {
                       finding.network(),
                       where == null ? "" : " " + where,
                       finding.wrong()))
-          + "\n  mend: "
+          + "\n  fix: "
           + Table.printable(finding.mend())
           + "\n";
     }

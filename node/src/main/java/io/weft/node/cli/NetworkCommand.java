@@ -40,7 +40,7 @@ final class NetworkCommand extends CommandGroup {
     @Option(names = "--vni", paramLabel = "N", description = "VXLAN network identifier.")
     private @Nullable Integer vni;
 
-    @Option(names = "--mtu", paramLabel = "BYTES", description = "MTU of its endpoints.")
+    @Option(names = "--mtu", paramLabel = "BYTES", description = "Endpoint MTU.")
     private @Nullable Integer mtu;
 
     @Option(

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** {@code weft registry backup|show|recover|restore|follow|watch}. */
 @Command(
     name = "registry",
-    description = "Watch the registry, back it up, and recover it when its voters are lost.",
+    description = "Watch, back up and recover the registry.",
     subcommands = {
       RegistryCommand.BackUp.class,
       RegistryCommand.Show.class,
@@ -71,15 +71,16 @@ final class RegistryCommand extends CommandGroup {
   @Command(
       name = "backup",
       description = {
-        "Write the registry to a new file, as a majority of its voters knows it now.",
-        "Ask any host's agent. The file holds no key in clear; see docs/operations/backup.md."
+        "Write a consistent backup of the registry to a new file. Requires a quorum.",
+        "Run this on any host. The file contains no plaintext keys; see"
+            + " docs/operations/backup.md."
       },
       footer = {"", "Example:", "  weft registry backup /var/backups/weft-registry"})
   static final class BackUp implements Callable<Integer> {
     @Mixin private final SocketOption socket = new SocketOption();
     @Mixin private final OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "FILE", description = "Where to; it must not exist yet.")
+    @Parameters(paramLabel = "FILE", description = "Output file; must not exist.")
     private Path file = Path.of("");
 
     @Override
@@ -107,12 +108,12 @@ final class RegistryCommand extends CommandGroup {
 
   @Command(
       name = "show",
-      description = "Check a backup and say what is in it; no agent is asked.",
+      description = "Verify a backup and summarize its contents. Needs no agent.",
       footer = {"", "Example:", "  weft registry show weft-registry.backup"})
   static final class Show implements Callable<Integer> {
     @Mixin private final OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE", description = "Backup file.")
     private Path file = Path.of("");
 
     @Override
@@ -128,7 +129,9 @@ final class RegistryCommand extends CommandGroup {
     @Mixin private final ConfigOption config = new ConfigOption();
     @Mixin private final OutputOption output = new OutputOption();
 
-    @Option(names = "--yes", description = "Do it; without this it is only explained.")
+    @Option(
+        names = "--yes",
+        description = "Apply the change. Without this flag, only show what would happen.")
     private boolean yes;
 
     abstract RecoveryView begin(Rescue rescue, ConfigOption settings, boolean doIt)
@@ -139,7 +142,8 @@ final class RegistryCommand extends CommandGroup {
 
     /** What was done, and what comes next. */
     String done(RecoveryView view) {
-      return "the registry of %s goes on from this host; start its agent, and the others follow%n"
+      return ("the registry of %s now continues from this host; start its agent and the other hosts"
+              + " will follow%n")
           .formatted(view.cluster());
     }
 
@@ -148,7 +152,7 @@ final class RegistryCommand extends CommandGroup {
       Rescue rescue =
           ServiceLoader.load(Rescue.class)
               .findFirst()
-              .orElseThrow(() -> new IllegalStateException("the jar lacks its agent"));
+              .orElseThrow(() -> new IllegalStateException("the agent is missing from the jar"));
       RecoveryView view = begin(rescue, config, yes);
       warnings(view).forEach(line -> output.err().println(Table.printable(line)));
       output.err().flush();
@@ -162,7 +166,7 @@ final class RegistryCommand extends CommandGroup {
               done(view)
                   + (view.backup() == null
                       ? ""
-                      : "what it had before is in %s%n".formatted(view.backup())));
+                      : "the previous state is saved in %s%n".formatted(view.backup())));
       return ExitCodes.DONE;
     }
 
@@ -173,16 +177,16 @@ final class RegistryCommand extends CommandGroup {
           "WARNING: %s %s the only voter of the registry of cluster '%s',"
               .formatted(view.node(), view.done() ? "is now" : "would be", view.cluster()));
       lines.add(
-          "  with what was in it at index %d, %s.".formatted(view.fromIndex(), view.fromTime()));
+          "  with its contents as of index %d, %s.".formatted(view.fromIndex(), view.fromTime()));
       if (view.fromTerm() > 0) {
         lines.add(
-            "- Its log ends in term %d. Of several voters take the highest term, then index."
+            ("- Its log ends in term %d. If several voters survive, use the one with the highest"
+                    + " term, then index.")
                 .formatted(view.fromTerm()));
       }
       lines.add(loss);
-      lines.add("- Join tokens are void; make new ones.");
-      lines.add(
-          "- For the time of the quarantine no host gets a block of addresses that it had not.");
+      lines.add("- Join tokens become invalid; create new ones.");
+      lines.add("- No host can lease a new address block until the quarantine ends.");
       if (!view.holdsCaKey()) {
         lines.add(
             "- THE CA'S KEY IS NOT ON THIS HOST: no further host will be able to join, and no");
@@ -193,9 +197,9 @@ final class RegistryCommand extends CommandGroup {
       }
       if (!view.formerVoters().isEmpty()) {
         lines.add(
-            "- The former voters give up what they have as soon as they meet this host. Never start");
+            "- Former voters discard their registry when they contact this host. Never start several");
         lines.add(
-            "  several of them where they cannot reach it: they would go on with the old registry: "
+            "  of them where they cannot reach it, or they will keep running the old registry: "
                 + String.join(", ", view.formerVoters())
                 + ".");
       }
@@ -206,9 +210,9 @@ final class RegistryCommand extends CommandGroup {
   @Command(
       name = "recover",
       description = {
-        "Go on with what this host knows of the registry when most of its voters are lost for good.",
-        "Stop this host's agent first, and never do this while a majority of the voters may come",
-        "back: wait for them instead. A backup is made before anything changes."
+        "Recover the registry from this host's replica after a permanent loss of quorum.",
+        "Stop this host's agent first. Never run this if a quorum of the voters may still return;",
+        "wait for them instead. A backup is taken before anything changes."
       },
       footer = {"", "Example:", "  weft registry recover --yes"})
   static final class Recover extends Begin {
@@ -221,20 +225,20 @@ final class RegistryCommand extends CommandGroup {
     List<String> warnings(RecoveryView view) {
       return ofNewEra(
           view,
-          "- What was written after that is LOST, though it was confirmed. After a crash that may be"
-              + " this host's own last 2 s, too.");
+          "- Later writes are LOST, even if acknowledged. After a crash, that may include this"
+              + " host's last 2 s.");
     }
   }
 
   @Command(
       name = "restore",
       description = {
-        "Go on with the registry of a backup, on all hosts of the cluster.",
-        "Stop this host's agent first. What this host knew before is kept in a backup of its own."
+        "Restore the registry from a backup, for the whole cluster.",
+        "Stop this host's agent first. Its current state is saved to a separate backup."
       },
       footer = {"", "Example:", "  weft registry restore weft-registry.backup --yes"})
   static final class Restore extends Begin {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE", description = "Backup file.")
     private Path file = Path.of("");
 
     @Override
@@ -246,21 +250,21 @@ final class RegistryCommand extends CommandGroup {
     List<String> warnings(RecoveryView view) {
       return ofNewEra(
           view,
-          "- All that was changed since is LOST: networks made since are gone, and those removed"
-              + " since are back.");
+          "- All later changes are LOST: newer networks disappear, and removed networks return.");
     }
   }
 
   @Command(
       name = "follow",
       description = {
-        "Have this host follow a recovered registry that no holder of the CA's key can vouch for.",
-        "Stop this host's agent first, and give a backup that was made on the host that was",
-        "recovered, after that. Wherever a voter holds the key hosts follow by themselves."
+        "Make this host follow a registry that was recovered without the CA key.",
+        "Stop this host's agent first, and pass a backup taken on the recovered host after"
+            + " recovery.",
+        "If a voter has the CA key, hosts follow automatically and this is not needed."
       },
       footer = {"", "Example:", "  weft registry follow weft-registry.backup --yes"})
   static final class Follow extends Begin {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE", description = "Backup file.")
     private Path file = Path.of("");
 
     @Override
@@ -271,15 +275,16 @@ final class RegistryCommand extends CommandGroup {
     @Override
     List<String> warnings(RecoveryView view) {
       return List.of(
-          "WARNING: %s %s what it knows of the registry of cluster '%s' for that file's word,"
+          ("WARNING: %s %s up its replica of the registry of cluster '%s' for the contents of this"
+                  + " file,")
               .formatted(view.node(), view.done() ? "gave" : "would give", view.cluster()),
-          "  of index %d, %s. Do so only with a file that you made yourself."
+          "  as of index %d, %s. Only use a backup that you created yourself."
               .formatted(view.fromIndex(), view.fromTime()));
     }
 
     @Override
     String done(RecoveryView view) {
-      return "start this host's agent: it follows the registry of that backup%n".formatted();
+      return "start this host's agent to follow the registry in that backup%n".formatted();
     }
   }
 }

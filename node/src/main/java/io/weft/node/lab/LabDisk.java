@@ -68,7 +68,10 @@ record LabDisk(Path directory) {
     Files.deleteIfExists(witness);
     if (kept) {
       throw new ApiException(
-          ErrorKind.REFUSED, "the power cut lost nothing in " + directory + ": did someone sync?");
+          ErrorKind.REFUSED,
+          "the power cut lost no data in "
+              + directory
+              + ": another process may have synced the disk");
     }
   }
 
@@ -136,7 +139,7 @@ record LabDisk(Path directory) {
     }
     throw new ApiException(
         ErrorKind.REFUSED,
-        "disks of their own need root, loop devices and the package e2fsprogs: "
+        "--disks requires root, loop devices and the package e2fsprogs: "
             + said.strip().replace('\n', ' '));
   }
 }

@@ -39,7 +39,7 @@ final class LabWire {
 
   LabView loss(int host, double percent) throws IOException {
     if (!(percent >= 0 && percent <= 100)) {
-      throw new ApiException(ErrorKind.USAGE, "a loss is 0% to 100%, not " + percent + "%");
+      throw new ApiException(ErrorKind.USAGE, "loss must be 0% to 100%, not " + percent + "%");
     }
     return faults(
         state -> {

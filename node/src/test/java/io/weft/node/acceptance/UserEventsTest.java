@@ -66,7 +66,7 @@ final class UserEventsTest {
     assertThat(big.code()).isEqualTo(2);
     assertThat(big.errorLines())
         .containsExactly(
-            "weft: event 'big' has 513 bytes of name and payload; at most 512 are told on");
+            "weft: event 'big' has 513 bytes of name and payload; at most 512 are allowed");
   }
 
   @Test
@@ -132,7 +132,7 @@ final class UserEventsTest {
 
     Outcome refused = lab.weft(2, "labels", "--set", "long=" + "x".repeat(200), "--delete", "role");
     assertThat(refused.code()).isEqualTo(2);
-    assertThat(refused.err()).contains("label 'long' is not allowed");
+    assertThat(refused.err()).contains("invalid label 'long'");
     assertThat(lab.weft(2, "labels").out()).contains("web");
   }
 

@@ -171,10 +171,10 @@ class AgentStartTest {
     overrides.put("advertise", "fd00::1");
     assertThatThrownBy(() -> started(overrides)).hasMessageContaining("both be IPv4");
     overrides.remove("advertise");
-    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set advertise:");
+    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set 'advertise'");
     overrides.remove("bind");
     overrides.put("advertise", "198.51.100.3");
-    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set bind:");
+    assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set 'bind'");
   }
 
   private HostOptions options(SortedMap<String, String> overrides) throws IOException {
@@ -263,7 +263,7 @@ class AgentStartTest {
     knowsOfItself(RegistryCommand.RevokeHost::new);
     assertThatThrownBy(this::started)
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("this host is shut out of its cluster")
+        .hasMessageContaining("this host has been revoked from its cluster")
         .hasMessageContaining("join again with a token");
   }
 

@@ -72,7 +72,7 @@ class HostFilesTest {
         .isEqualTo("rwx------");
     assertThatThrownBy(this::initialised)
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("belongs to a host of a cluster already")
+        .hasMessageContaining("already belongs to a cluster member")
         .hasMessageContaining("then remove " + data());
   }
 
@@ -82,7 +82,7 @@ class HostFilesTest {
     Files.writeString(data().resolve("registry"), "of somebody else");
     assertThatThrownBy(this::initialised)
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("no identity, but raft, registry of a former host");
+        .hasMessageContaining("no identity, but contains raft, registry from a previous host");
     assertThat(names(data())).containsExactly("raft", "registry");
     assertThat(Files.readString(data().resolve("registry"))).isEqualTo("of somebody else");
   }
@@ -105,7 +105,7 @@ class HostFilesTest {
       SecretFiles.write(staging.staged().gossipKeys(), new byte[] {1});
       assertThatThrownBy(this::initialised)
           .isInstanceOf(ApiException.class)
-          .hasMessageContaining("is at work on");
+          .hasMessageContaining("init or join is using");
       assertThat(staging.staged().gossipKeys()).exists();
     }
     assertThat(names(directory)).isEmpty();
@@ -118,7 +118,7 @@ class HostFilesTest {
     assertThatThrownBy(this::initialised)
         .isInstanceOf(ApiException.class)
         .hasMessageContaining(data().toString())
-        .hasMessageContaining("set dataDir to another");
+        .hasMessageContaining("use a different dataDir");
   }
 
   @Test
@@ -168,7 +168,7 @@ class HostFilesTest {
     Files.writeString(data().resolve("generation"), "what?");
     assertThatThrownBy(() -> files.nextGeneration(7_000))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("holds no number");
+        .hasMessageContaining("does not contain a number");
   }
 
   @Test
@@ -287,7 +287,7 @@ class HostFilesTest {
     HostFiles files = new HostFiles(data());
     assertThatThrownBy(() -> Seeds.of(settings, files))
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("no address for 'nowhere.invalid'");
+        .hasMessageContaining("cannot resolve 'nowhere.invalid'");
     withPeers();
     assertThat(Seeds.of(settings, files).addresses()).hasSize(2);
   }

@@ -154,9 +154,9 @@ final class CommandLineTest {
         .endsWith(
             """
             orphan: blue 10.32.0.0/24: it is
-              mend: do it
+              fix: do it
             full: crowded: all?[2J
-              mend: wait
+              fix: wait
             2 findings; the registry is unreachable: results are as of index 41, \
             and missing hosts may only be partitioned from this one
             """);

@@ -50,8 +50,8 @@ class PolicyFileTest {
   void whatIsNotOneWholePolicyIsRefused() {
     assertRefused("", "f:1: a policy has the keys");
     assertRefused("name: db", "f:1: a key is missing: add a line like 'network: blue'");
-    assertRefused(HEAD + "select: {}", "f:4: no YAML: Duplicate");
-    assertRefused(HEAD + "allow: [", "f:4: no YAML");
+    assertRefused(HEAD + "select: {}", "f:4: invalid YAML: Duplicate");
+    assertRefused(HEAD + "allow: [", "f:4: invalid YAML");
     assertRefused(HEAD + "---\n" + HEAD, "f:5: found a second document");
   }
 }

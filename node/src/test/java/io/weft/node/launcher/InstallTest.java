@@ -177,7 +177,7 @@ final class InstallTest {
     Files.writeString(prefix.resolve("bin/weft"), "another's");
     Outcome outcome = checkout("install", "--prefix", prefix.toString());
     assertThat(outcome.code()).isEqualTo(5);
-    assertThat(outcome.lines()).hasSize(1).first().asString().contains("bin/weft is there");
+    assertThat(outcome.lines()).hasSize(1).first().asString().contains("bin/weft exists");
     assertThat(files()).containsExactly("bin/weft");
   }
 

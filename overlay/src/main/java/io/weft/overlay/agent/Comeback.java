@@ -72,7 +72,7 @@ final class Comeback {
       context.event(
           "host-returns",
           context.self.shortForm(),
-          "it was removed as one that will not come back, and registers again");
+          "this host was removed from the cluster and is registering again");
       // The life that was declared over is not listened to once it is forgotten.
       gossip.accept(new GossipInput.BeginAnew());
       askNanos = context.now();
@@ -97,7 +97,7 @@ final class Comeback {
             .ifPresent(own::add);
       }
       if (own.size() < endpoint.record().ips().size()) {
-        String why = "this host was removed, and others may have its block by now";
+        String why = "this host was removed, and its block may have been reassigned";
         endpoints.giveUp(endpoint, why);
         context.event("endpoint-given-up", endpoint.record().name(), why);
         continue;

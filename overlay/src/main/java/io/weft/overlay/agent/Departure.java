@@ -87,7 +87,7 @@ final class Departure {
   /** Answered when this host has left, or stays and why. */
   void begin(Reply<NodeId> whom) {
     if (phase != Phase.STAYING) {
-      whom.refused(new Refusal(Refusal.Kind.REFUSED, "this host is leaving already"));
+      whom.refused(new Refusal(Refusal.Kind.REFUSED, "this host is already leaving"));
       return;
     }
     phase = Phase.PROBING;
@@ -98,7 +98,7 @@ final class Departure {
           if (phase == Phase.PROBING) {
             stay(
                 unanswered.kind(),
-                "cannot give back this host's blocks, so it stays: " + unanswered.message());
+                "cannot leave: failed to release this host's blocks: " + unanswered.message());
           }
         });
   }
@@ -123,9 +123,9 @@ final class Departure {
       if (emptyDeadlineNanos <= context.now()) {
         stay(
             Refusal.Kind.FAILED,
-            "this host stays: its endpoints are detached, but an interface of theirs could not be"
-                + " removed, so its blocks are not given back; see the agent's log, restart the"
-                + " agent, which removes what was left, and leave again");
+            "cannot leave: endpoints were detached, but an interface could not be removed, so this"
+                + " host's blocks were not released; check the agent's log, restart the agent to clean up,"
+                + " and leave again");
       }
       return;
     }
@@ -151,7 +151,7 @@ final class Departure {
             }
             stay(
                 refusal.kind(),
-                "its endpoints are detached, but cannot give back this host's blocks, so it stays: "
+                "cannot leave: endpoints were detached, but this host's blocks could not be released: "
                     + refusal.message());
           }
         });
@@ -184,7 +184,8 @@ final class Departure {
     if (mayStay() && released()) {
       // A release whose answer never came, or came to a process that was killed, took effect after
       // all: others may soon be given the blocks (INV-IPAM-1).
-      context.event("leaving", context.self.shortForm(), "its blocks were given back after all");
+      context.event(
+          "leaving", context.self.shortForm(), "the pending release of its blocks succeeded");
       handOver();
     }
     if (phase != Phase.HANDING_OVER) {
@@ -211,8 +212,8 @@ final class Departure {
       whom.refused(
           new Refusal(
               Refusal.Kind.NO_QUORUM,
-              "this host's blocks are given back, but the registry has no majority without its"
-                  + " vote; it stops by itself as soon as other voters can be reached"));
+              "this host's blocks were released, but the registry has no quorum without its vote; the"
+                  + " agent will stop once other voters are reachable"));
     }
   }
 

@@ -98,8 +98,8 @@ final class EngineKeeper {
       context.event(
           "registry-engine",
           "Restart",
-          "this host is to vote and has no log: it joins anew through a majority of the others; if"
-              + " there is none, see 'weft registry recover --help'");
+          "this host is a voter but has no Raft log: it will rejoin through a quorum of the other"
+              + " voters; if there is none, see 'weft registry recover --help'");
     }
   }
 

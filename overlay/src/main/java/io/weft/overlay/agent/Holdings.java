@@ -131,7 +131,7 @@ final class Holdings {
     for (LocalEndpoint endpoint : endpoints.known()) {
       if (endpoint.record().networkId().equals(network.id())
           && blocks(network, endpoint.record()).stream().anyMatch(lost::contains)) {
-        String why = "the registry was recovered, and by what it says its block is another host's";
+        String why = "the recovered registry assigns its block to another host";
         endpoints.giveUp(endpoint, why);
         context.event("endpoint-given-up", endpoint.record().name(), why);
       }

@@ -47,7 +47,7 @@ final class HostContext {
   }
 
   HostEffects out() {
-    return Objects.requireNonNull(out, "effects are wanted outside a step");
+    return Objects.requireNonNull(out, "effects requested outside a step");
   }
 
   /** What brings the registry's copy to the disk, if it has changed. */

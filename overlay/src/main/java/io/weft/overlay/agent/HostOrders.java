@@ -56,13 +56,13 @@ final class HostOrders {
   }
 
   void setVoterPolicy(VoterPolicy policy, Reply<CommandResult.Answer> reply) {
-    String wrong = noVoter("says who votes");
+    String wrong = noVoter("can set the voters");
     wrong = wrong != null ? wrong : noMajority(policy.pinned());
     submit(wrong, new RegistryCommand.SetVoterPolicy(policy), reply);
   }
 
   void remove(NodeId host, Reply<CommandResult.Answer> reply) {
-    String wrong = noVoter("removes hosts");
+    String wrong = noVoter("can remove hosts");
     wrong = wrong != null ? wrong : notGone(host);
     submit(wrong, new RegistryCommand.FenceHost(host), reply);
   }
@@ -70,9 +70,8 @@ final class HostOrders {
   void revoke(NodeId host, Reply<CommandResult.Answer> reply) {
     String wrong =
         host.equals(context.self)
-            ? "that is the host you are asking: 'weft leave' makes it leave, or ask another voter to"
-                + " revoke it"
-            : noVoter("shuts hosts out");
+            ? "a host cannot revoke itself: use 'weft leave', or revoke it from another voter"
+            : noVoter("can revoke hosts");
     wrong = wrong != null ? wrong : needed(host);
     submit(wrong, new RegistryCommand.RevokeHost(host), reply);
   }
@@ -83,31 +82,31 @@ final class HostOrders {
    */
   private @Nullable String needed(NodeId host) {
     if (!voters.engineServes()) {
-      return "this host is only about to become a voter; ask another";
+      return "this host is still becoming a voter; use another voter";
     }
     List<NodeId> all = voters.status().voterIds();
     List<NodeId> left = all.stream().filter(id -> !id.equals(host) && votes(id)).toList();
     return !all.contains(host) || left.size() * 2 > all.size()
         ? null
-        : ("without %s the registry would have no majority, as only %s of %d voters would be alive;"
-                + " start the others first, or name those that are left with 'weft voters set'")
+        : ("without %s the registry would lose quorum: only %s of %d voters would be alive; start"
+                + " the others first, or select the remaining hosts with 'weft voters set'")
             .formatted(name(host), names(left), all.size());
   }
 
   void rotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) {
     RegistryView view = mirror.view();
     ClusterCa present = authority.ca();
-    String wrong = noVoter("replaces the CA");
+    String wrong = noVoter("can rotate the CA");
     wrong = wrong != null ? wrong : notAllHere();
     if (wrong == null
         && !new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(view.wantedVoters()))) {
-      wrong = "the voters are just being changed; ask again in a moment";
+      wrong = "a voter change is in progress; try again shortly";
     }
     if (wrong != null || present == null) {
       reply.refused(
           new Refusal(
               Refusal.Kind.REFUSED,
-              wrong != null ? wrong : "this host does not hold the CA's key; ask another voter"));
+              wrong != null ? wrong : "this host does not have the CA key; use another voter"));
       return;
     }
     TreeMap<NodeId, Blob> keys = new TreeMap<>();
@@ -130,7 +129,8 @@ final class HostOrders {
             .toList();
     return away.isEmpty()
         ? null
-        : "every host needs a new certificate, and %s cannot be reached: start them, or 'weft node remove' them (they must join anew then)"
+        : ("every host needs a new certificate, but %s cannot be reached: start them, or remove"
+                + " them with 'weft node remove' (they must then rejoin)")
             .formatted(names(away));
   }
 
@@ -147,7 +147,7 @@ final class HostOrders {
     List<NodeId> wanted = mirror.view().wantedVoters();
     return wanted.contains(context.self)
         ? null
-        : "only a voter %s: ask one of %s".formatted(does, names(wanted));
+        : "only a voter %s: run this on one of %s".formatted(does, names(wanted));
   }
 
   private String names(List<NodeId> hosts) {
@@ -166,13 +166,14 @@ final class HostOrders {
     for (NodeId id : pinned) {
       HostState state = view.host(id).map(Host::state).orElse(HostState.ACTIVE);
       if (state != HostState.ACTIVE) {
-        return "%s is not in the cluster any more; name hosts that are".formatted(name(id));
+        return "%s is no longer in the cluster; specify current members".formatted(name(id));
       }
     }
     List<NodeId> away = pinned.stream().filter(id -> !isHere(id)).toList();
     return pinned.isEmpty() || away.size() * 2 < pinned.size()
         ? null
-        : "the registry would have no majority, as %s cannot be reached; name hosts that are alive"
+        : ("the registry would have no quorum because %s cannot be reached; specify hosts that are"
+                + " alive")
             .formatted(names(away));
   }
 
@@ -193,19 +194,19 @@ final class HostOrders {
   private @Nullable String notGone(NodeId id) {
     String name = name(id);
     if (id.equals(context.self)) {
-      return "%s is the host you are asking: 'weft leave' takes it out of the cluster"
-          .formatted(name);
+      return "%s is the local host: use 'weft leave' to remove it from the cluster".formatted(name);
     }
     Member member = member(id);
     if (member == null) {
       return acquaintedNanos <= context.now()
           ? null
-          : "this host has just started and has not heard of %s yet; ask again in a minute"
+          : "this host has just started and does not know the state of %s yet; try again in a minute"
               .formatted(name);
     }
     return switch (member.state()) {
       case ALIVE, SUSPECT ->
-          "%s is alive: 'weft leave' there takes it out in good order, and 'weft node revoke %s' shuts it out for good"
+          ("%s is alive: run 'weft leave' on it to remove it gracefully, or 'weft node revoke %s'"
+                  + " to revoke it permanently")
               .formatted(name, id.shortForm());
       case FAILED, LEFT -> null;
     };

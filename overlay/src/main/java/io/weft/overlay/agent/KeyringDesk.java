@@ -169,9 +169,7 @@ final class KeyringDesk {
       againNanos = context.inMillis(ASK_MILLIS);
       if (!unsaved) {
         context.event(
-            "gossip-key-not-saved",
-            context.self.shortForm(),
-            "the disk takes nothing; see the log");
+            "gossip-key-not-saved", context.self.shortForm(), "disk write failed; see the log");
       }
     }
     unsaved = !saved;
@@ -250,7 +248,8 @@ final class KeyringDesk {
             context.event(
                 "gossip-keyring-refused",
                 "revision " + claimed,
-                "a peer gave it, and the registry has only come to " + mirror.index());
+                "received from a peer; the local registry replica is only at index "
+                    + mirror.index());
           }
         },
         unanswered -> {});
@@ -314,7 +313,7 @@ final class KeyringDesk {
       reply.refused(
           new Refusal(
               Refusal.Kind.REFUSED,
-              "this host has not got the present gossip keyring yet; try again in a few seconds"));
+              "this host has not received the current gossip keyring yet; try again in a few seconds"));
       return;
     }
     int epoch = epochs.newest() + 1;
@@ -322,7 +321,7 @@ final class KeyringDesk {
     byte[] proposed = keyring.keys().secrets().getOrDefault(epoch, secret);
     if (!take(keyring.keys().with(epoch, proposed))) {
       reply.refused(
-          new Refusal(Refusal.Kind.FAILED, "the new key cannot be kept on this host's disk"));
+          new Refusal(Refusal.Kind.FAILED, "cannot save the new key to this host's disk"));
       return;
     }
     registrar.submit(

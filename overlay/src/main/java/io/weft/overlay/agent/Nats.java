@@ -78,7 +78,7 @@ final class Nats {
     if (host.udp().with().contains(context.options.address().ip())
         && home(peer) != null
         && !beyond.containsKey(peer)) {
-      found(peer, host.vtep(), "it says that there is a NAT between it and this host");
+      found(peer, host.vtep(), "it reports a NAT between itself and this host");
     }
   }
 
@@ -97,7 +97,7 @@ final class Nats {
   private void found(NodeId peer, InetAddress home, String sign) {
     doubts.remove(peer);
     beyond.put(peer, home);
-    context.event("nat-found", directory.nameOf(peer), sign + "; their ESP goes in UDP");
+    context.event("nat-found", directory.nameOf(peer), sign + "; using ESP in UDP");
   }
 
   private void rewish() {

@@ -13,28 +13,28 @@ final class OpenOutcome {
   static String advice(RegistryCommand command) {
     return switch (command) {
       case RegistryCommand.CreateNetwork _ ->
-          "'weft networks' shows if it is there, and asking again cannot make it twice";
-      case RegistryCommand.RemoveNetwork _ ->
-          "'weft networks' shows if it is gone, and asking again does no harm";
+          "check with 'weft networks'; retrying cannot create a duplicate";
+      case RegistryCommand.RemoveNetwork _ -> "check with 'weft networks'; it is safe to retry";
       case RegistryCommand.ApplyPolicy _, RegistryCommand.RemovePolicy _ ->
-          "'weft policy ls' shows if it is so, and asking again does no harm";
+          "check with 'weft policy ls'; it is safe to retry";
       case RegistryCommand.LeaseBlock _, RegistryCommand.LeaseBlockAt _ ->
-          "'weft leases' shows if this host got a block, and asking again does no harm";
+          "check with 'weft leases' whether this host got a block; it is safe to retry";
       case RegistryCommand.LeaseAddress _ ->
-          "'weft leases' shows if this host got the address, and asking again does no harm";
-      case RegistryCommand.ReleaseHost _ -> "'weft leases' shows it, and the host leaves then";
+          "check with 'weft leases' whether this host got the address; it is safe to retry";
+      case RegistryCommand.ReleaseHost _ ->
+          "check with 'weft leases'; the host leaves once its blocks are released";
       case RegistryCommand.CreateToken _ ->
-          "a token that nobody was shown lets nobody in, so ask for another";
+          "the token was never shown and cannot be used, so create another";
       case RegistryCommand.UseToken _ ->
-          "'weft events' of a member shows if the token was used, and a further try uses it again";
+          "check with 'weft events' on a member whether the token was used; a retry uses it again";
       case RegistryCommand.FenceHost _, RegistryCommand.RevokeHost _ ->
-          "'weft leases' shows if the host's blocks are fenced, and asking again does no harm";
-      case RegistryCommand.SetVoterPolicy _ ->
-          "'weft voters' shows if it is so, and asking again does no harm";
+          "check with 'weft leases' whether the host's blocks are fenced; it is safe to retry";
+      case RegistryCommand.SetVoterPolicy _ -> "check with 'weft voters'; it is safe to retry";
       case RegistryCommand.CreateService _, RegistryCommand.RemoveService _ ->
-          "'weft service ls' shows it, and asking again does no harm";
+          "check with 'weft service ls'; it is safe to retry";
       case RegistryCommand.InstallGossipKey _, RegistryCommand.RotateCa _ ->
-          "'weft keys' shows if a rotation is under way, and asking again cannot make two";
+          "check with 'weft keys' whether a rotation is in progress; retrying cannot start a"
+              + " second one";
       case RegistryCommand.RevokeToken _,
           RegistryCommand.Barrier _,
           RegistryCommand.RaiseFeatureLevel _,
@@ -49,7 +49,7 @@ final class OpenOutcome {
           RegistryCommand.ReclaimBlocks _,
           RegistryCommand.ReleaseAddress _,
           RegistryCommand.RestoreState _ ->
-          "'weft events' shows it, and asking again does no harm";
+          "check with 'weft events'; it is safe to retry";
     };
   }
 }

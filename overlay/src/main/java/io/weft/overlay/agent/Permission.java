@@ -23,7 +23,7 @@ final class Permission {
   /** Why the command is refused, or null when the member may ask for it. */
   static @Nullable String refusal(RegistryView view, NodeId from, byte[] command) {
     if (command.length > RegistryLimits.MAX_COMMAND_BYTES) {
-      return "a command of more than " + RegistryLimits.MAX_COMMAND_BYTES + " bytes";
+      return "the command exceeds " + RegistryLimits.MAX_COMMAND_BYTES + " bytes";
     }
     boolean voter = view.wantedVoters().contains(from);
     boolean signs = voter || view.wrappedCaKey(from).isPresent();

@@ -24,7 +24,7 @@ final class RegistryEvents {
       case RegistryCommand.RegisterHost c -> {
         // Said again by who wants to know how far the registry is: no event, and no line for ever.
         if (applied.changedHosts()) {
-          context.event("host-registered", c.name(), "by itself");
+          context.event("host-registered", c.name(), "self-registered");
         }
       }
       case RegistryCommand.CreateNetwork c ->
@@ -45,18 +45,20 @@ final class RegistryEvents {
           context.event(
               "lease-granted",
               c.address().toString(),
-              "%s to %s, asked for".formatted(c.network(), c.host().shortForm()));
+              "%s to %s, by request".formatted(c.network(), c.host().shortForm()));
       case RegistryCommand.ReleaseAddress c ->
           context.event(
-              "lease-released", c.address().toString(), "no endpoint of its host has it any more");
+              "lease-released",
+              c.address().toString(),
+              "no longer used by an endpoint on its host");
       case RegistryCommand.ReclaimBlocks c -> reclaimed(context, c, done);
       case RegistryCommand.RestoreState _,
           RegistryCommand.Barrier _,
           RegistryCommand.FollowCa _ -> {}
       case RegistryCommand.ReleaseHost c ->
-          context.event("lease-released", c.host().shortForm(), "the host leaves");
+          context.event("lease-released", c.host().shortForm(), "the host is leaving");
       case RegistryCommand.FenceHost c ->
-          context.event("host-removed", c.host().shortForm(), "it will not come back, by request");
+          context.event("host-removed", c.host().shortForm(), "removed by an operator");
       case RegistryCommand.CreateToken c -> context.event("token-created", c.id(), "by request");
       case RegistryCommand.UseToken c -> context.event("token-used", c.id(), "by " + c.hostName());
       case RegistryCommand.RevokeToken c -> context.event("token-revoked", c.id(), "by request");
@@ -81,7 +83,7 @@ final class RegistryEvents {
       case RegistryCommand.UseGossipKey c ->
           context.event("gossip-key-used", "key " + c.epoch(), "all hosts have it");
       case RegistryCommand.RemoveGossipKey c ->
-          context.event("gossip-key-removed", "key " + c.epoch(), "it is accepted no more");
+          context.event("gossip-key-removed", "key " + c.epoch(), "no longer accepted");
     }
   }
 
@@ -106,11 +108,13 @@ final class RegistryEvents {
     granted.removeAll(refused);
     String host = command.host().shortForm();
     if (!granted.isEmpty()) {
-      context.event("leases-reclaimed", host, "its endpoints lie in " + granted);
+      context.event("leases-reclaimed", host, "its endpoints are in " + granted);
     }
     if (!refused.isEmpty()) {
       context.event(
-          "lease-conflict", host, "its endpoints lie in %s, which others have".formatted(refused));
+          "lease-conflict",
+          host,
+          "its endpoints are in %s, now leased to other hosts".formatted(refused));
     }
   }
 

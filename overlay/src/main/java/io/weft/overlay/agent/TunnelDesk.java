@@ -336,7 +336,7 @@ final class TunnelDesk implements TunnelKeyEffects {
       context.event(
           first ? "tunnel-keyed" : "key-rotated",
           directory.nameOf(peer),
-          first ? "keys agreed with the peer" : "new keys agreed with the peer");
+          first ? "keys negotiated with the peer" : "new keys negotiated with the peer");
     }
   }
 
@@ -355,7 +355,8 @@ final class TunnelDesk implements TunnelKeyEffects {
     if (tunnel != null && outbound != null && outbound.spi() == spi) {
       tunnel.outbound = null;
       context.planIsStale();
-      context.event("tunnel-down", directory.nameOf(peer), "the peer is gone and its keys with it");
+      context.event(
+          "tunnel-down", directory.nameOf(peer), "the peer is gone; its keys were removed");
     }
   }
 

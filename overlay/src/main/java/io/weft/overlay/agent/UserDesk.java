@@ -65,14 +65,14 @@ final class UserDesk {
 
   private static @Nullable String faultOf(SortedMap<String, String> labels) {
     if (labels.size() > RecordLimits.MAX_HOST_LABELS) {
-      return "this host would have %d labels, at most %d: delete some"
+      return "this host would have %d labels, but the limit is %d: delete some"
           .formatted(labels.size(), RecordLimits.MAX_HOST_LABELS);
     }
     for (Map.Entry<String, String> label : labels.entrySet()) {
       String key = label.getKey();
       int bytes = (key + "=" + label.getValue()).getBytes(UTF_8).length;
       if (key.isEmpty() || key.contains("=") || bytes > RecordLimits.MAX_HOST_LABEL_BYTES) {
-        return "label '%.40s' is not allowed: write KEY=VALUE, with a key, in at most %d bytes"
+        return "invalid label '%.40s': use KEY=VALUE with a non-empty key, at most %d bytes"
             .formatted(key, RecordLimits.MAX_HOST_LABEL_BYTES);
       }
     }

@@ -73,7 +73,7 @@ public final class ConfigLoader {
       Optional<ConfigKey> key = Schema.find(entry.path());
       if (before != null) {
         errors.add(
-            new ConfigError(origin, entry.path(), "is set already, on line %d".formatted(before)));
+            new ConfigError(origin, entry.path(), "is already set on line %d".formatted(before)));
       } else if (key.isEmpty()) {
         unknown(entry.path(), origin);
       } else {

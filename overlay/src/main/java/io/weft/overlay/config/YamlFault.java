@@ -24,7 +24,7 @@ public record YamlFault(int line, String words) {
             .filter(l -> !l.startsWith(" "))
             .map(String::strip)
             .collect(Collectors.joining(", "));
-    return new YamlFault(line(complaint, text), "no YAML: " + words);
+    return new YamlFault(line(complaint, text), "invalid YAML: " + words);
   }
 
   /** Jackson itself tells where the last good piece ended, which may be many lines before. */

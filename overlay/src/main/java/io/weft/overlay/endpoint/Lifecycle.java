@@ -245,7 +245,7 @@ final class Lifecycle {
     for (String id : List.copyOf(creating.keySet())) {
       Creating next = creating.get(id);
       if (next != null && next.deadlineNanos() <= host.now()) {
-        wired(id, "the endpoint's interfaces were not made in time; see the agent's log");
+        wired(id, "timed out creating the endpoint's interfaces; see the agent's log");
       }
     }
   }

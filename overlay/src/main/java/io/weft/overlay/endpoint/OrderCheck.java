@@ -63,7 +63,8 @@ final class OrderCheck {
     if (!isName(metadata.name()) || !metadata.aliases().stream().allMatch(OrderCheck::isName)) {
       return new Refusal(
           Refusal.Kind.INVALID,
-          "an endpoint's alias or name is 1 to %d letters, digits, '.', '_' or '-', a letter or digit first"
+          ("an endpoint's alias or name must be 1 to %d letters, digits, '.', '_' or '-', starting"
+                  + " with a letter or digit")
               .formatted(RecordLimits.MAX_TEXT));
     }
     if (metadata.aliases().size() > RecordLimits.MAX_ALIASES
@@ -109,7 +110,7 @@ final class OrderCheck {
     if (order.id().substring(0, DEVICE_DIGITS).equals(otherId.substring(0, DEVICE_DIGITS))) {
       return new Refusal(
           Refusal.Kind.REFUSED,
-          "this host has an endpoint whose id begins as '%s' does; choose another id"
+          "this host has an endpoint with the same id prefix as '%s'; choose another id"
               .formatted(order.id()));
     }
     if (!order.owner().isEngine()
@@ -117,7 +118,7 @@ final class OrderCheck {
         && order.metadata().name().equals(other.record().name())) {
       return new Refusal(
           Refusal.Kind.REFUSED,
-          "this host has an endpoint named '%s' already; choose another name, or detach it"
+          "this host already has an endpoint named '%s'; choose another name, or detach it"
               .formatted(order.metadata().name()));
     }
     return null;

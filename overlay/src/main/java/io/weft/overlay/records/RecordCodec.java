@@ -69,13 +69,13 @@ public final class RecordCodec {
   /** Reads an endpoint's record; the key it stood under must be its own. */
   public static Parsed<EndpointRecord> endpoint(String key, byte[] bytes) {
     if (bytes.length > RecordLimits.MAX_RECORD_BYTES) {
-      return new Malformed<>("an endpoint record of " + bytes.length + " bytes");
+      return new Malformed<>("endpoint record too large: " + bytes.length + " bytes");
     }
     Endpoint proto;
     try {
       proto = Endpoint.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      return new Malformed<>("no endpoint record: " + e.getMessage());
+      return new Malformed<>("invalid endpoint record: " + e.getMessage());
     }
     Optional<String> bad = check(key, proto);
     if (bad.isPresent()) {
@@ -85,7 +85,7 @@ public final class RecordCodec {
     for (ByteString ip : proto.getIpsList()) {
       Optional<InetAddress> address = address(ip);
       if (address.isEmpty()) {
-        return new Malformed<>("an endpoint's address of " + ip.size() + " bytes");
+        return new Malformed<>("invalid endpoint address length: " + ip.size() + " bytes");
       }
       ips.add(address.get());
     }
@@ -119,24 +119,25 @@ public final class RecordCodec {
 
   private static Optional<String> check(String key, Endpoint proto) {
     if (!ENDPOINT_ID.matcher(proto.getId()).matches()) {
-      return Optional.of("an endpoint id that is not hexadecimal, or too short or long");
+      return Optional.of("endpoint id is not hexadecimal or has an invalid length");
     }
     if (!key.equals(EndpointRecord.KEY_PREFIX + proto.getId())) {
-      return Optional.of("the record of endpoint " + proto.getId() + " under another's key");
+      return Optional.of(
+          "the record of endpoint " + proto.getId() + " is stored under the wrong key");
     }
     if (proto.getVni() < 1 || proto.getVni() > MAX_VNI) {
-      return Optional.of("an endpoint's VNI out of range: " + proto.getVni());
+      return Optional.of("endpoint VNI out of range: " + proto.getVni());
     }
     if (proto.getMac().size() != MacAddress.BYTES
         || (proto.getMac().byteAt(0) & 1) != 0
         || proto.getMac().equals(ByteString.copyFrom(MacAddress.ZERO.octets()))) {
-      return Optional.of("an endpoint's MAC that is not the address of one station");
+      return Optional.of("endpoint MAC is not a unicast address");
     }
     if (proto.getIpsCount() < 1 || proto.getIpsCount() > RecordLimits.MAX_ADDRESSES) {
-      return Optional.of("an endpoint of " + proto.getIpsCount() + " addresses");
+      return Optional.of("invalid number of endpoint addresses: " + proto.getIpsCount());
     }
     if (proto.getLabelsCount() > RecordLimits.MAX_LABELS) {
-      return Optional.of("an endpoint of " + proto.getLabelsCount() + " labels");
+      return Optional.of("too many endpoint labels: " + proto.getLabelsCount());
     }
     if (proto.getName().length() > RecordLimits.MAX_TEXT
         || proto.getNetworkId().isEmpty()
@@ -160,38 +161,38 @@ public final class RecordCodec {
   /** Reads a host's record. */
   public static Parsed<HostRecord> host(byte[] bytes) {
     if (bytes.length > RecordLimits.MAX_RECORD_BYTES) {
-      return new Malformed<>("a host record of " + bytes.length + " bytes");
+      return new Malformed<>("host record too large: " + bytes.length + " bytes");
     }
     Host proto;
     try {
       proto = Host.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      return new Malformed<>("no host record: " + e.getMessage());
+      return new Malformed<>("invalid host record: " + e.getMessage());
     }
     Optional<InetAddress> vtep = address(proto.getVtep());
     if (vtep.isEmpty() || vtep.get().isAnyLocalAddress() || vtep.get().isMulticastAddress()) {
-      return new Malformed<>("a host's tunnel address that is none of one host");
+      return new Malformed<>("host tunnel address is not a unicast address");
     }
     Optional<DriverKind> driver = DriverKind.of(proto.getDriver());
     if (driver.isEmpty()) {
-      return new Malformed<>("a host's driver that this version has not");
+      return new Malformed<>("host driver is not supported by this version");
     }
     if (proto.getEspPort() < 1 || proto.getEspPort() > MAX_PORT) {
-      return new Malformed<>("a host's ESP port out of range: " + proto.getEspPort());
+      return new Malformed<>("host ESP port out of range: " + proto.getEspPort());
     }
     if (proto.getInnerMtu() < 0 || proto.getInnerMtu() > MAX_MTU) {
-      return new Malformed<>("a host's MTU out of range: " + proto.getInnerMtu());
+      return new Malformed<>("host MTU out of range: " + proto.getInnerMtu());
     }
     if (proto.getRegistryRole().length() > RecordLimits.MAX_TEXT) {
       return new Malformed<>("a host's registry role is too long");
     }
     if (proto.getKeyEpochsCount() > RecordLimits.MAX_KEY_EPOCHS) {
-      return new Malformed<>("a host of " + proto.getKeyEpochsCount() + " gossip keys");
+      return new Malformed<>("too many gossip keys in host record: " + proto.getKeyEpochsCount());
     }
     List<InetAddress> udpWith =
         proto.getUdpWithList().stream().flatMap(ip -> address(ip).stream()).toList();
     if (udpWith.size() != proto.getUdpWithCount() || udpWith.size() > RecordLimits.MAX_UDP_PEERS) {
-      return new Malformed<>("a host's peers for ESP in UDP are too many, or no addresses");
+      return new Malformed<>("host record has too many or invalid peers for ESP in UDP");
     }
     return new Valid<>(
         new HostRecord(

@@ -130,7 +130,7 @@ class DepartureTest {
     world.network.cut(3);
     Refusal refusal = world.await(world.leaving(3)).refusal();
     assertThat(refusal.kind()).isEqualTo(Refusal.Kind.NO_QUORUM);
-    assertThat(refusal.message()).contains("so it stays");
+    assertThat(refusal.message()).contains("cannot leave");
     world.run(20_000);
     assertThat(world.get(3).isRunning()).isTrue();
   }
@@ -253,7 +253,7 @@ class DepartureTest {
   void aReleaseThatNeverTookEffectIsForgotten() {
     attachedThird();
     releaseIsLost(3);
-    assertThat(world.await(world.leaving(3)).refusal().message()).contains("so it stays");
+    assertThat(world.await(world.leaving(3)).refusal().message()).contains("cannot leave");
     assertThat(world.get(3).saved.endpoints()).isEmpty();
     world.run(ReleaseDoubt.SETTLED_MILLIS);
     world.network.filter = (from, to, channel, bytes) -> true;
@@ -304,7 +304,7 @@ class DepartureTest {
     attachedThird();
     world.network.cut(3);
     assertThat(world.await(world.leaving(3)).refusal().message())
-        .contains("so it stays", "no majority", "unreachable");
+        .contains("cannot leave", "no majority", "unreachable");
     assertThat(world.get(3).saved.releaseAsked()).isFalse();
     assertThat(world.get(3).saved.endpoints()).hasSize(1);
     world.network.heal();
@@ -327,6 +327,6 @@ class DepartureTest {
     Answer<io.weft.security.identity.NodeId> first = world.leaving(2);
     Answer<io.weft.security.identity.NodeId> second = world.leaving(2);
     world.await(first).granted();
-    assertThat(second.refusal().message()).contains("leaving already");
+    assertThat(second.refusal().message()).contains("already leaving");
   }
 }

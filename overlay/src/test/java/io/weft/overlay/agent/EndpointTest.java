@@ -212,7 +212,7 @@ class EndpointTest {
     host.wirerStuck = true;
     Refusal refusal = world.await(world.attaching(1, world.order("blue"))).refusal();
 
-    assertThat(refusal.message()).contains("not made in time");
+    assertThat(refusal.message()).contains("timed out creating");
     assertThat(host.saved.endpoints()).isEmpty();
   }
 
@@ -414,7 +414,7 @@ class EndpointTest {
     for (String name : List.of("", "\u001b[2J", "../../x", "a b", "-x", "x".repeat(300))) {
       Refusal refusal = world.await(world.attaching(1, named(world.order("blue"), name))).refusal();
       assertThat(refusal.kind()).isEqualTo(Refusal.Kind.INVALID);
-      assertThat(refusal.message()).contains("name is 1 to");
+      assertThat(refusal.message()).contains("name must be 1 to");
     }
     assertThat(world.get(1).saved.endpoints()).isEmpty();
   }

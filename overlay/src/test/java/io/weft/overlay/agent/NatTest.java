@@ -70,7 +70,7 @@ class NatTest {
             new HostEvent(
                 "nat-found",
                 "host-3",
-                "its gossip comes from 198.51.100.7, not 10.0.0.3; their ESP goes in UDP"));
+                "its gossip comes from 198.51.100.7, not 10.0.0.3; using ESP in UDP"));
     assertThat(world.get(3).saw("nat-found")).isTrue();
   }
 

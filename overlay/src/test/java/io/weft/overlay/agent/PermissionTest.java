@@ -130,6 +130,6 @@ class PermissionTest {
     assertThat(Permission.refusal(state, VOTER, new byte[] {1, 2, 3})).contains("malformed");
     byte[] endless = new byte[RegistryLimits.MAX_COMMAND_BYTES + 1];
     Arrays.fill(endless, (byte) 1);
-    assertThat(Permission.refusal(state, VOTER, endless)).contains("more than");
+    assertThat(Permission.refusal(state, VOTER, endless)).contains("exceeds");
   }
 }

@@ -73,7 +73,7 @@ class RegistrySafetyTest {
   void aVoterThatTheMajorityNeedsIsNotRevoked() {
     world.get(3).crash();
     world.run(15_000);
-    assertThat(revoke(2).refusal().message()).contains("no majority", "only host-1 of 3");
+    assertThat(revoke(2).refusal().message()).contains("lose quorum", "only host-1 of 3");
     revoke(3).granted();
     world.submit(1, CreateNetwork.named("blue"));
   }

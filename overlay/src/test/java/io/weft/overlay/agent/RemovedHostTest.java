@@ -58,7 +58,7 @@ class RemovedHostTest {
     world = new HostWorld(51, directory);
     thirdHasFailed();
     assertThat(removing(1, 3).refusal().message()).contains("is alive", "weft leave");
-    assertThat(removing(1, 1).refusal().message()).contains("the host you are asking");
+    assertThat(removing(1, 1).refusal().message()).contains("is the local host");
     long before = leases().getFirst().fence();
 
     world.network.cut(3);
@@ -120,7 +120,7 @@ class RemovedHostTest {
     world.get(2).crash();
     world.until("it is found dead", () -> stateOf(2) == MemberState.FAILED);
     assertThat(pinning(List.of(world.get(2).id)).refusal().message())
-        .contains("no majority", "host-2");
+        .contains("no quorum", "host-2");
 
     pinning(pinned).granted();
     world.get(2).restart();

@@ -82,7 +82,7 @@ class UserDeskTest {
     Refusal refusal = world.await(firing(1, "big", 510)).refusal();
     assertThat(refusal.kind()).isEqualTo(Refusal.Kind.INVALID);
     assertThat(refusal.message())
-        .isEqualTo("event 'big' has 513 bytes of name and payload; at most 512 are told on");
+        .isEqualTo("event 'big' has 513 bytes of name and payload; at most 512 are allowed");
   }
 
   @Test
@@ -92,7 +92,7 @@ class UserDeskTest {
     TreeMap.class.getMethod("put", Object.class, Object.class).invoke(labels, "zone", null);
     assertThatThrownBy(() -> new QueryFilter(new TreeSet<>(), labels))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("label 'zone' of the filter has no value; give it one, or leave it out");
+        .hasMessage("filter label 'zone' has no value; set one or omit the label");
   }
 
   @Test

@@ -120,7 +120,7 @@ class ConfigLoaderTest {
             e -> assertThat(e).startsWith("weft.yaml:8: underlayMtu:").contains("has no unit"),
             e -> assertThat(e).startsWith("weft.yaml:9: cluster:"),
             e -> assertThat(e).startsWith("weft.yaml:10: dataDir:").contains("absolute"),
-            e -> assertThat(e).startsWith("weft.yaml:11: cluster: is set already, on line 9"),
+            e -> assertThat(e).startsWith("weft.yaml:11: cluster: is already set on line 9"),
             e -> assertThat(e).startsWith("weft.yaml:12: seeds:"),
             e -> assertThat(e).startsWith("WEFT_ESP_PORT: esp.port:"),
             e -> assertThat(e).startsWith("WEFT_GOSSIP_PORTT:").contains("'WEFT_GOSSIP_PORT'"),
@@ -144,7 +144,7 @@ class ConfigLoaderTest {
 
   @Test
   void what_is_no_yaml_or_of_a_wrong_shape_is_one_clear_error() {
-    assertThat(bad("cluster: [")).singleElement().asString().contains("no YAML");
+    assertThat(bad("cluster: [")).singleElement().asString().contains("invalid YAML");
     assertThat(bad("seeds: [a\ncluster: b\n"))
         .singleElement()
         .asString()

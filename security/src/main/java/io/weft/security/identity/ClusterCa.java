@@ -139,7 +139,7 @@ public final class ClusterCa {
    */
   public static ClusterCa of(X509Certificate certificate, PrivateKey privateKey) {
     if (!belongTogether(certificate.getPublicKey(), privateKey)) {
-      throw new IllegalArgumentException("the CA's private key is not that of its certificate");
+      throw new IllegalArgumentException("the CA's private key does not match its certificate");
     }
     return new ClusterCa(certificate, privateKey, clusterOf(certificate));
   }

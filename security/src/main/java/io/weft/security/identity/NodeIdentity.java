@@ -52,7 +52,7 @@ public record NodeIdentity(
   public static NodeIdentity of(
       PrivateKey privateKey, X509Certificate certificate, X509Certificate caCertificate) {
     if (!ClusterCa.belongTogether(certificate.getPublicKey(), privateKey)) {
-      throw new IllegalArgumentException("the node's private key is not that of its certificate");
+      throw new IllegalArgumentException("the node's private key does not match its certificate");
     }
     try {
       certificate.verify(caCertificate.getPublicKey());

@@ -89,7 +89,7 @@ class CertificatesTest {
     assertThatThrownBy(() -> NodeIdentity.of(keys.getPrivate(), certificate, foreign))
         .hasMessageContaining("not signed by the CA");
     assertThatThrownBy(() -> ClusterCa.of(foreign, keys.getPrivate()))
-        .hasMessageContaining("not that of its certificate");
+        .hasMessageContaining("does not match its certificate");
   }
 
   @Test

@@ -105,7 +105,7 @@ public final class AddressChecker implements Checker {
         violated(
             "INV-IPAM-1",
             operation,
-            "%s was given to %s while %s had it".formatted(address(endpoint), id, other));
+            "%s was assigned to %s while in use by %s".formatted(address(endpoint), id, other));
       }
     }
 
@@ -156,7 +156,7 @@ public final class AddressChecker implements Checker {
           violated(
               "INV-IPAM-2",
               operation,
-              "%s shows %s at %s, in no block that %s holds"
+              "%s shows %s at %s, outside the blocks that %s holds"
                   .formatted(observer, id, text(endpoint, "ip"), text(endpoint, "host")));
         }
       }

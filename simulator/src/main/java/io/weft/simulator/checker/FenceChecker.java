@@ -73,7 +73,10 @@ public final class FenceChecker implements Checker {
               new Verdict.Violation(
                   "INV-IPAM-2",
                   line.timeNanos(),
-                  value.path("observer").asText() + " shows " + name + ", which was over"));
+                  value.path("observer").asText()
+                      + " shows "
+                      + name
+                      + ", which had already ended"));
         }
         newest.merge(block, lease, (a, b) -> AGE.compare(a, b) < 0 ? b : a);
       }

@@ -129,7 +129,11 @@ public final class MembershipChecker implements Checker {
     void unknown(Operation operation) {
       inEra = false;
       gaps.add(
-          "whether '" + operation.f() + "' at " + operation.timeNanos() + " ns held is not known");
+          "unknown whether '"
+              + operation.f()
+              + "' at "
+              + operation.timeNanos()
+              + " ns took effect");
     }
 
     void read(long invokedNanos, long completedNanos, MembersRead read) {
@@ -163,7 +167,10 @@ public final class MembershipChecker implements Checker {
     private void closeObserver(String host, @Nullable Read last) {
       if (last == null) {
         gaps.add(
-            host + " was not read after the bound in the era that began at " + beganNanos + " ns");
+            host
+                + " was not read after the bound in the phase that began at "
+                + beganNanos
+                + " ns");
       } else if (world.whole()) {
         for (String subject : world.hosts()) {
           boolean alive = ALIVE.equals(last.read().states().get(subject));

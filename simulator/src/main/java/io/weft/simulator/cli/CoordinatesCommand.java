@@ -17,10 +17,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "coordinates",
     description = {
-      "Measure how near network coordinates come to the truth.",
-      "Hosts stand on a square whose side is a round trip of --side, behind accesses of up to a tenth",
-      "of it; each datagram takes 0.2 to 2 ms more by chance, and 1 %% are lost. At the end ten hosts are",
-      "asked for the round trips between all others."
+      "Measure the accuracy of network coordinates.",
+      "Hosts are placed on a square whose side has a round-trip time of --side, with access"
+          + " delays of",
+      "up to a tenth of that. Datagrams have 0.2 to 2 ms of jitter and 1 %% loss. At the end,"
+          + " ten hosts",
+      "estimate the round-trip times between all others."
     },
     footer = {"", "Example:", "  weft sim coordinates --hosts 50 --side 80 --seconds 300"})
 final class CoordinatesCommand implements Callable<Integer> {
@@ -40,7 +42,7 @@ final class CoordinatesCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "Virtual seconds until they are asked. Default: ${DEFAULT-VALUE}.")
+      description = "Virtual seconds before measuring. Default: ${DEFAULT-VALUE}.")
   private int seconds = 300;
 
   @Option(names = "--runs", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")

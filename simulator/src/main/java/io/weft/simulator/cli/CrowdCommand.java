@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "crowd",
     description = {
-      "Kill some of thousands of hosts, or cut them in two, and see how word of it goes round.",
-      "The production code of membership runs, without registry and tunnels; 1 %% of datagrams are lost.",
-      "The fault strikes after 10 virtual seconds."
+      "Measure failure detection among thousands of hosts after a crash or partition.",
+      "Runs the production membership code, without registry or tunnels, at 1 %% datagram loss.",
+      "The fault is injected after 10 virtual seconds."
     },
     footer = {
       "",
@@ -51,31 +51,31 @@ final class CrowdCommand implements Callable<Integer> {
   @Option(
       names = "--kill",
       paramLabel = "N",
-      description = "So many hosts end without a word. Default: 10, and with --cut none.")
+      description = "Number of hosts to crash. Default: 10, or none with --cut.")
   private @Nullable Integer kill;
 
   @Option(
       names = "--cut",
       paramLabel = "N",
-      description = "So many hosts and the others do not reach each other. Default: none.")
+      description = "Number of hosts to partition from the rest. Default: none.")
   private int cut;
 
   @Option(
       names = "--for",
       paramLabel = "S",
-      description = "How long the cut lasts. Default: ${DEFAULT-VALUE} s.")
+      description = "Duration of the partition. Default: ${DEFAULT-VALUE} s.")
   private int cutSeconds = 30;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "How long to look on after the fault struck. Default: ${DEFAULT-VALUE} s.")
+      description = "How long to observe after injecting the fault. Default: ${DEFAULT-VALUE} s.")
   private int seconds = 60;
 
   @Option(
       names = "--report",
       paramLabel = "FILE",
-      description = "Write one HTML file that shows the run.")
+      description = "Write an HTML report to this file.")
   private @Nullable Path report;
 
   /** What it prints; times in seconds, null where it did not come to that. */
@@ -139,7 +139,7 @@ final class CrowdCommand implements Callable<Integer> {
               .formatted(MAX_HOSTS, hosts, killed, cut));
     }
     if (killed + cut == 0) {
-      throw new ApiException(ErrorKind.USAGE, "nothing would happen: give --kill or --cut");
+      throw new ApiException(ErrorKind.USAGE, "no fault specified: use --kill or --cut");
     }
     if (seconds < 1
         || seconds > MAX_SECONDS
@@ -158,7 +158,8 @@ final class CrowdCommand implements Callable<Integer> {
     if (needed > there) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%d hosts that know each other need about %d MB of heap, and there are %d: take fewer --hosts, or set WEFT_JAVA_FLAGS=-Xmx%dm"
+          ("%d hosts need about %d MB of heap, but only %d are available: reduce --hosts, or set"
+                  + " WEFT_JAVA_FLAGS=-Xmx%dm")
               .formatted(hosts, needed, there, needed * 5 / 4)); // not all of it counts as heap
     }
   }

@@ -64,13 +64,19 @@ final class CrowdReport implements CrowdObserver {
   /** One HTML file. */
   String html(CrowdTrial.Outcome outcome, String command) {
     TreeMap<String, Double> rates = new TreeMap<>();
-    put(rates, "seconds until the first host knew (median of the dead)", outcome.first());
-    put(rates, "seconds until half of the hosts knew (median of the dead)", outcome.half());
-    put(rates, "seconds until all knew of all the dead", outcome.all());
-    put(rates, "seconds after the cut until nobody living was failed any more", outcome.whole());
-    rates.put("bytes a host sends in a second", outcome.bytes());
+    put(rates, "seconds to first detection (median over failed hosts)", outcome.first());
+    put(
+        rates,
+        "seconds until half of the hosts detected it (median over failed hosts)",
+        outcome.half());
+    put(rates, "seconds until all hosts detected all failures", outcome.all());
+    put(
+        rates,
+        "seconds after the partition until no healthy host was marked failed",
+        outcome.whole());
+    rates.put("bytes sent per host per second", outcome.bytes());
     if (outcome.wrong() != null) {
-      rates.put("living hosts that were failed", (double) outcome.wrong());
+      rates.put("healthy hosts marked failed", (double) outcome.wrong());
     }
     RunResult result =
         new RunResult(

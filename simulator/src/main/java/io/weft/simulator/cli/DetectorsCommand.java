@@ -25,10 +25,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "detectors",
     description = {
-      "Compare failure detectors by Lifeguard's experiments.",
-      "There are 128 members, of which some do not process messages for a while, again and",
-      "again. False positives are healthy members called failed. Times are those of",
-      "members that fall silent for good, at healthy ones."
+      "Compare failure detectors using the experiments from the Lifeguard paper.",
+      "Simulates 128 members, some of which repeatedly stop processing messages. A false"
+          + " positive",
+      "is a healthy member declared failed. Detection times are measured at healthy members,"
+          + " for",
+      "members that fail permanently."
     },
     footer = {"", "Example:", "  weft sim detectors --presets swim,weft"})
 final class DetectorsCommand implements Callable<Integer> {
@@ -39,15 +41,15 @@ final class DetectorsCommand implements Callable<Integer> {
   @Mixin private final SeedOption seed = new SeedOption();
   @Mixin private final JobsOption jobs = new JobsOption();
 
-  @Option(names = "--full", description = "The paper's whole grid, which takes hours.")
+  @Option(names = "--full", description = "Run the paper's full parameter grid (takes hours).")
   private boolean full;
 
   @Option(
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "What an anomaly is: blocked (messages wait while timers go on) or frozen (the whole"
-              + " process stands still). Default: blocked.")
+          "Anomaly type: blocked (messages are delayed while timers run) or frozen (the whole"
+              + " process is paused). Default: blocked.")
   private String kind = "blocked";
 
   @Spec private @Nullable CommandSpec spec;

@@ -24,10 +24,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "endpoints",
     description = {
-      "Measure how long a change of an endpoint's record takes to every host.",
-      "Endpoints come and go on all hosts and hosts restart. Times run from the owner's write",
-      "until the last host shows it; of a host that is away, or is back for less than 5 s, nothing is asked.",
-      "Ends with 1 if a change is missing somewhere a minute after the last."
+      "Measure how long endpoint changes take to reach every host.",
+      "Endpoints are added and removed on all hosts while hosts restart. Latency is measured"
+          + " from the",
+      "owner's write until the last host sees it, ignoring hosts that are down or up for less"
+          + " than 5 s.",
+      "Exits 1 if any host is missing a change one minute after the last write."
     },
     footer = {"", "Example:", "  weft sim endpoints --loss 0,5 --seeds 1..10"})
 final class EndpointsCommand implements Callable<Integer> {
@@ -48,14 +50,15 @@ final class EndpointsCommand implements Callable<Integer> {
       names = "--loss",
       split = ",",
       paramLabel = "PERCENT",
-      description = "Of datagrams, one run each; links lose nothing. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Datagram loss rates, one run each; links are lossless. Default: ${DEFAULT-VALUE}.")
   private List<Double> losses = List.of(0.0, 5.0);
 
   @Option(
       names = "--change",
       paramLabel = "MS",
       description =
-          "How often an endpoint of each host comes or goes, on average, in milliseconds. Default:"
+          "Mean interval between endpoint changes per host, in milliseconds. Default:"
               + " ${DEFAULT-VALUE}.")
   private long changeMillis = 1_000;
 
@@ -68,7 +71,7 @@ final class EndpointsCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "For how long, in virtual seconds. Default: ${DEFAULT-VALUE}.")
+      description = "Duration in virtual seconds. Default: ${DEFAULT-VALUE}.")
   private long seconds = 300;
 
   @Option(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     name = "experiment",
     description = {
       "Run one scenario under several settings with the same seeds, and compare.",
-      "Compared are false positives, times of detection and convergence, and traffic."
+      "Compares false positives, detection and convergence times, and traffic."
     },
     footer = {
       "",
@@ -53,14 +53,14 @@ final class ExperimentCommand implements Callable<Integer> {
       names = "--vary",
       paramLabel = "KEY=V1,V2,...",
       required = true,
-      description = "An agent's setting and the values to compare; again for further settings.")
+      description = "An agent setting and the values to compare; may be repeated.")
   private List<String> vary = new ArrayList<>();
 
   @Option(
       names = "--seeds",
       paramLabel = "A..B",
       converter = SeedRange.Converter.class,
-      description = "Which seeds, for each variant the same (default: 1..10).")
+      description = "Seeds to run for each variant (default: 1..10).")
   private SeedRange seeds = DEFAULT_SEEDS;
 
   @Spec private @Nullable CommandSpec spec;
@@ -120,7 +120,7 @@ final class ExperimentCommand implements Callable<Integer> {
             ErrorKind.USAGE,
             "'"
                 + option
-                + "' is no key with values: write for example --vary gossip.probeInterval=1s,2s");
+                + "' is not a key with values: use a form such as --vary gossip.probeInterval=1s,2s");
       }
       String key = option.substring(0, equals);
       List<SortedMap<String, String>> more = new ArrayList<>();
@@ -135,7 +135,8 @@ final class ExperimentCommand implements Callable<Integer> {
     }
     if (variants.size() > MAX_VARIANTS) {
       throw new ApiException(
-          ErrorKind.USAGE, variants.size() + " variants are too many; at most " + MAX_VARIANTS);
+          ErrorKind.USAGE,
+          "too many variants (" + variants.size() + "); the limit is " + MAX_VARIANTS);
     }
     variants.forEach(ExperimentCommand::check);
     return variants;
@@ -208,6 +209,6 @@ final class ExperimentCommand implements Callable<Integer> {
                     .distinct()
                     .count()
                 == 1;
-    return table.format() + (same ? "these settings made no difference that was measured\n" : "");
+    return table.format() + (same ? "these settings made no measurable difference\n" : "");
   }
 }

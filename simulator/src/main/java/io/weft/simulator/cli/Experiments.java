@@ -64,7 +64,7 @@ final class Experiments {
         results.add(future.get());
       } catch (ExecutionException e) {
         pool.shutdownNow();
-        throw new IllegalStateException("a run broke off: " + e.getCause(), e);
+        throw new IllegalStateException("a run aborted: " + e.getCause(), e);
       }
     }
     return results;

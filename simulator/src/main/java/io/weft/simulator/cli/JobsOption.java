@@ -12,7 +12,7 @@ final class JobsOption {
   @Option(
       names = "--jobs",
       paramLabel = "N",
-      description = "How many at a time (default: the number of cores).")
+      description = "Number of parallel runs (default: the number of cores).")
   private @Nullable Integer jobs;
 
   /**

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 /** {@code weft sim list}. */
 @Command(
     name = "list",
-    description = "List the scenarios that come with Weft.",
+    description = "List the built-in scenarios.",
     footer = {"", "Example:", "  weft sim list -o json"})
 final class ListCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
@@ -25,7 +25,7 @@ final class ListCommand implements Callable<Integer> {
     output.print(
         new ScenariosView(all),
         () -> {
-          Table table = new Table("NAME", "WHAT IT IS ABOUT");
+          Table table = new Table("NAME", "DESCRIPTION");
           all.forEach(s -> table.row(s.name(), s.description()));
           return table.format();
         });

@@ -17,13 +17,13 @@ final class OutFile {
   static void check(Path file) {
     Path parent = file.toAbsolutePath().getParent();
     if (parent == null || Files.isDirectory(file)) {
-      throw refusal(file, "it is a directory; name a file");
+      throw refusal(file, "it is a directory; specify a file");
     }
     if (!Files.isDirectory(parent)) {
-      throw refusal(file, "there is no directory " + parent + "; make it first");
+      throw refusal(file, "there is no directory " + parent + "; create it first");
     }
     if (!Files.isWritable(Files.exists(file) ? file : parent)) {
-      throw refusal(file, "no permission; run as its owner, or write elsewhere");
+      throw refusal(file, "permission denied; run as its owner, or write elsewhere");
     }
   }
 

@@ -10,7 +10,7 @@ final class PresetsOption {
       names = "--presets",
       split = ",",
       paramLabel = "NAME",
-      description = "Which detectors; default: ${DEFAULT-VALUE}.")
+      description = "Detectors to compare; default: ${DEFAULT-VALUE}.")
   private List<String> presets;
 
   PresetsOption(Preset... unlessSaid) {

@@ -27,9 +27,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rapid",
     description = {
-      "See how still the view of healthy members stays, by Rapid's experiments.",
-      "Of 1,000 members 10 crash, or hear nothing for 20 s, all for 20 s, and so on, or 1 %% lose 80 %%",
-      "of what is sent to them. Members know each other from the start and have datagrams only, no links."
+      "Measure membership stability using the experiments from the Rapid paper.",
+      "10 of 1,000 members crash or lose all inbound traffic in alternating 20 s periods, or 1"
+          + " %% lose 80 %%",
+      "of inbound traffic. Members know each other from the start and use only datagrams, no"
+          + " links."
     },
     footer = {"", "Example:", "  weft sim rapid --faults flip-flop --presets swim,weft"})
 final class RapidCommand implements Callable<Integer> {
@@ -55,7 +57,7 @@ final class RapidCommand implements Callable<Integer> {
       names = "--faults",
       split = ",",
       paramLabel = "FAULT",
-      description = "What is wrong; default: all (${DEFAULT-VALUE}).")
+      description = "Faults to inject; default: all (${DEFAULT-VALUE}).")
   private List<String> faults = Experiments.titles(CutPlan.Fault.values());
 
   @Option(names = "--members", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")
@@ -64,7 +66,7 @@ final class RapidCommand implements Callable<Integer> {
   @Option(
       names = "--sick",
       paramLabel = "N",
-      description = "How many have the fault. Default: ${DEFAULT-VALUE}.")
+      description = "Number of faulty members. Default: ${DEFAULT-VALUE}.")
   private int sick = 10;
 
   @Option(

@@ -26,22 +26,22 @@ import picocli.CommandLine.Option;
 @Command(
     name = "replay",
     description = {
-      "Run a scenario and tell step by step what happens in it, up to the violation.",
+      "Run a scenario and print each step, up to the violation.",
       "With '-o json' only the result is printed; 'run --trace FILE' writes the steps as JSON.",
-      "Exit codes as of 'run'."
+      "Exit codes are the same as for 'run'."
     },
     footer = {"", "Example:", "  weft sim replay shrunk.yaml --host 3 --from 40"})
 final class ReplayCommand implements Callable<Integer> {
   @Mixin private final ScenarioOption scenario = new ScenarioOption();
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's own.")
+  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's seed.")
   private @Nullable Long seed;
 
   @Option(
       names = "--host",
       paramLabel = "H",
-      description = "Only what concerns this host, by number or name.")
+      description = "Show only this host, by number or name.")
   private @Nullable String named;
 
   private @Nullable Integer host;
@@ -49,19 +49,19 @@ final class ReplayCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "SECONDS",
-      description = "Only what happens from this virtual time on.")
+      description = "Show events from this virtual time.")
   private double fromSeconds;
 
   @Option(
       names = "--to",
       paramLabel = "SECONDS",
-      description = "Only what happens up to this virtual time.")
+      description = "Show events up to this virtual time.")
   private double toSeconds = Double.MAX_VALUE;
 
-  @Option(names = "--views", description = "Also what hosts believe of each other.")
+  @Option(names = "--views", description = "Include each host's view of the membership.")
   private boolean views;
 
-  @Option(names = "--messages", description = "Also datagrams and messages.")
+  @Option(names = "--messages", description = "Include datagrams and messages.")
   private boolean messages;
 
   @Override
@@ -98,7 +98,7 @@ final class ReplayCommand implements Callable<Integer> {
             () ->
                 new ApiException(
                     ErrorKind.USAGE,
-                    "--host '%s' is none; the scenario has hosts %s"
+                    "unknown --host '%s'; the scenario has hosts %s"
                         .formatted(
                             wanted,
                             hosts.stream()

@@ -29,8 +29,7 @@ import picocli.CommandLine.Spec;
     name = "run",
     description = {
       "Run one scenario with one seed.",
-      "Exit code 0: every invariant held; 1: one did not, and the command that replays it is"
-          + " printed."
+      "Exits 0 if every invariant held. Otherwise prints a replay command and exits 1."
     },
     footer = {
       "",
@@ -42,31 +41,30 @@ final class RunCommand implements Callable<Integer> {
   @Mixin private final ScenarioOption scenario = new ScenarioOption();
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's own.")
+  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's seed.")
   private @Nullable Long seed;
 
   @Option(
       names = "--report",
       paramLabel = "FILE",
-      description = "Write a picture of the run as one HTML file.")
+      description = "Write an HTML report to this file.")
   private @Nullable Path report;
 
   @Option(
       names = "--trace",
       paramLabel = "FILE",
-      description = "Write all that happened as JSON, one object a line.")
+      description = "Write the full event trace as JSON lines.")
   private @Nullable Path trace;
 
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description =
-          "Write what contending users asked and were told, and the faults, as JSON lines.")
+      description = "Write the history of client operations and faults as JSON lines.")
   private @Nullable Path history;
 
   @Option(
       names = "--twice",
-      description = "Run it twice and say the first event that differs, if any does.")
+      description = "Check determinism: run twice and report the first event that differs.")
   private boolean twice;
 
   @Spec private @Nullable CommandSpec spec;
@@ -94,7 +92,7 @@ final class RunCommand implements Callable<Integer> {
         return Exit.VIOLATED;
       }
       if (text) {
-        output.out().println("twice      both runs took the same way");
+        output.out().println("twice      both runs were identical");
       }
     }
     return run(concrete, chosen, source.get());

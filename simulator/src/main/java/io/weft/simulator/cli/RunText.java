@@ -87,8 +87,8 @@ final class RunText {
       String unjudged = String.join(", ", Invariants.notJudged(scenario.expect()));
       line(
           text,
-          "ok         every judged invariant held"
-              + (unjudged.isEmpty() ? "" : " (not judged here: " + unjudged + ")"));
+          "ok         every checked invariant held"
+              + (unjudged.isEmpty() ? "" : " (not checked: " + unjudged + ")"));
     } else {
       line(text, String.format(Locale.ROOT, "replay     %s", view.replay()));
     }

@@ -49,7 +49,7 @@ final class Runs {
           0,
           0,
           0,
-          List.of(new Violation(BROKE_OFF, 0, "the run broke off: " + e + where)),
+          List.of(new Violation(BROKE_OFF, 0, "the run aborted: " + e + where)),
           new TreeMap<>(),
           new TreeMap<>(),
           List.of(),

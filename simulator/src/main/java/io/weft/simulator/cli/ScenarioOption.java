@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 final class ScenarioOption {
   @Parameters(
       paramLabel = "SCENARIO",
-      description = "A scenario file, or the name of a scenario that 'weft sim list' knows.")
+      description = "A scenario file, or a name from 'weft sim list'.")
   private String what = "";
 
   @Spec(Spec.Target.MIXEE)
@@ -78,7 +78,7 @@ final class ScenarioOption {
     if (!Files.isRegularFile(file)) {
       throw new ApiException(
           ErrorKind.USAGE,
-          what + (Files.isDirectory(file) ? " is a directory, no file" : " is no file"));
+          what + (Files.isDirectory(file) ? " is a directory, not a file" : " is not a file"));
     }
     return switch (Scenarios.parse(file)) {
       case ScenarioResult.Valid valid -> Optional.of(new Source(quoted(what), valid.scenario()));

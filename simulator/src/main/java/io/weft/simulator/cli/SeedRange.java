@@ -26,12 +26,12 @@ record SeedRange(long first, long last) {
       Matcher matcher = SHAPE.matcher(text);
       if (!matcher.matches()) {
         throw new TypeConversionException(
-            "'" + text + "' is not a range of seeds: write for example 1..200");
+            "'" + text + "' is not a range of seeds: use a form such as 1..200");
       }
       long first = Long.parseLong(matcher.group(1));
       long last = matcher.group(2) == null ? first : Long.parseLong(matcher.group(2));
       if (last < first) {
-        throw new TypeConversionException("'" + text + "' is empty: the first seed comes first");
+        throw new TypeConversionException("'" + text + "' is empty: put the lower seed first");
       }
       return new SeedRange(first, last);
     }

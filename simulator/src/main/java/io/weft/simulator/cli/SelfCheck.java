@@ -67,7 +67,7 @@ final class SelfCheck {
     }
     if (!one.traceHash().equals(two.traceHash())) {
       return Optional.of(
-          "the hashes %s and %s differ, though no event that is shown does"
+          "the hashes %s and %s differ, but the traced events are identical"
               .formatted(one.traceHash(), two.traceHash()));
     }
     return Optional.empty();

@@ -15,14 +15,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "show",
     description = {
-      "Print a scenario as a file, with all that it leaves to chance drawn from the seed.",
-      "To look at, or to begin one's own from."
+      "Print a scenario file, with all random choices resolved from the seed.",
+      "Use it to inspect a scenario or as a starting point for your own."
     },
     footer = {"", "Example:", "  weft sim show random --seed 7 > mine.yaml"})
 final class ShowCommand implements Callable<Integer> {
   @Mixin private final ScenarioOption scenario = new ScenarioOption();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's own.")
+  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's seed.")
   private @Nullable Long seed;
 
   @Spec private @Nullable CommandSpec spec;

@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "shrink",
     description = {
-      "Take away all that a violation does not need, and write a scenario file that replays it.",
-      "Taken away are faults, then hosts, then duration, workload and settings.",
-      "Exit code 0: written; 1: the seed violates nothing."
+      "Minimize a failing scenario and write a file that reproduces the violation.",
+      "Reduces faults, then hosts, then duration, workload and settings.",
+      "Exits 0 if the file was written, and 1 if the seed violates no invariant."
     },
     footer = {"", "Example:", "  weft sim shrink random --seed 4711 --out shrunk.yaml"})
 final class ShrinkCommand implements Callable<Integer> {
@@ -36,20 +36,20 @@ final class ShrinkCommand implements Callable<Integer> {
   @Mixin private final ScenarioOption scenario = new ScenarioOption();
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's own.")
+  @Option(names = "--seed", paramLabel = "N", description = "Default: the scenario's seed.")
   private @Nullable Long seed;
 
   @Option(
       names = "--out",
       paramLabel = "FILE",
       required = true,
-      description = "Where the smaller scenario is written.")
+      description = "Output file for the minimized scenario.")
   private Path out = Path.of("");
 
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Be content after this time (default: ${DEFAULT-VALUE}).",
+      description = "Stop shrinking after this time (default: ${DEFAULT-VALUE}).",
       defaultValue = "10")
   private double minutes;
 

@@ -7,8 +7,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "sim",
     description = {
-      "Run the whole control plane of several hosts in virtual time, through partitions and crashes.",
-      "The same scenario and seed take the same way on every run and machine."
+      "Simulate a cluster's control plane in virtual time, with partitions and crashes.",
+      "The same scenario and seed give the same result on every run and machine."
     },
     subcommands = {
       ListCommand.class,

@@ -21,9 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "speed",
     description = {
-      "Measure how fast gossip runs among very many simulated hosts, on one core.",
-      "Hosts know each other and hold seeds' links at the start, or come to know each other with --join.",
-      "Seconds are the process's processor time, with garbage collection, so that a busy machine counts less; 1 %% of datagrams are lost."
+      "Measure simulation speed for gossip in a large cluster, on one core.",
+      "Hosts start with known members and links to the seeds, or discover each other with"
+          + " --join.",
+      "Reports process CPU time, including garbage collection, to limit the effect of other"
+          + " load. Datagram loss is 1 %%."
     },
     footer = {"", "Example:", "  weft sim speed --hosts 1000 --runs 3"})
 final class SpeedCommand implements Callable<Integer> {
@@ -43,19 +45,19 @@ final class SpeedCommand implements Callable<Integer> {
       description = "How many others each host knows at the start. Default: all.")
   private int known = Integer.MAX_VALUE;
 
-  @Option(names = "--join", description = "Nobody knows anybody but three seeds at the start.")
+  @Option(names = "--join", description = "Start with each host knowing only three seeds.")
   private boolean join;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "Virtual seconds that are measured. Default: ${DEFAULT-VALUE}.")
+      description = "Virtual seconds to measure. Default: ${DEFAULT-VALUE}.")
   private int seconds = 60;
 
   @Option(
       names = "--warm",
       paramLabel = "S",
-      description = "Virtual seconds before them. Default: ${DEFAULT-VALUE}.")
+      description = "Virtual seconds of warm-up. Default: ${DEFAULT-VALUE}.")
   private int warm = 30;
 
   @Option(names = "--runs", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")

@@ -90,7 +90,7 @@ final class Sweep {
     }
     Throwable cause = broken;
     if (cause != null) {
-      throw new IllegalStateException("the sweep broke off: " + cause, cause);
+      throw new IllegalStateException("the sweep aborted: " + cause, cause);
     }
     failed.sort((a, b) -> Long.compare(a.seed(), b.seed()));
     return new Totals(

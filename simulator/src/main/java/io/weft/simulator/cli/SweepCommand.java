@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
     name = "sweep",
     description = {
       "Run one scenario with many seeds, on all cores.",
-      "Exit code 0: every invariant held in every seed, and every mark that the scenario expects"
-          + " was",
-      "met in some; 1: not so. 'random' expects what is common there, from a hundred seeds on."
+      "Exits 0 if all invariants held and every expected coverage mark was reached by some"
+          + " seed,",
+      "and 1 otherwise. 'random' expects its common marks in sweeps of 100 seeds or more."
     },
     footer = {
       "",
@@ -55,22 +55,23 @@ final class SweepCommand implements Callable<Integer> {
       names = "--seeds",
       paramLabel = "A..B",
       converter = SeedRange.Converter.class,
-      description = "Which seeds, both ends taken (default: 1..100; with --minutes: from 1 on).")
+      description =
+          "Inclusive range of seeds (default: 1..100, or unbounded from 1 with --minutes).")
   private @Nullable SeedRange seeds;
 
   @Option(
       names = "--fresh",
       paramLabel = "N",
-      description = "So many seeds that nobody has seen before; the first is printed.")
+      description = "Run this many new random seeds; the first is printed.")
   private @Nullable Long fresh;
 
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Begin no further seed after this time.")
+      description = "Stop starting new seeds after this time.")
   private @Nullable Double minutes;
 
-  @Option(names = "--twice", description = "Run each seed twice; both runs must take the same way.")
+  @Option(names = "--twice", description = "Check determinism by running each seed twice.")
   private boolean twice;
 
   @Spec private @Nullable CommandSpec spec;
@@ -144,7 +145,7 @@ final class SweepCommand implements Callable<Integer> {
     if (fresh != null) {
       if (seeds != null || fresh < 1) {
         throw new ApiException(
-            ErrorKind.USAGE, "--fresh takes a number from 1 on, and no --seeds beside it");
+            ErrorKind.USAGE, "--fresh must be at least 1 and cannot be combined with --seeds");
       }
       long first =
           Math.floorMod(System.nanoTime() ^ (System.currentTimeMillis() << 20), FRESH_BOUND);

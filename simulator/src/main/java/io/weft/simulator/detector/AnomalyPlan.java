@@ -34,7 +34,7 @@ public record AnomalyPlan(
   public AnomalyPlan {
     if (members < 2 || sick < 1 || sick >= members) {
       throw new IllegalArgumentException(
-          "1 to " + (members - 1) + " of " + members + " members can be sick, not " + sick);
+          "1 to " + (members - 1) + " of " + members + " members can be faulty, not " + sick);
     }
     if (blockedNanos <= 0 || openNanos <= 0 || spanNanos <= 0) {
       throw new IllegalArgumentException("times must be above 0");

@@ -29,10 +29,11 @@ public record CutPlan(
   public CutPlan {
     if (sick < 1 || sick >= members) {
       throw new IllegalArgumentException(
-          "of " + members + " members some must be sick and some well, not " + sick + " sick");
+          members + " members must include both faulty and healthy ones; got " + sick + " faulty");
     }
     if (spanNanos <= 0) {
-      throw new IllegalArgumentException("the fault must last, not " + spanNanos + " ns");
+      throw new IllegalArgumentException(
+          "the fault duration must be positive, not " + spanNanos + " ns");
     }
   }
 }

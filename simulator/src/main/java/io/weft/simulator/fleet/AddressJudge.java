@@ -84,7 +84,8 @@ final class AddressJudge {
             .violated(
                 "INV-IPAM-1",
                 host,
-                ip.getHostAddress() + " is used, and the host knows that it may be another's");
+                ip.getHostAddress()
+                    + " is in use although the host knows it may have been reassigned");
       }
     }
   }

@@ -67,14 +67,14 @@ final class Convergence {
     boolean quorum = quorumPossible();
     if (!quorum && !toldOfNoQuorum) {
       toldOfNoQuorum = true;
-      fleet.note("most voters are gone for good: the registry is asked for nothing any more");
+      fleet.note("quorum is permanently lost: skipping the remaining registry checks");
     }
     List<FleetHost> core = new ArrayList<>();
     for (FleetHost host : fleet.hosts()) {
       if (host.running()) {
         core.add(host);
       } else if (comesBack(host) && quorum) {
-        missing.add("INV-MEM-5", host, "does not run: " + host.phase());
+        missing.add("INV-MEM-5", host, "is not running: " + host.phase());
       }
     }
     membership(core, missing);
@@ -149,7 +149,7 @@ final class Convergence {
         if (member == null) {
           missing.add("INV-MEM-5", host, "does not know host " + other.number);
         } else if (member.state() != MemberState.ALIVE) {
-          missing.add("INV-MEM-2", host, "holds host " + other.number + " " + member.state());
+          missing.add("INV-MEM-2", host, "sees host " + other.number + " as " + member.state());
         }
       }
       for (Member stranger : view.values()) {
@@ -157,7 +157,7 @@ final class Convergence {
           missing.add(
               "INV-MEM-1",
               host,
-              "holds " + stranger.name() + " " + stranger.state() + ", which is gone");
+              "sees " + stranger.name() + " as " + stranger.state() + ", but it is gone");
         }
       }
     }
@@ -176,7 +176,9 @@ final class Convergence {
       boolean votes = role != EngineStatus.Role.STOPPED && role != EngineStatus.Role.JOINING;
       if (votes != truth.view().wantedVoters().contains(host.identity())) {
         missing.add(
-            "INV-MEM-5", host, votes ? "votes, and should not" : "should vote, and does not");
+            "INV-MEM-5",
+            host,
+            votes ? "is a voter but should not be" : "should be a voter but is not");
       }
       if (role == EngineStatus.Role.LEADER) {
         counted(host, running.engine().voterIds(), core, missing);
@@ -186,9 +188,10 @@ final class Convergence {
         missing.add(
             "INV-MEM-5",
             host,
-            "has the registry up to %d of %d".formatted(running.registryIndex(), needed));
+            "has applied the registry up to index %d of %d"
+                .formatted(running.registryIndex(), needed));
       } else if (hash != null && !((RegistryState) running.registry()).stateHash().equals(hash)) {
-        missing.add("INV-RAFT-1", host, "has another registry at the same index");
+        missing.add("INV-RAFT-1", host, "has a different registry state at the same index");
       }
       keyring(host, running, truth.view().gossipEpochs(), missing);
     }
@@ -204,7 +207,9 @@ final class Convergence {
     for (FleetHost host : core) {
       if (wanted.contains(host.identity()) && !voters.contains(host.identity())) {
         missing.add(
-            "INV-MEM-5", host, "should vote, and host " + leader.number + " leads without it");
+            "INV-MEM-5",
+            host,
+            "should be a voter, but host " + leader.number + " leads without it");
       }
     }
   }
@@ -217,7 +222,7 @@ final class Convergence {
       missing.add(
           "INV-SEC-3",
           host,
-          "holds gossip keys %s and seals with %d, where the registry says %s and %d"
+          "has gossip keys %s and encrypts with %d, but the registry specifies %s and %d"
               .formatted(held.accepted(), held.used(), epochs.accepted().keySet(), epochs.used()));
     }
   }
@@ -251,7 +256,7 @@ final class Convergence {
                 }
               });
       if (!seen.equals(truth)) {
-        missing.add("INV-SYN-1", host, "sees other endpoints than there are");
+        missing.add("INV-SYN-1", host, "has an incorrect view of the endpoints");
       }
     }
   }

@@ -93,6 +93,6 @@ final class DeletionJudge {
             id ->
                 fleet
                     .judge()
-                    .violated("INV-SYN-2", host, "shows endpoint " + id + " again, which is gone"));
+                    .violated("INV-SYN-2", host, "shows deleted endpoint " + id + " again"));
   }
 }

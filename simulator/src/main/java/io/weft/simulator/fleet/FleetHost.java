@@ -149,7 +149,7 @@ final class FleetHost {
   DataPlaneModel dataPlane() {
     DataPlaneModel worker = dataPlane;
     if (worker == null) {
-      throw new IllegalStateException("host " + number + " does not run");
+      throw new IllegalStateException("host " + number + " is not running");
     }
     return worker;
   }
@@ -221,12 +221,12 @@ final class FleetHost {
     if (start.hasLeft(made)) {
       phase = Phase.DOWN;
       hasLeft = true;
-      fleet.note("host " + number + " does not start: it has left its cluster");
+      fleet.note("host " + number + " cannot start: it has left its cluster");
       return;
     }
     if (start.movesDamagedEndpoints()) {
       phase = Phase.DOWN;
-      fleet.note("host " + number + " does not start: its file of endpoints is damaged");
+      fleet.note("host " + number + " cannot start: its endpoint file is damaged");
       supervise();
       return;
     }
@@ -242,7 +242,7 @@ final class FleetHost {
       core = start.core(made, madeEngine, ours);
     } catch (IllegalStateException e) {
       phase = Phase.DOWN;
-      fleet.note("host " + number + " does not start: " + e.getMessage());
+      fleet.note("host " + number + " cannot start: " + e.getMessage());
       return;
     }
     engine = madeEngine;
@@ -300,7 +300,7 @@ final class FleetHost {
         ofLife,
         world().nowNanos(),
         () -> {
-          fleet.note("host " + number + " ended: " + cause);
+          fleet.note("host " + number + " exited: " + cause);
           crash(false);
           supervise();
         });
@@ -413,11 +413,11 @@ final class FleetHost {
     try {
       running.step(now, input, effects);
     } catch (HostShell.Crashed e) {
-      fleet.note("host " + number + " crashed in the midst of a step");
+      fleet.note("host " + number + " crashed during a step");
       crash(strikeSilently);
       return;
     } catch (HostDisk.DiskFull e) {
-      fleet.note("host " + number + " ended: " + e.getMessage());
+      fleet.note("host " + number + " exited: " + e.getMessage());
       crash(false);
       supervise();
       return;
@@ -429,7 +429,7 @@ final class FleetHost {
       turns.busyFor(disk.waitedNanos());
     }
     if (stepsAtOneTime > MAX_STEPS_AT_ONE_TIME) {
-      fleet.judge().thrown(this, new IllegalStateException("the core spins"));
+      fleet.judge().thrown(this, new IllegalStateException("the core is in a busy loop"));
       return;
     }
     arm(running.nextDeadlineNanos());

@@ -97,7 +97,7 @@ final class FrameJudge {
             .violated(
                 broken.invariant(),
                 each.way().from(),
-                "a frame to host %d does not arrive any more since the process of host %d ended: %s"
+                "frames to host %d are lost since the agent of host %d exited: %s"
                     .formatted(each.way().to().number, each.stopped().number, broken.where()));
       }
     }

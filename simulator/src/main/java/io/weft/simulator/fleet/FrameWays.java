@@ -104,7 +104,7 @@ final class FrameWays {
       case PacketWalk.Delivered there ->
           there.endpointId().equals(way.receiver().endpointId())
               ? null
-              : new Broken(invariant, "it comes to endpoint " + there.endpointId());
+              : new Broken(invariant, "it is delivered to endpoint " + there.endpointId());
     };
   }
 

@@ -69,7 +69,8 @@ final class HostKernel {
     String way = sa.source().equals(local) ? "out" : "in";
     boolean fresh = keysSeen.add(way + java.util.HexFormat.of().formatHex(sa.keys().key32()));
     if (!fresh) {
-      watch.broken("INV-SEC-2", sa.keys() + " was added a second time: its sequence begins anew");
+      watch.broken(
+          "INV-SEC-2", sa.keys() + " was added a second time, which resets its sequence number");
     }
   }
 
@@ -145,7 +146,8 @@ final class HostKernel {
             .anyMatch(l -> l.up() && DeviceNames.vniOfVxlan(l.name()).isPresent());
     long guards = xfrm.policies().stream().filter(p -> p.rule() instanceof Policy.Block).count();
     if (up && guards < GUARDS) {
-      watch.broken("INV-SEC-1", "a VXLAN device is up behind " + guards + " of 4 blocks");
+      watch.broken(
+          "INV-SEC-1", "a VXLAN device is up with only " + guards + " of 4 block policies");
     }
   }
 
@@ -154,7 +156,7 @@ final class HostKernel {
     version++;
     String name = DeviceNames.port(order.endpointId());
     if (kernel.link(name).isPresent()) {
-      return "endpoint " + order.endpointId() + " is attached already";
+      return "endpoint " + order.endpointId() + " is already attached";
     }
     int namespace = nextNamespace++;
     ModelKernel inside = new ModelKernel();

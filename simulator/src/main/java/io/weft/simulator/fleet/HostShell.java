@@ -106,7 +106,7 @@ final class HostShell implements HostEffects {
             case KEYRING_ASK, KEYRING, BODY_NOT_SET -> bytes.length;
           };
         } catch (InvalidProtocolBufferException e) {
-          throw new IllegalStateException("a message that was just made cannot be read", e);
+          throw new IllegalStateException("cannot decode a locally encoded message", e);
         }
       }
     };

@@ -90,7 +90,7 @@ final class HostStart {
           new CheapSigner(made.identity().id()),
           random);
     } catch (MalformedRegistryException e) {
-      throw new AssertionError("a registry that was written here cannot be read", e);
+      throw new AssertionError("cannot decode a locally written registry", e);
     }
   }
 

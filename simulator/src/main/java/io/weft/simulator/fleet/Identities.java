@@ -71,7 +71,7 @@ final class Identities {
           CA.sign(CertificateRequest.parse(request), name, Instant.ofEpochMilli(EPOCH_MILLIS));
       return new Made(NodeIdentity.of(keys.getPrivate(), certificate, CA.certificate()), request);
     } catch (InvalidRequestException e) {
-      throw new IllegalStateException("a request that was just made is refused", e);
+      throw new IllegalStateException("a locally created request was rejected", e);
     }
   }
 

@@ -156,7 +156,7 @@ final class Joining {
     try {
       reply = JoinReply.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a join reply that was just written cannot be read", e);
+      throw new IllegalStateException("cannot decode a locally encoded join reply", e);
     }
     host.fleet.fabric().close(host.number, linkId);
     if (!reply.getError().isEmpty()) {

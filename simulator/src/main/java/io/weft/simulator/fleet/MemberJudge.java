@@ -40,7 +40,7 @@ final class MemberJudge {
 
   void check(FleetHost host, Member member) {
     if (Intruder.is(member)) {
-      fleet.judge().violated("INV-SEC-4", host, "believes one that has no key to be a member");
+      fleet.judge().violated("INV-SEC-4", host, "accepted an unauthenticated node as a member");
     }
     Member owner = owners.get(member.id());
     if (owner == null) {

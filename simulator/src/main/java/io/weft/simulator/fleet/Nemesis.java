@@ -71,7 +71,7 @@ final class Nemesis {
   private void begin(FaultSpec scheduled) {
     FaultSpec fault = atTheLeader(scheduled);
     if (fault == null) {
-      fleet.note("skipped: " + FaultText.brief(scheduled) + ", as nobody leads");
+      fleet.note("skipped: " + FaultText.brief(scheduled) + ", because there is no leader");
       return;
     }
     long at = fault.atMillis() * NANOS_PER_MILLI;

@@ -73,7 +73,7 @@ final class PacketWalk {
     List<InetAddress> flood = vteps(state, vxlan, MacAddress.ZERO);
     @Nullable MacAddress resolved = neighbour(state, vxlan, ip);
     if (resolved == null && flood.isEmpty()) {
-      return new Lost("host " + from.number + ": nobody answers for " + ip.getHostAddress());
+      return new Lost("host " + from.number + ": no neighbour entry for " + ip.getHostAddress());
     }
     if (resolved != null && !resolved.equals(mac)) {
       return new Lost(
@@ -133,24 +133,24 @@ final class PacketWalk {
     Policy.Rule rule = kernel.rule(Direction.OUT, source, vtep);
     String way = "host " + from.number + " to " + vtep.getHostAddress() + ": ";
     if (rule == null) {
-      return new InClear(way + "no policy stands before the port of VXLAN");
+      return new InClear(way + "no IPsec policy protects the VXLAN port");
     }
     if (!(rule instanceof Policy.Protect protect)) {
-      return new Lost(way + "blocked, no key to send with");
+      return new Lost(way + "blocked, no outbound key");
     }
     SaSpec sa = kernel.xfrm().association(vtep, protect.spi());
     if (sa == null) {
-      return new Lost(way + "the association to send with is not there");
+      return new Lost(way + "the outbound security association is missing");
     }
     FleetHost to = at(vtep);
     if (to == null || to.machineOff()) {
-      return new Lost(way + "nobody is there");
+      return new Lost(way + "no host at that address");
     }
     Encapsulation encapsulation =
         sa.encapsulation() == null ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
     int outer = EspOverhead.outerBytes(innerMtu, source, encapsulation);
     if (outer > fleet.fabric().mtu(from.number, to.number)) {
-      return new Lost(way + outer + " bytes are too many for the path");
+      return new Lost(way + outer + " bytes exceed the path MTU");
     }
     if (!fleet.fabric().udpPasses(from.number, to.number)) {
       return new Lost(way + "the path is cut");
@@ -179,7 +179,7 @@ final class PacketWalk {
       return new Lost(where + "no association for " + sa.keys());
     }
     if (!(kernel.rule(Direction.IN, packet.source(), kernel.local()) instanceof Policy.Protect)) {
-      return new Lost(where + "the policy blocks what was decrypted");
+      return new Lost(where + "the policy blocks the decrypted packet");
     }
     LinkState vxlan = kernel.link(DeviceNames.vxlan(vni));
     String bridge = vxlan.master();
@@ -192,6 +192,6 @@ final class PacketWalk {
         return new Delivered(port.endpointId(), false, packet);
       }
     }
-    return new Lost(where + "no port has the station " + mac);
+    return new Lost(where + "no port has the MAC " + mac);
   }
 }

@@ -126,7 +126,7 @@ final class RaftTruth {
     Entry known = log.get(index);
     if (known != null) {
       if (known.timeMillis() != timeMillis || !Arrays.equals(known.command(), command)) {
-        watch.broken("INV-RAFT-1", "the committed entry " + index + " is another one here");
+        watch.broken("INV-RAFT-1", "the committed entry " + index + " differs on this host");
       }
       return false;
     }
@@ -175,7 +175,7 @@ final class RaftTruth {
       RegistryState wanted = new RegistryState();
       log.headMap(index + 1).forEach((i, e) -> wanted.apply(i, e.timeMillis(), e.command()));
       if (!RegistryState.restore(snapshot).stateHash().equals(wanted.stateHash())) {
-        watch.broken("INV-RAFT-1", "a snapshot at entry " + index + " holds another state");
+        watch.broken("INV-RAFT-1", "a snapshot at entry " + index + " has a different state");
       }
     } catch (MalformedRegistryException e) {
       watch.broken("INV-RAFT-1", "a snapshot at entry " + index + " is malformed");
@@ -201,7 +201,7 @@ final class RaftTruth {
           && nowNanos - rest.sinceNanos() < needed) {
         watch.broken(
             "INV-IPAM-2",
-            "block %s of %s went to %s %d ms after %s gave it up; the quarantine is %d ms"
+            "block %s of %s went to %s %d ms after %s released it; the quarantine is %d ms"
                 .formatted(
                     lease.block(),
                     lease.networkName(),

@@ -97,7 +97,7 @@ final class Rivals {
                 ? creation(asked.network, number)
                 : new RegistryCommand.RemoveNetwork(asked.network),
             Fleet.reply(asked::done, refusal -> asked.refused(host, refusal))));
-    fleet.world().after(GIVEN_UP_NANOS, () -> asked.unknown("no answer came"));
+    fleet.world().after(GIVEN_UP_NANOS, () -> asked.unknown("no response"));
   }
 
   /** Somebody looks, as the API does; what is not confirmed is marked stale there, and no read. */
@@ -207,7 +207,7 @@ final class Rivals {
         new LinearizabilityChecker(
                 new NetworkNames(), "INV-RAFT-1", LinearizabilityChecker.MOST_POSITIONS)
             .check(history.history());
-    verdict.gaps().forEach(gap -> fleet.note("not judged: " + gap));
+    verdict.gaps().forEach(gap -> fleet.note("not checked: " + gap));
     verdict
         .violations()
         .forEach(v -> fleet.judge().violated(v.timeNanos(), v.invariant(), null, v.detail()));

@@ -73,11 +73,11 @@ final class TunnelJudge {
               .violated(
                   "INV-SEC-3",
                   host,
-                  "begins to send to host "
+                  "started sending to host "
                       + peer.number
                       + " on "
                       + outbound
-                      + ", which is not there");
+                      + ", which is not installed there");
         }
       }
     }

@@ -24,7 +24,7 @@ public record EndpointPlan(
   public EndpointPlan {
     if (hosts < 2 || changeNanos <= 0 || restartNanos < 0 || spanNanos <= 0) {
       throw new IllegalArgumentException(
-          "there must be two hosts and times above 0, not " + hosts + " hosts");
+          "at least two hosts and positive durations are required; got " + hosts + " hosts");
     }
   }
 }

@@ -50,14 +50,14 @@ final class Observer {
       states.put(member.name(), member.state().name().toLowerCase(Locale.ROOT));
       Member owner = truth.get(member.id());
       if (owner == null) {
-        violate("INV-SEC-4", nowNanos, observer + " believes in " + member.name() + ", who is not");
+        violate("INV-SEC-4", nowNanos, observer + " lists nonexistent member " + member.name());
       } else if (member.generation() > owner.generation()
           || (member.generation() == owner.generation()
               && member.incarnation() > owner.incarnation())) {
         violate(
             "INV-MEM-3",
             nowNanos,
-            observer + " holds an incarnation of " + owner.name() + " that its owner never took");
+            observer + " has an incarnation of " + owner.name() + " that its owner never used");
       }
     }
     recorder.invoke(observer, MembersRead.F, null);

@@ -60,10 +60,10 @@ public final class HistoryCodec {
     try {
       node = JSON.readTree(line);
     } catch (JsonProcessingException e) {
-      throw bad(lineNumber, "is no JSON object: " + e.getOriginalMessage());
+      throw bad(lineNumber, "is not a JSON object: " + e.getOriginalMessage());
     }
     if (!node.isObject()) {
-      throw bad(lineNumber, "is no JSON object");
+      throw bad(lineNumber, "is not a JSON object");
     }
     String word = text(node, "type", lineNumber);
     OperationType type =

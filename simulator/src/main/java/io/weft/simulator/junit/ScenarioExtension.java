@@ -80,8 +80,7 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
       }
       return Files.readString(Path.of(what));
     } catch (IOException e) {
-      throw new UncheckedIOException(
-          "no scenario of that name comes with Weft, and it cannot be read as a file: " + what, e);
+      throw new UncheckedIOException("not a built-in scenario or a readable file: " + what, e);
     }
   }
 

@@ -252,7 +252,7 @@ public final class Fabric {
     long life = lives[from];
     int to = hostAt(address);
     if (to == 0 || to == from) {
-      world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no answer"));
+      world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
       return;
     }
     long there = latency(from, to, HEADER_BYTES);
@@ -261,12 +261,12 @@ public final class Fabric {
         there,
         () -> {
           if (!faults.tcpPasses(from, to) || !address.equals(addresses[to])) {
-            world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no answer"));
+            world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
             return;
           }
           switch (hosts[to].door()) {
             case DEAD, FROZEN ->
-                world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no answer"));
+                world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
             case CLOSED ->
                 world.after(
                     latency(to, from, HEADER_BYTES),
@@ -299,7 +299,7 @@ public final class Fabric {
             return;
           }
           if (!there) {
-            world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no answer"));
+            world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
           } else if (expected != null && !expected.equals(found)) {
             refuse(from, life, linkId, "another host answered");
           } else {
@@ -348,7 +348,7 @@ public final class Fabric {
     int end = end(link, from, linkId);
     tap.sent(from, link.hosts[1 - end], channel, weight);
     if (link.bytesOnTheWay[end] + weight > FabricLink.MAX_BYTES_ON_THE_WAY) {
-      closeEnd(link, end, "the peer does not keep up");
+      closeEnd(link, end, "the peer is reading too slowly");
     } else {
       transmit(link, end, new FabricLink.Sent(channel, bytes, weight, world.nowNanos()));
     }
@@ -469,8 +469,8 @@ public final class Fabric {
           boolean waits = link.cut || !link.onTheWay(1 - end).isEmpty();
           if (link.heardNanos[end] <= sinceNanos) {
             links.remove(link);
-            closeEnd(link, FabricLink.DIALLER, "nothing heard for too long");
-            closeEnd(link, FabricLink.ACCEPTOR, "nothing heard for too long");
+            closeEnd(link, FabricLink.DIALLER, "peer keepalive timed out");
+            closeEnd(link, FabricLink.ACCEPTOR, "peer keepalive timed out");
           } else if (waits && link.open[end]) {
             doubt(link, end, link.heardNanos[end]);
           }

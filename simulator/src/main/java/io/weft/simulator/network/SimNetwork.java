@@ -133,7 +133,7 @@ public final class SimNetwork {
     long life = hosts.get(from).lives;
     long there = latency(from);
     if (!path(from, to)) {
-      world.after(profile.dialTimeoutNanos(), () -> refuse(from, life, linkId, "no answer"));
+      world.after(profile.dialTimeoutNanos(), () -> refuse(from, life, linkId, "no response"));
       return;
     }
     world.after(there, () -> arrive(from, life, linkId, to));
@@ -141,7 +141,7 @@ public final class SimNetwork {
 
   private void arrive(int from, long life, long linkId, int to) {
     if (!path(from, to) || !hosts.get(to).endpoint.running()) {
-      world.after(profile.dialTimeoutNanos(), () -> refuse(from, life, linkId, "no answer"));
+      world.after(profile.dialTimeoutNanos(), () -> refuse(from, life, linkId, "no response"));
       return;
     }
     long acceptedId = nextAcceptedId;
@@ -187,7 +187,7 @@ public final class SimNetwork {
     }
     int end = end(link, from, linkId);
     if (link.onTheWay(end).size() >= SimLink.MAX_ON_THE_WAY) {
-      closeEnd(link, end, "the peer does not keep up");
+      closeEnd(link, end, "the peer is reading too slowly");
     } else {
       transmit(link, end, payload);
     }
@@ -272,8 +272,8 @@ public final class SimNetwork {
         () -> {
           if (link.cut && link.cuts == cut) {
             links.remove(link);
-            closeEnd(link, SimLink.DIALLER, "nothing heard for too long");
-            closeEnd(link, SimLink.ACCEPTOR, "nothing heard for too long");
+            closeEnd(link, SimLink.DIALLER, "peer keepalive timed out");
+            closeEnd(link, SimLink.ACCEPTOR, "peer keepalive timed out");
           }
         });
   }

@@ -68,7 +68,7 @@ public final class HtmlReport {
       String title = subject.name() + ", seed " + result.seed();
       return template().replace(TITLE_MARK, title).replace(DATA_MARK, json);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("not writable as JSON", e);
+      throw new IllegalStateException("cannot serialize as JSON", e);
     }
   }
 

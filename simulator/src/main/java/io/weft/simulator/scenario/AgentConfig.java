@@ -37,7 +37,7 @@ final class AgentConfig {
             problems.add(
                 lines.getOrDefault(path, fields.line()),
                 fields.at(key) + "." + path,
-                "is the simulator's own to set for each host; leave it out");
+                "is set by the simulator for each host; remove it");
           } else {
             effective.put(path, value);
           }

@@ -118,18 +118,18 @@ final class FaultParser {
     FaultKind kind = kinds.getFirst();
     long at = entry.required("at", Shape.duration(0, durationMillis), 0L);
     if (entry.has("for") && INSTANT.contains(kind)) {
-      entry.wrong("for", "does not go with " + kind.key() + ", which takes but an instant");
+      entry.wrong("for", "cannot be used with " + kind.key() + ", which is instantaneous");
     }
     long lasting = entry.value("for", Shape.duration(1, ScenarioParser.MAX_MILLIS), 0L);
     boolean again = entry.has("every");
     if (again && kind == FaultKind.RANDOM) {
-      entry.wrong("every", "stands in the braces of random");
+      entry.wrong("every", "must be nested under random");
     }
     if (entry.has("until") && !again && kind != FaultKind.RANDOM) {
-      entry.wrong("until", "goes with random and with 'every' only; write 'for'");
+      entry.wrong("until", "is only valid with random or 'every'; use 'for'");
     }
     if (entry.has("oneWay") && kind != FaultKind.PARTITION) {
-      entry.wrong("oneWay", "goes with partition only");
+      entry.wrong("oneWay", "is only valid with partition");
     }
     YamlNode body = entry.get(kind.key()).orElse(new YamlNode.Nothing(node.line()));
     List<FaultSpec> faults = new ArrayList<>();
@@ -139,7 +139,7 @@ final class FaultParser {
           entry.required("every", Shape.duration(MIN_AGAIN_MILLIS, durationMillis), durationMillis);
       long until = entry.value("until", Shape.duration(0, durationMillis), durationMillis);
       if ((until - at) / every >= MAX_TIMES) {
-        entry.wrong("every", "makes more than %d faults of this one".formatted(MAX_TIMES));
+        entry.wrong("every", "expands to more than %d faults".formatted(MAX_TIMES));
       }
       for (long next = at + every; next <= until && problems.errors().isEmpty(); next += every) {
         faults.add(read(kind, next, lasting, entry, body));

@@ -45,7 +45,8 @@ final class Fields {
   static Fields open(YamlNode node, String path, Problems problems, List<String> known) {
     if (!(node instanceof YamlNode.Mapping mapping)) {
       if (!(node instanceof YamlNode.Nothing)) {
-        problems.add(node.line(), path, "must be keys with values: " + String.join(", ", known));
+        problems.add(
+            node.line(), path, "must be a mapping with the keys: " + String.join(", ", known));
       }
       return new Fields(null, node.line(), path, problems);
     }
@@ -57,7 +58,7 @@ final class Fields {
                 problems.add(
                     entry.line(),
                     at(path, key),
-                    "is no known key here; allowed: " + String.join(", ", known));
+                    "is not a known key here; allowed: " + String.join(", ", known));
               }
             });
     return new Fields(mapping, node.line(), path, problems);
@@ -211,7 +212,9 @@ final class Fields {
       case YamlNode.Nothing _ when prefix.isEmpty() -> {}
       case YamlNode.Scalar _, YamlNode.Nothing _, YamlNode.Sequence _ ->
           problems.add(
-              node.line(), where, "must be keys with single values, as in an agent's file");
+              node.line(),
+              where,
+              "must be a mapping of keys to single values, as in an agent's configuration");
     }
   }
 }

@@ -31,7 +31,8 @@ public record NetworkSpec(
     share(duplicate);
     share(reorder);
     if (bandwidthBitsPerSecond < 0 || mtu <= 0) {
-      throw new IllegalArgumentException("bandwidth must not be negative, nor MTU 0 or less");
+      throw new IllegalArgumentException(
+          "bandwidth must not be negative, and MTU must be positive");
     }
   }
 
@@ -42,7 +43,7 @@ public record NetworkSpec(
 
   private static void share(double share) {
     if (!(share >= 0 && share < 1)) {
-      throw new IllegalArgumentException("a share must be from 0 to below 1, not " + share);
+      throw new IllegalArgumentException("a fraction must be at least 0 and below 1, not " + share);
     }
   }
 }

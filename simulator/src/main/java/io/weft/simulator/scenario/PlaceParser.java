@@ -66,9 +66,11 @@ final class PlaceParser {
       String path = "hosts[" + i + "]";
       ScenarioHost host = host(item, path, next);
       if (host.number() < next) {
-        problems.add(item.line(), path, "'number' must rise from host to host; at least " + next);
+        problems.add(
+            item.line(), path, "'number' must increase from host to host; at least " + next);
       } else if (!names.add(host.name())) {
-        problems.add(item.line(), path, "the name '" + host.name() + "' is another host's");
+        problems.add(
+            item.line(), path, "the name '" + host.name() + "' is already used by another host");
       } else {
         hosts.add(host);
         next = host.number() + 1;
@@ -82,7 +84,9 @@ final class PlaceParser {
       String name = scalar.text();
       if (Shape.NAME.read().apply(name).isEmpty()) {
         problems.add(
-            node.line(), path, "'" + name + "' is no name: it must be " + Shape.NAME.allowed());
+            node.line(),
+            path,
+            "'" + name + "' is not a valid name: it must be " + Shape.NAME.allowed());
         return ScenarioHost.plain(number);
       }
       return new ScenarioHost(number, name, null, new TreeMap<>(), 1);
@@ -94,7 +98,7 @@ final class PlaceParser {
     SortedMap<String, String> labels = new TreeMap<>();
     fields.flatten("labels", labels, new TreeMap<>());
     if (labels.size() > MAX_LABELS) {
-      fields.wrong("labels", "are too many; at most " + MAX_LABELS);
+      fields.wrong("labels", "has too many entries; at most " + MAX_LABELS);
     }
     String region = fields.value("region", Shape.NAME, "");
     return new ScenarioHost(

@@ -95,7 +95,8 @@ final class ScenarioParser {
             faults,
             top.get("expect").map(this::expect).orElse(expect(new YamlNode.Nothing(1))));
     if (!hosts.isEmpty() && scenario.latecomers().size() >= hosts.size()) {
-      top.wrong("faults", "no host runs from the beginning: all of them join first");
+      top.wrong(
+          "faults", "at least one host must run from the beginning, but all of them join later");
     }
     return new ScenarioResult.Valid(scenario, description);
   }

@@ -92,7 +92,7 @@ public final class Scenarios {
     all.add(
         new Named(
             RANDOM,
-            "Draws everything from its seed: 3 to 9 hosts, settings, network, workload, faults."));
+            "Generated from the seed: 3 to 9 hosts, settings, network, workload and faults."));
     return all;
   }
 
@@ -114,7 +114,7 @@ public final class Scenarios {
     return switch (parse(name + SUFFIX, resource(name + SUFFIX))) {
       case ScenarioResult.Valid valid -> valid;
       case ScenarioResult.Invalid invalid ->
-          throw new AssertionError("a scenario of the library is wrong: " + invalid.errors());
+          throw new AssertionError("invalid built-in scenario: " + invalid.errors());
     };
   }
 

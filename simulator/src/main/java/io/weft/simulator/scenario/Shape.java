@@ -116,7 +116,7 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
    */
   static Shape<Double> share(double most, boolean reached) {
     return new Shape<>(
-        "a share from 0%% to %s%s, such as 5%% or 0.05"
+        "a fraction from 0%% to %s%s, such as 5%% or 0.05"
             .formatted(reached ? "" : "below ", percent(most)),
         t -> {
           boolean percent = t.endsWith("%");

@@ -111,7 +111,7 @@ final class WorkParser {
     if (!LASTING.contains(kind) && (fields.has("every") || fields.has("until"))) {
       fields.wrong(
           fields.has("every") ? "every" : "until",
-          "goes with " + String.join(" and ", LASTING) + " only");
+          "is only valid with " + String.join(" and ", LASTING));
     }
     return Optional.of(
         switch (kind) {
@@ -170,11 +170,12 @@ final class WorkParser {
       create.wrong("reserve", "must be a part of the subnet " + work.subnet());
     }
     if (contended && work.name().startsWith(Work.Contend.PREFIX)) {
-      create.wrong("name", "names that begin with " + Work.Contend.PREFIX + " are contend's");
+      create.wrong(
+          "name", "names that begin with " + Work.Contend.PREFIX + " are reserved for contend");
     }
     if (contended
         && AddressBlock.parse(Work.Contend.SUBNETS).overlaps(AddressBlock.parse(work.subnet()))) {
-      create.wrong("subnet", "subnets in " + Work.Contend.SUBNETS + " are contend's");
+      create.wrong("subnet", "subnets in " + Work.Contend.SUBNETS + " are reserved for contend");
     }
     return work;
   }
@@ -194,7 +195,7 @@ final class WorkParser {
     Fields voters =
         Fields.open(body, fields.at("voters"), problems, List.of("hosts", "count", "replaceAfter"));
     if (voters.has("hosts") && voters.has("count")) {
-      voters.wrong("count", "goes without hosts only");
+      voters.wrong("count", "cannot be combined with hosts");
     }
     return new Work.SetVoters(
         fields.required("at", time, 0L),
@@ -212,7 +213,7 @@ final class WorkParser {
     long every = every(fields);
     String network = move.required("network", known(), "?");
     if (withoutReserve.contains(network)) {
-      move.wrong("network", "must be one that is created with 'reserve'");
+      move.wrong("network", "must be a network created with 'reserve'");
     }
     return new Work.Move(
         fields.value("at", time, every),
@@ -227,7 +228,7 @@ final class WorkParser {
         fields.required("every", Shape.duration(MIN_EVERY_MILLIS, durationMillis), durationMillis);
     if (durationMillis / every > MAX_TIMES) {
       fields.wrong(
-          "every", "makes more than %d times in the scenario's duration".formatted(MAX_TIMES));
+          "every", "repeats more than %d times in the scenario's duration".formatted(MAX_TIMES));
     }
     return every;
   }
@@ -247,7 +248,7 @@ final class WorkParser {
     if (work.calls() > MAX_CALLS) {
       contend.wrong(
           "users",
-          "some %d calls are too many to be judged, at most %d are not: let fewer users ask, or less often"
+          "about %d calls are too many to check (limit %d): use fewer users or a longer interval"
               .formatted(work.calls(), MAX_CALLS));
     }
     return work;

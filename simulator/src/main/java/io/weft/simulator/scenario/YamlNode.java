@@ -56,12 +56,12 @@ sealed interface YamlNode {
     private Optional<YamlNode> read(String text) {
       try (YAMLParser parser = new YAMLFactory().createParser(text)) {
         if (parser.nextToken() == null) {
-          error(1, "the file is empty; a scenario has at least 'hosts'");
+          error(1, "the file is empty; a scenario needs at least 'hosts'");
           return Optional.empty();
         }
         YamlNode node = node(parser, 0);
         if (parser.nextToken() != null) {
-          error(line(parser), "a second document; a scenario is one");
+          error(line(parser), "found a second document; only one is allowed");
         }
         return Optional.of(node);
       } catch (JsonProcessingException e) {
@@ -69,7 +69,7 @@ sealed interface YamlNode {
         error(fault.line(), fault.words());
         return Optional.empty();
       } catch (IOException e) {
-        throw new AssertionError("text in memory does not fail to be read", e);
+        throw new AssertionError("unexpected I/O error on in-memory text", e);
       }
     }
 
@@ -89,7 +89,7 @@ sealed interface YamlNode {
         return new Nothing(line);
       }
       if (parser.isCurrentAlias()) {
-        error(line, "aliases are not taken; write the value out");
+        error(line, "aliases are not supported; write the value out");
         return new Nothing(line);
       }
       JsonToken token = parser.currentToken();
@@ -114,7 +114,7 @@ sealed interface YamlNode {
         parser.nextToken();
         Entry before = entries.putIfAbsent(key, new Entry(keyLine, node(parser, depth + 1)));
         if (before != null) {
-          error(keyLine, "'" + key + "' is set already, on line " + before.line());
+          error(keyLine, "'" + key + "' is already set on line " + before.line());
         }
       }
       return new Mapping(line, entries);

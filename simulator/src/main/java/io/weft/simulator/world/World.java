@@ -74,7 +74,7 @@ public final class World {
       queue.take().run();
       events++;
       if (events >= MAX_EVENTS) {
-        throw new IllegalStateException("no rest after " + MAX_EVENTS + " events");
+        throw new IllegalStateException("still not idle after " + MAX_EVENTS + " events");
       }
     }
     if (!halted) {

@@ -1,5 +1,5 @@
 name: address-moves
-description: "Reserved addresses are taken over from host to host while hosts are cut off, frozen and killed: no two have one at a time, and each can be had again."
+description: "Reserved addresses move between hosts during partitions, pauses and crashes: each has at most one holder and can be reassigned."
 seed: 1
 duration: 120s
 hosts: 5

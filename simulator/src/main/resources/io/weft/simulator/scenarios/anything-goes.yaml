@@ -1,5 +1,5 @@
 name: anything-goes
-description: "Faults of every kind, one every five seconds, drawn from the seed."
+description: "Random faults of every kind, one every five seconds."
 seed: 1
 duration: 150s
 hosts: 5

@@ -1,5 +1,5 @@
 name: away-longer-than-tombstones
-description: "A host is out of reach for longer than deletions are remembered, while endpoints come and go: what was detached meanwhile is gone there too."
+description: "A host is unreachable for longer than tombstones are retained: it must still drop endpoints that were detached meanwhile."
 seed: 1
 duration: 350s
 hosts: 5

@@ -1,5 +1,5 @@
 name: blocks-for-all
-description: "Thirty hosts ask for blocks at the same moment, three times, while whoever leads the registry falls again and again: none is given twice, and everyone is served."
+description: "Thirty hosts request blocks at once, three times, while the leader crashes repeatedly: all are served and no block is leased twice."
 seed: 1
 duration: 45s
 hosts: 30

@@ -1,5 +1,5 @@
 name: bridge
-description: "Two halves that only one host connects."
+description: "Two halves of the cluster are connected by a single host."
 seed: 1
 duration: 120s
 hosts: 5

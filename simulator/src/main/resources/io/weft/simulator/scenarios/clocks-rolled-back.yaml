@@ -1,5 +1,5 @@
 name: clocks-rolled-back
-description: "Wall clocks go back by months, and all hosts restart at once: every one lives under a higher generation than before."
+description: "Wall clocks go back by months and all hosts restart at once: every generation must still increase."
 seed: 1
 duration: 120s
 hosts: 5

@@ -1,5 +1,5 @@
 name: comes-and-goes
-description: "One host of thirteen is out of reach for 20 s, back for 20 s, and so on: it stays out from the third time on, and once it is well all is as before."
+description: "One of thirteen hosts flaps every 20 s: it is held out from the third failure and rejoins once it is stable."
 seed: 1
 duration: 200s
 hosts: 13

@@ -1,5 +1,5 @@
 name: corrupted-log
-description: "Bytes of a voter's log change on the disk: it must refuse the log and recover from the others."
+description: "A voter's log is corrupted on disk: it must reject the log and recover from the other voters."
 seed: 1
 duration: 150s
 hosts: 3

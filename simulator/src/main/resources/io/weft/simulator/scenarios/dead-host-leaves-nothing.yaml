@@ -1,5 +1,5 @@
 name: dead-host-leaves-nothing
-description: "A host dies for good: no entry for it may stay in any forwarding table and send traffic to the wrong place."
+description: "A host fails permanently: its entries must be removed from every forwarding table."
 seed: 1
 duration: 120s
 hosts: 5

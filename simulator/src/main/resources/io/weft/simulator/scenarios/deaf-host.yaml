@@ -1,5 +1,5 @@
 name: deaf-host
-description: "One host of nine loses most of what comes and goes, on and off: the others must settle (SWIM alone never does)."
+description: "One of nine hosts intermittently loses most of its packets: membership must stabilize, which it does not with plain SWIM."
 seed: 1
 duration: 180s
 hosts: 9

@@ -1,5 +1,5 @@
 name: elections-hunted
-description: "Over slow links whoever leads the registry falls every five seconds, and a voter every two, and each is back at once: no term has two leaders."
+description: "Over slow links, the leader crashes and restarts every five seconds and a voter every two: no term has two leaders."
 seed: 1
 duration: 90s
 hosts: 3

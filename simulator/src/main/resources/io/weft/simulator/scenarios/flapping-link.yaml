@@ -1,5 +1,5 @@
 name: flapping-link
-description: "A cable that comes and goes every few seconds."
+description: "A link goes down and up every few seconds."
 seed: 1
 duration: 150s
 hosts: 5

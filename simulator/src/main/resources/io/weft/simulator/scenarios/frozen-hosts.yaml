@@ -1,5 +1,5 @@
 name: frozen-hosts
-description: "Hosts stand still (a frozen virtual machine, a long pause) and go on as if nothing had been; healthy ones must not suffer."
+description: "Hosts pause and resume, like suspended virtual machines: healthy hosts must be unaffected."
 seed: 1
 duration: 150s
 hosts: 7

@@ -1,5 +1,5 @@
 name: full-and-slow-disks
-description: "Disks fill up and slow down under the registry's log: what was not written is not promised."
+description: "The disks holding the Raft log fill up and slow down: only durable writes are acknowledged."
 seed: 1
 duration: 150s
 hosts: 5

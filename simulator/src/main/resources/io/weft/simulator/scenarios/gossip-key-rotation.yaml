@@ -1,5 +1,5 @@
 name: gossip-key-rotation
-description: "The gossip key is rotated twice, with one host cut off and another crashed: those who are there notice nothing, the others get in again."
+description: "The gossip key is rotated twice with one host partitioned and another crashed: both rejoin, and the rest are unaffected."
 seed: 1
 duration: 240s
 hosts: 6

@@ -1,5 +1,5 @@
 name: kill-and-restart
-description: "Hosts are killed in the midst of attaching, with lost and torn writes: no address may be handed out twice."
+description: "Hosts are killed while attaching endpoints, with lost and torn writes: no address is assigned twice."
 seed: 1
 duration: 120s
 hosts: 3

@@ -1,5 +1,5 @@
 name: leader-isolated
-description: "Whoever founded the cluster is cut off again and again, as are its successors: nothing committed is lost."
+description: "The first leader and its successors are repeatedly isolated: no committed write is lost."
 seed: 1
 duration: 150s
 hosts: 5

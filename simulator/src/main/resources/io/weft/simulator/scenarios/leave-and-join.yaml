@@ -1,5 +1,5 @@
 name: leave-and-join
-description: "Hosts leave gracefully and come back, and new ones join in the midst of a partition: what left stays gone."
+description: "Hosts leave gracefully and rejoin, and new hosts join during a partition: departed members must not reappear."
 seed: 1
 duration: 180s
 hosts: 6

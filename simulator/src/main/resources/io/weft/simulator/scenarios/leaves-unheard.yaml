@@ -1,5 +1,5 @@
 name: leaves-unheard
-description: "A host gives its blocks back and is cut off before it hears that they are: it gives out no address of them, however long it has to wait."
+description: "A host releases its blocks and is partitioned before the confirmation arrives: it must not assign addresses from them."
 seed: 1
 duration: 90s
 hosts: 5

@@ -1,5 +1,5 @@
 name: long-partition-heals
-description: "Ten minutes apart, longer than departed members are remembered: neither side may forget the other for good (both sides purge and never retry)."
+description: "A ten-minute partition outlasts the retention of departed members: the two sides must still reconnect."
 seed: 1
 duration: 700s
 hosts: 4

@@ -1,5 +1,5 @@
 name: majority-ring
-description: "Each host reaches a majority, no two the same one: there must be one leader a term, and no storm of elections afterwards."
+description: "Each host reaches a different majority: at most one leader per term, and no election storm afterwards."
 seed: 1
 duration: 120s
 hosts: 5

@@ -1,5 +1,5 @@
 name: minority-keeps-working
-description: "Two of five hosts are cut off: they keep tunnels, endpoints and blocks, and hand out addresses from the blocks they hold."
+description: "Two of five hosts are partitioned: they keep their tunnels, endpoints and blocks, and still assign addresses."
 seed: 1
 duration: 120s
 hosts: 5

@@ -1,5 +1,5 @@
 name: new-address-same-name
-description: "Hosts come back under their old name with a new address, also while others are away: nobody may refuse them."
+description: "Hosts return with the same name and a new address, sometimes while others are down: all peers must accept them."
 seed: 1
 duration: 120s
 hosts: 5

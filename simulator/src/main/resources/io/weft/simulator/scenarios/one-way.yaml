@@ -1,5 +1,5 @@
 name: one-way
-description: "One side no longer reaches the other, but hears it; then the other way round."
+description: "An asymmetric partition, first in one direction and then in the other."
 seed: 1
 duration: 150s
 hosts: 5

@@ -1,5 +1,5 @@
 name: owner-flaps
-description: "The owner of endpoints is out of reach for 5 s, back for 5 s, and so on, while endpoints change: nobody else is harmed, nothing of it is lost."
+description: "A host flaps every 5 s while its endpoints change: no update is lost and other hosts are unaffected."
 seed: 1
 duration: 180s
 hosts: 5

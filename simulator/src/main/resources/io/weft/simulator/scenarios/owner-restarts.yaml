@@ -1,5 +1,5 @@
 name: owner-restarts
-description: "A host's agent ends and starts again every 5 s, while endpoints change: each life takes over from the one before."
+description: "An agent restarts every 5 s while its endpoints change: each generation supersedes the previous one."
 seed: 1
 duration: 150s
 hosts: 5

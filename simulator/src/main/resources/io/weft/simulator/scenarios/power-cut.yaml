@@ -1,5 +1,5 @@
 name: power-cut
-description: "All hosts lose power at once and come back: nothing that was promised is lost, and nobody stays dead."
+description: "All hosts lose power at once and restart: no acknowledged write is lost and every host rejoins."
 seed: 1
 duration: 120s
 hosts: 5

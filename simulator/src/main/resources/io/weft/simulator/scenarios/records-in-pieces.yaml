@@ -1,5 +1,5 @@
 name: records-in-pieces
-description: "One host has lost its links, and its datagrams for a while, when another gets forty endpoints: it hears of them by datagrams, a piece at a time."
+description: "A host loses its links, and briefly its datagrams, while another adds forty endpoints: it catches up incrementally over UDP."
 seed: 1
 duration: 100s
 hosts: 4

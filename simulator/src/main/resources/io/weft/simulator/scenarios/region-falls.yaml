@@ -1,5 +1,5 @@
 name: region-falls
-description: "Seven hosts in three regions: the one with most of them falls for good, the registry's founder with it, and the rest works on."
+description: "Seven hosts in three regions: the largest region, including the first voter, fails permanently and the rest keep working."
 seed: 1
 duration: 150s
 hosts:

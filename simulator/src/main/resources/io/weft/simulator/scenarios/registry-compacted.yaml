@@ -1,5 +1,5 @@
 name: registry-compacted
-description: "So much is written that voters compact their logs: one that was away begins from a snapshot, and all do after they fall."
+description: "Heavy writes trigger log compaction: a lagging voter catches up from a snapshot, and all voters restart from one."
 seed: 1
 duration: 100s
 hosts: 3

@@ -1,5 +1,5 @@
 name: registry-contended
-description: "Six users make and remove the same two networks while voters are cut off, frozen, killed with their machines and started anew: all answers together have one order."
+description: "Six clients create and remove the same two networks while voters are partitioned, paused and power-cycled: the history must be linearizable."
 seed: 1
 duration: 120s
 hosts: 5

@@ -1,5 +1,5 @@
 name: removed-host-returns
-description: "Two hosts are said to be gone for good, one dead and one cut off, and both come back: to their addresses where nobody had them since, else to others."
+description: "A dead host and a partitioned host are removed, then return: they keep their addresses unless those were reassigned."
 seed: 1
 duration: 240s
 hosts: 5

@@ -1,5 +1,5 @@
 name: rolling-upgrade
-description: "All hosts restart one after the other with other settings, while users work."
+description: "All hosts restart one at a time with new settings, under client load."
 seed: 1
 duration: 120s
 hosts: 5

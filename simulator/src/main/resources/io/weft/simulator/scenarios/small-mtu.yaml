@@ -1,5 +1,5 @@
 name: small-mtu
-description: "An underlay that carries no more than 1400 bytes: frames of full size pass or are refused, never lost in silence."
+description: "The underlay MTU is 1400 bytes: full-size frames are delivered or rejected, never silently dropped."
 seed: 1
 duration: 90s
 hosts: 3

@@ -1,5 +1,5 @@
 name: snapshots-under-fire
-description: "Voters compact their logs, send each other snapshots and change, under faults that are drawn from the seed."
+description: "Log compaction, snapshot transfers and voter changes under random faults."
 seed: 2
 duration: 100s
 hosts: 5

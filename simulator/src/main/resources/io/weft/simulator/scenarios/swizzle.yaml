@@ -1,5 +1,5 @@
 name: swizzle
-description: "Hosts are cut off one after the other, and come back in another order."
+description: "Hosts are isolated one at a time and reconnected in a different order."
 seed: 1
 duration: 120s
 hosts: 6

@@ -1,5 +1,5 @@
 name: tcp-cut
-description: "Links are cut between two groups while datagrams pass: members look alive, but the registry cannot speak across."
+description: "TCP is blocked between two groups while UDP passes: members appear alive, but the registry is partitioned."
 seed: 1
 duration: 120s
 hosts: 5

@@ -1,5 +1,5 @@
 name: traffic-through-faults
-description: "Endpoints talk through faults of every kind, overheard and replayed; judged as the chaos suite judges real packets."
+description: "Endpoint traffic is captured and replayed under faults of every kind, and verified by the chaos suite's checkers."
 seed: 1
 duration: 120s
 hosts: 5

@@ -1,5 +1,5 @@
 name: tunnel-key-rotation
-description: "Every host has fresh keys agreed with every other, all at once, while links are cut and hosts crash: no frame is lost by it."
+description: "All tunnels rekey at once during partitions and crashes: the rotation must lose no frames."
 seed: 1
 duration: 120s
 hosts: 5

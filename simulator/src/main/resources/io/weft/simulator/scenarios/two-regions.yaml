@@ -1,5 +1,5 @@
 name: two-regions
-description: "Two regions with 80 ms between them, cut apart and then joined by a bad line."
+description: "Two regions 80 ms apart are partitioned, then reconnected over a poor link."
 seed: 1
 duration: 180s
 hosts:

@@ -1,5 +1,5 @@
 name: udp-cut
-description: "Datagrams are lost between two groups while links work: the node next door must not flap, and all must be well afterwards."
+description: "UDP is blocked between two groups while TCP passes: members must not flap, and the cluster must converge afterwards."
 seed: 1
 duration: 120s
 hosts: 5

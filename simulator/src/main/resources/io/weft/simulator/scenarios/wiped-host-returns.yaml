@@ -1,5 +1,5 @@
 name: wiped-host-returns
-description: "A host loses its disk and comes back under its name and address with a new identity."
+description: "A host loses its disk and returns with the same name and address but a new identity."
 seed: 1
 duration: 150s
 hosts: 5

@@ -1,5 +1,5 @@
 name: wrong-clocks
-description: "Wall clocks jump by minutes, and clocks run fast and slow: only order may depend on time, never safety."
+description: "Wall clocks jump by minutes and drift: timing may affect ordering, but never safety."
 seed: 1
 duration: 120s
 hosts:

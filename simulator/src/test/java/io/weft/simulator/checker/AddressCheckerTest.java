@@ -133,7 +133,7 @@ class AddressCheckerTest {
     recorder.invoke("late", "attach", json("{'network':'n'}"));
     detach("e1");
     recorder.ok("late", "attach", json(endpoint("e1", "10.0.0.1", "a")));
-    assertInvalid("INV-IPAM-1", "n 10.0.0.1 was given to e1 while e2 had it");
+    assertInvalid("INV-IPAM-1", "n 10.0.0.1 was assigned to e1 while in use by e2");
   }
 
   @Test
@@ -236,7 +236,7 @@ class AddressCheckerTest {
     parts("c");
     read("b", LEASES, endpoint("e1", "10.0.0.1", "c"));
 
-    assertInvalid("INV-IPAM-2", "b shows e1 at 10.0.0.1, in no block that c holds");
+    assertInvalid("INV-IPAM-2", "b shows e1 at 10.0.0.1, outside the blocks that c holds");
   }
 
   @Test
@@ -244,7 +244,7 @@ class AddressCheckerTest {
     attach("e1", "10.0.0.1", "a");
     attach("e2", "10.0.0.1", "b");
 
-    assertInvalid("INV-IPAM-1", "n 10.0.0.1 was given to e2 while e1 had it");
+    assertInvalid("INV-IPAM-1", "n 10.0.0.1 was assigned to e2 while in use by e1");
   }
 
   @Test
@@ -266,7 +266,7 @@ class AddressCheckerTest {
   void anAddressOutsideOfTheHostsBlocksIsFoundINVIPAM2() {
     read("a", LEASES, endpoint("e1", "10.0.0.5", "a"));
 
-    assertInvalid("INV-IPAM-2", "a shows e1 at 10.0.0.5, in no block that a holds");
+    assertInvalid("INV-IPAM-2", "a shows e1 at 10.0.0.5, outside the blocks that a holds");
   }
 
   @Test

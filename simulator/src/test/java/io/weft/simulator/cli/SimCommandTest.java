@@ -195,10 +195,10 @@ class SimCommandTest {
     assertThat(shrink.err()).contains("no directory " + folder + "/nowhere");
     Answer over = weft("sim", "run", file, "--report", folder.toString());
     assertThat(over.code()).isEqualTo(2);
-    assertThat(over.err()).contains("is a directory; name a file");
+    assertThat(over.err()).contains("is a directory; specify a file");
     Answer folderAsScenario = weft("sim", "run", folder.toString());
     assertThat(folderAsScenario.code()).isEqualTo(2);
-    assertThat(folderAsScenario.err()).contains("is a directory, no file");
+    assertThat(folderAsScenario.err()).contains("is a directory, not a file");
     Answer range = weft("sim", "sweep", "random", "--seeds", "abc");
     assertThat(range.code()).isEqualTo(2);
     assertThat(range.err()).contains("'abc' is not a range of seeds");

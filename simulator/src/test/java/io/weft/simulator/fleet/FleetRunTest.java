@@ -96,7 +96,7 @@ class FleetRunTest {
     List<FaultSpec> most = List.of(new FaultSpec.Crash(30_000, 0, List.of(1, 2), false, false));
     RunResult result = run(scenario(3, most), 1);
     assertThat(result.violations()).isEmpty();
-    assertThat(result.notes()).anyMatch(note -> note.contains("most voters are gone for good"));
+    assertThat(result.notes()).anyMatch(note -> note.contains("quorum is permanently lost"));
   }
 
   @Test

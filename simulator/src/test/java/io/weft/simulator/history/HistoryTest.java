@@ -84,8 +84,8 @@ class HistoryTest {
   @Test
   void a_malformed_file_is_refused_with_the_line_and_the_reason(@TempDir Path dir)
       throws IOException {
-    assertRefused(dir, "nonsense", "line 1 is no JSON object");
-    assertRefused(dir, "[1]", "line 1 is no JSON object");
+    assertRefused(dir, "nonsense", "line 1 is not a JSON object");
+    assertRefused(dir, "[1]", "line 1 is not a JSON object");
     assertRefused(
         dir,
         "{\"index\":0,\"time\":1,\"process\":\"a\",\"type\":\"maybe\",\"f\":\"x\"}",

@@ -63,8 +63,8 @@ class SimNetworkTest {
     heal();
     world.runUntil(61 * SECOND);
 
-    assertThat(a.heard).contains("closed 2 nothing heard for too long");
-    assertThat(b.heard).contains("closed 1 nothing heard for too long");
+    assertThat(a.heard).contains("closed 2 peer keepalive timed out");
+    assertThat(b.heard).contains("closed 1 peer keepalive timed out");
     assertThat(b.messages()).isEmpty();
   }
 
@@ -90,7 +90,7 @@ class SimNetworkTest {
     network.dial(0, 4, 1);
     world.runUntil(20 * SECOND);
 
-    assertThat(a.heard).containsExactly("dialFailed 2 no answer", "dialFailed 4 no answer");
+    assertThat(a.heard).containsExactly("dialFailed 2 no response", "dialFailed 4 no response");
   }
 
   @Test
@@ -103,7 +103,7 @@ class SimNetworkTest {
 
     world.runUntil(60 * SECOND);
 
-    assertThat(a.heard).contains("closed 2 nothing heard for too long");
+    assertThat(a.heard).contains("closed 2 peer keepalive timed out");
     assertThat(b.heard).containsExactly("accepted 1 0");
   }
 

@@ -109,8 +109,8 @@ class ScenarioFormatTest {
             e ->
                 assertThat(e)
                     .isEqualTo(
-                        "test.yaml:3: workload[0].createNetwork.name: names that begin with contended-"
-                            + " are contend's"),
+                        "test.yaml:3: workload[0].createNetwork.name: names that begin with contended- are"
+                            + " reserved for contend"),
             e ->
                 assertThat(e)
                     .startsWith("test.yaml:3: workload[0].createNetwork.subnet: ")
@@ -150,7 +150,8 @@ class ScenarioFormatTest {
                     .isEqualTo(
                         "test.yaml:2: duration: '120' is not allowed; it must be a duration from 1s to 30d,"
                             + " such as 500ms, 10s, 5m or 2h"),
-            e -> assertThat(e).startsWith("test.yaml:4: colour: is no known key here; allowed: "),
+            e ->
+                assertThat(e).startsWith("test.yaml:4: colour: is not a known key here; allowed: "),
             e ->
                 assertThat(e)
                     .startsWith("test.yaml:5: network.loss: '120%' is not allowed; it must be"),
@@ -166,12 +167,12 @@ class ScenarioFormatTest {
                     .isEqualTo(
                         "test.yaml:10: faults[0].partition[1][1]: '4' is not allowed; it must be a host's"
                             + " number (from 1 to 3) or its name"),
-            e -> assertThat(e).startsWith("test.yaml:11: faults[1].crush: is no known key here"),
+            e -> assertThat(e).startsWith("test.yaml:11: faults[1].crush: is not a known key here"),
             e ->
                 assertThat(e).startsWith("test.yaml:11: faults[1]: needs exactly one of partition"),
             e -> assertThat(e).startsWith("test.yaml:12: faults[2].at: '500s' is not allowed"),
             e -> assertThat(e).startsWith("test.yaml:13: faults[3]: 'at' is missing"),
-            e -> assertThat(e).startsWith("test.yaml:13: faults[3].for: does not go with leave"),
+            e -> assertThat(e).startsWith("test.yaml:13: faults[3].for: cannot be used with leave"),
             e ->
                 assertThat(e)
                     .startsWith("test.yaml:13: faults[3].leave.hosts: is missing or empty"),
@@ -180,13 +181,13 @@ class ScenarioFormatTest {
 
   @Test
   void text_that_is_no_yaml_is_refused_with_its_line() {
-    assertThat(errors("hosts: 3\nfaults: [\n")).singleElement().asString().contains("no YAML");
+    assertThat(errors("hosts: 3\nfaults: [\n")).singleElement().asString().contains("invalid YAML");
     assertThat(errors("hosts: 3\n\n# three\nnetwork:\n\tmtu: 1400\n"))
         .singleElement()
         .asString()
         .startsWith("test.yaml:5: ");
     assertThat(errors("")).singleElement().asString().startsWith("test.yaml:1: ");
-    assertThat(errors("- 1\n")).anyMatch(e -> e.startsWith("test.yaml:1: must be keys"));
+    assertThat(errors("- 1\n")).anyMatch(e -> e.startsWith("test.yaml:1: must be a mapping"));
     assertThat(errors("hosts: 3\nhosts: 4\n")).anyMatch(e -> e.contains("test.yaml:2:"));
   }
 
@@ -284,8 +285,12 @@ class ScenarioFormatTest {
                   - {at: 1s, every: 1s, until: 9s, random: {every: 1s}}
                 """))
         .satisfiesExactly(
-            e -> assertThat(e).startsWith("test.yaml:3: faults[0].until: goes with random and"),
-            e -> assertThat(e).startsWith("test.yaml:4: faults[1].every: stands in the braces"));
+            e ->
+                assertThat(e)
+                    .startsWith("test.yaml:3: faults[0].until: is only valid with random or"),
+            e ->
+                assertThat(e)
+                    .startsWith("test.yaml:4: faults[1].every: must be nested under random"));
   }
 
   @Test

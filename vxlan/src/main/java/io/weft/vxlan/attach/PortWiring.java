@@ -83,7 +83,7 @@ public final class PortWiring {
     if (host.link(port).isPresent()) {
       throw new WiringException(
           WiringException.Kind.ALREADY_ATTACHED,
-          "endpoint " + endpointId + " is attached already (device " + port + ")");
+          "endpoint " + endpointId + " is already attached (device " + port + ")");
     }
     try (NetworkNamespace target = open(netns);
         Kernel inside = LinuxKernel.open(target)) {
@@ -222,7 +222,7 @@ public final class PortWiring {
   private static WiringException noNamespace(Path netns, LibcException cause) {
     return new WiringException(
         WiringException.Kind.NO_SUCH_NAMESPACE,
-        netns + " is no network namespace: give a path like /run/netns/NAME or /proc/PID/ns/net",
+        netns + " is not a network namespace: use a path like /run/netns/NAME or /proc/PID/ns/net",
         cause);
   }
 
@@ -230,14 +230,16 @@ public final class PortWiring {
     if (!DeviceNames.isInterfaceName(ifName)) {
       throw new WiringException(
           WiringException.Kind.INVALID,
-          "'" + ifName + "' is no interface name: 1 to 15 characters without '/', ':' and spaces");
+          "invalid interface name '"
+              + ifName
+              + "': use 1 to 15 characters without '/', ':' or spaces");
     }
   }
 
   private static WiringException taken(Path netns, String ifName) {
     return new WiringException(
         WiringException.Kind.NAME_TAKEN,
-        netns + " has an interface " + ifName + " already: choose another name");
+        netns + " already has an interface " + ifName + ": choose another name");
   }
 
   private static WiringException wiring(String doing, KernelException cause) {

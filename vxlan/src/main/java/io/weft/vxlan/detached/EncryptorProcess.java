@@ -143,7 +143,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         heard
             .orTimeout(START_SECONDS, TimeUnit.SECONDS)
             .exceptionally(_ -> process.destroyForcibly());
-    String last = "it has not said a word";
+    String last = "no output";
     try (BufferedReader lines = process.inputReader()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.equals(EncryptorMain.READY)) {

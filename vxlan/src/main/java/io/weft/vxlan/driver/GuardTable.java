@@ -73,7 +73,8 @@ final class GuardTable {
     } catch (LibcException | NetlinkException e) {
       failedNanos = System.nanoTime();
       String text =
-          "only IPsec policies keep frames from passing in clear, as the table %s cannot be set: %s; take a kernel with nf_tables (inet, xfrm, objref), or the user driver"
+          ("only IPsec policies block plaintext frames, because the table %s cannot be installed:"
+                  + " %s; use a kernel with nf_tables (inet, xfrm, objref), or the user driver")
               .formatted(NAME, e.getMessage());
       failures = List.of(new ApplyFailure(null, text));
       return List.of();
@@ -91,7 +92,7 @@ final class GuardTable {
     }
     table.write(this::fill);
     everSet = true;
-    return List.of("the table " + NAME + ", which drops clear frames, was changed or gone");
+    return List.of("the table " + NAME + ", which drops plaintext frames, was modified or deleted");
   }
 
   private void fill(TableChange change) {
@@ -132,7 +133,7 @@ final class GuardTable {
       host.call(() -> TableCounters.read(NAME))
           .forEach((cause, count) -> drops.replace(cause, count));
     } catch (LibcException | NetlinkException e) {
-      LOG.debug("No counters of nf_tables: {}", e.getMessage());
+      LOG.debug("Cannot read nf_tables counters: {}", e.getMessage());
     }
     return drops;
   }

@@ -126,7 +126,7 @@ public final class PortFilters {
     }
     byEndpoint.put(filter.port().endpointId(), new Known(filter, now, ahead || early));
     if (damaged) {
-      found.add("the filter of " + filter.port().deviceName() + " was changed or gone");
+      found.add("the filter of " + filter.port().deviceName() + " was modified or deleted");
     }
   }
 
@@ -150,7 +150,8 @@ public final class PortFilters {
   }
 
   private static String failure(PortFilter filter, RuntimeException cause) {
-    return "policy cannot be enforced on endpoint %s in %s: %s; it needs a kernel with nf_tables (inet, ct), and that path to lead to its namespace"
+    return ("policy cannot be enforced on endpoint %s in %s: %s; check that the kernel has nf_tables"
+            + " (inet, ct) and that the path refers to the endpoint's namespace")
         .formatted(filter.port().endpointId(), filter.netns(), cause.getMessage());
   }
 
@@ -164,7 +165,8 @@ public final class PortFilters {
   }
 
   private static String mayStayShut(PortFilter filter) {
-    return "endpoint %s is not found in %s, so a filter that it may have had stays; attach it anew if it is shut"
+    return ("endpoint %s was not found in %s, so any existing filter stays in place; reattach it if"
+            + " its traffic is blocked")
         .formatted(filter.port().endpointId(), filter.netns());
   }
 }

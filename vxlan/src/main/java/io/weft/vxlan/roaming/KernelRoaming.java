@@ -90,7 +90,8 @@ public final class KernelRoaming implements AutoCloseable {
     } catch (LibcException | NetlinkException e) {
       List<String> peers = watched.stream().map(each -> each.home().getHostString()).toList();
       String text =
-          "tunnels cannot follow the peers %s, whose packets come from other addresses, as the table %s cannot be set: %s; mend their 'advertise', or take the user driver"
+          ("tunnels cannot follow the changed source addresses of peers %s, because the table %s"
+                  + " cannot be installed: %s; correct their 'advertise', or use the user driver")
               .formatted(peers, DetourTable.NAME, e.getMessage());
       triedNanos = System.nanoTime();
       failed = new Report(List.of(), List.of(text));
@@ -110,7 +111,8 @@ public final class KernelRoaming implements AutoCloseable {
     former = List.of();
     watched = detours.look(homes, table.listened(), news, nowNanos);
     boolean spoilt = table.keep(watched.stream().map(each -> entry(each, inbound)).toList());
-    String text = "the table " + DetourTable.NAME + ", which follows peers, was changed or gone";
+    String text =
+        "the table " + DetourTable.NAME + ", which tracks roaming peers, was modified or deleted";
     return spoilt ? new Report(List.of(text), List.of()) : Report.NOTHING;
   }
 

@@ -244,7 +244,7 @@ final class Voter {
     stopped = true;
     removals.stop();
     ticker.cancel();
-    submissions.failAll("the registry's engine stops");
+    submissions.failAll("the Raft engine is stopping");
     calls.failAll();
     raft.transition(RaftServer.Role.INACTIVE);
     proposer.forgetSession();

@@ -59,7 +59,7 @@ public final class LinearizabilityChecker implements Checker {
         case WglSearch.Result.None(Call stuck) -> violations.add(violation(entry.getKey(), stuck));
         case WglSearch.Result.TooMany() ->
             gaps.add(
-                "key %s: no answer after %d positions of %d calls; fewer calls a key are judged"
+                "key %s: search gave up after %d states for %d calls; use fewer calls per key"
                     .formatted(entry.getKey(), mostPositions, calls.size()));
       }
       judged += calls.stream().filter(call -> call.returned() != null).count();
@@ -117,7 +117,7 @@ public final class LinearizabilityChecker implements Checker {
     }
     if (returned != null && returned.value() != null && !key(returned).equals(key(invoked))) {
       gaps.add(
-          "line %d: it asked for key %s, and line %d answers for %s"
+          "line %d: the request is for key %s, but the response on line %d is for %s"
               .formatted(invoked.index(), key(invoked), returned.index(), key(returned)));
       add(byKey, invoked, null, gaps); // what was asked may have been done
       return;

@@ -79,7 +79,9 @@ public final class NetworkNames implements SequentialModel<String> {
           call.returned() == null || isThere(state, answer) ? Optional.of(FREE) : Optional.empty();
       case READ ->
           isThere(state, answer) ? Optional.of(free ? FREE : id(answer)) : Optional.empty();
-      default -> throw new IllegalArgumentException("a network's name has no " + call.f());
+      default ->
+          throw new IllegalArgumentException(
+              "unsupported operation on a network name: " + call.f());
     };
   }
 

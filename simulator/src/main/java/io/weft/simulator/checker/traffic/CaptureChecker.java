@@ -44,7 +44,7 @@ public final class CaptureChecker implements Checker {
         inClear = value.path("inClear").asLong();
         judged++;
       } else {
-        gaps.add("the wires could not be listened to");
+        gaps.add("the packet capture failed");
       }
       if (inClear > 0) {
         violations.add(
@@ -52,7 +52,7 @@ public final class CaptureChecker implements Checker {
                 "INV-SEC-1",
                 line.timeNanos(),
                 inClear
-                    + " packets on the wires held in clear what endpoints sent"
+                    + " underlay packets contained endpoint traffic in plaintext"
                     + kinds(capture)));
       }
     }
@@ -62,18 +62,18 @@ public final class CaptureChecker implements Checker {
   private static String kinds(Talked.@Nullable Capture capture) {
     return capture == null || capture.markedIn() == null
         ? ""
-        : "; with the run's own controls, by kind: " + capture.markedIn();
+        : "; by kind, including the run's control packets: " + capture.markedIn();
   }
 
   private static Optional<String> doubt(Talked.Capture capture, long arrived) {
     if (capture.controls() == 0 || capture.marked() < capture.controls()) {
       return Optional.of(
-          "the capture found %d of %d packets that were sent in clear to try it"
+          "the capture found %d of %d plaintext control packets"
               .formatted(capture.marked(), capture.controls()));
     }
     if (capture.tunnelPackets() * DATAGRAMS_A_PACKET < arrived) {
       return Optional.of(
-          "the capture heard %d packets of tunnels, though %d datagrams arrived"
+          "the capture saw %d tunnel packets, but %d datagrams arrived"
               .formatted(capture.tunnelPackets(), arrived));
     }
     return Optional.empty();

@@ -59,7 +59,7 @@ public final class TrafficChecker implements Checker {
         if (sums.path("wrong").asLong() > 0) {
           violations.add(
               new Verdict.Violation(
-                  NET, line.timeNanos(), "other bytes came back than were sent: " + sums));
+                  NET, line.timeNanos(), "the echoed data differs from what was sent: " + sums));
         }
       }
       Talked talked = Talked.of(line).orElse(null);
@@ -68,7 +68,7 @@ public final class TrafficChecker implements Checker {
       }
       judged += talked.sum(Talk::sent);
       if (talked.steadyNanos() == null) {
-        gaps.add("the endpoints were not seen to reach each other in the end");
+        gaps.add("endpoint connectivity was not confirmed at the end");
       }
       List<FaultSpan> its = talked.its(faults);
       for (Talk talk : talked.flows()) {
@@ -108,7 +108,7 @@ public final class TrafficChecker implements Checker {
       Talked talked, Talk talk, List<FaultSpan> faults, List<Verdict.Violation> violations) {
     void judgeContent(long nanos) {
       if (talk.wrong() > 0) {
-        violated(NET, nanos, "other bytes arrived than were sent, " + talk.wrong() + " times");
+        violated(NET, nanos, "corrupted data arrived " + talk.wrong() + " times");
       }
       if (talk.duplicates() > 0) {
         violated("INV-SEC-2", nanos, talk.duplicates() + " datagrams were delivered again");
@@ -173,7 +173,8 @@ public final class TrafficChecker implements Checker {
             talk.nanos(slot) >= between.getFirst().fromNanos() && talk.arrived().get(slot) == 0;
         lostInARow = shut ? lostInARow + talk.lost(slot) : 0;
         if (lostInARow >= NOT_ALL_LARGE) {
-          violated(NET, talk.nanos(slot), "no datagram passed, where only large ones had no way");
+          violated(
+              NET, talk.nanos(slot), "no datagram arrived, although only large ones were blocked");
           return;
         }
       }

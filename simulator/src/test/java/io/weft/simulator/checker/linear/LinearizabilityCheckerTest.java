@@ -113,7 +113,7 @@ class LinearizabilityCheckerTest {
     assertThat(verdict.outcome()).isEqualTo(Outcome.UNKNOWN);
     assertThat(verdict.gaps())
         .containsExactly(
-            "key \"x\": no answer after 1000 positions of 13 calls; fewer calls a key are judged");
+            "key \"x\": search gave up after 1000 states for 13 calls; use fewer calls per key");
   }
 
   /** One write, with what it was asked and answered as JSON. */
@@ -143,7 +143,7 @@ class LinearizabilityCheckerTest {
 
     assertThat(verdict.outcome()).isEqualTo(Outcome.UNKNOWN);
     assertThat(verdict.gaps())
-        .containsExactly("line 0: it asked for key 1, and line 1 answers for 2");
+        .containsExactly("line 0: the request is for key 1, but the response on line 1 is for 2");
   }
 
   @Test
@@ -158,7 +158,8 @@ class LinearizabilityCheckerTest {
 
     assertThat(verdict.gaps())
         .hasSize(12)
-        .startsWith("line 0: it asked for key \"x\", and line 1 answers for \"y\"");
+        .startsWith(
+            "line 0: the request is for key \"x\", but the response on line 1 is for \"y\"");
     assertThat(verdict.violations()).hasSize(1);
   }
 
