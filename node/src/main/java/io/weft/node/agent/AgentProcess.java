@@ -187,6 +187,7 @@ final class AgentProcess implements AutoCloseable {
             peer -> shutOut(peer, identity.id()));
     kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
+    opened(DnsFeed.connect(loop));
     AgentApi api =
         new AgentApi(
             options, loop, plane, paths, engine::status, events, watch, () -> purge.set(true));

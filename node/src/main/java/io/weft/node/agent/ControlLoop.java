@@ -11,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class ControlLoop implements AutoCloseable {
   private final Runnable failed;
   private final Thread thread;
   private final DatagramBacklog backlog = new DatagramBacklog();
+  private Consumer<HostCore> observers = _ -> {};
   private volatile boolean closed;
 
   /**
@@ -62,6 +64,11 @@ final class ControlLoop implements AutoCloseable {
     this.effects = effects;
     this.failed = failed;
     this.thread = Thread.ofPlatform().name("weft-control").daemon(true).unstarted(this::run);
+  }
+
+  /** Adds an observer that runs on the control thread; call it before {@link #start}. */
+  void afterEachStep(Consumer<HostCore> observer) {
+    observers = observers.andThen(observer);
   }
 
   void start() {
@@ -137,6 +144,7 @@ final class ControlLoop implements AutoCloseable {
     }
     if (!inputs.isEmpty()) {
       core.step(System.nanoTime(), inputs, effects);
+      observers.accept(core);
     }
     if (next instanceof Work.Look<?> look) {
       look.run(core); // between two steps, after all that came before it

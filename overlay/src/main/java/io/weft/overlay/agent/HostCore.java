@@ -85,6 +85,7 @@ public final class HostCore {
   private final OwnHost ownHost;
   private boolean registryChanged = true;
   private boolean membersChanged;
+  private long topologyRevision;
 
   /**
    * A host that is about to start; its first input is {@link HostInput.Start}.
@@ -420,6 +421,7 @@ public final class HostCore {
     peerBook.saveIfChanged();
     // An endpoint that is taken back because the plan failed makes it stale once more.
     while (context.takePlanStale()) {
+      topologyRevision++;
       long version = plans.replan(endpoints.records(), endpoints::netnsOf, nats.wish());
       tunnels.planned(version);
       endpoints.planned(version);
@@ -556,6 +558,11 @@ public final class HostCore {
     TreeMap<NodeId, List<EndpointRecord>> all = new TreeMap<>(directory.endpoints());
     all.put(context.self, new ArrayList<>(endpoints.records()));
     return all;
+  }
+
+  /** Increases in every step that may have changed networks, members or endpoints. */
+  public long topologyRevision() {
+    return topologyRevision;
   }
 
   /** How often gossip met what is rare. */

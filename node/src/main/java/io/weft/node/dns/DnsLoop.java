@@ -1,0 +1,63 @@
+package io.weft.node.dns;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The event loop and the socket limits that all resolvers of a host share. */
+final class DnsLoop implements AutoCloseable {
+  static final int MAX_FORWARDS = 256;
+  static final int MAX_CONNECTIONS = 32;
+
+  /** A host's limits are this multiple of a namespace's. */
+  private static final int HOST_FACTOR = 8;
+
+  private final NetworkNamespace host;
+  private final EventLoop loop =
+      new MultiThreadIoEventLoopGroup(
+              1, new DefaultThreadFactory("weft-dns", true), NioIoHandler.newFactory())
+          .next();
+  private final Semaphore forwards = new Semaphore(HOST_FACTOR * MAX_FORWARDS);
+  private final Semaphore connections = new Semaphore(HOST_FACTOR * MAX_CONNECTIONS);
+
+  DnsLoop(NetworkNamespace host) {
+    this.host = host;
+    loop.submit(host::enterForGood).syncUninterruptibly();
+  }
+
+  EventLoop eventLoop() {
+    return loop;
+  }
+
+  Quota forwardQuota() {
+    return new Quota(new Semaphore(MAX_FORWARDS), forwards);
+  }
+
+  Quota connectionQuota() {
+    return new Quota(new Semaphore(MAX_CONNECTIONS), connections);
+  }
+
+  /**
+   * Creates a socket in another namespace; call it on the event loop. {@link NetworkNamespace#call}
+   * would start a thread for every forwarded query.
+   */
+  <C extends Channel> C openIn(NetworkNamespace namespace, Supplier<C> factory) {
+    namespace.enterForGood();
+    try {
+      return factory.get();
+    } finally {
+      host.enterForGood();
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,28 @@
+package io.weft.node.dns;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.vxlan.desired.MacAddress;
+import java.util.List;
+
+/**
+ * What the DNS service needs from the control plane. Nothing in it changes after publication.
+ *
+ * @param clients the local endpoints that have a namespace
+ * @param networks their networks
+ * @param endpointsByHost the endpoints of alive and suspect hosts
+ */
+public record DnsState(
+    List<Client> clients, List<Network> networks, List<List<EndpointRecord>> endpointsByHost) {
+  /** The state of a host on which no endpoint uses DNS. */
+  public static final DnsState UNUSED = new DnsState(List.of(), List.of(), List.of());
+
+  /**
+   * A local endpoint.
+   *
+   * @param dns whether it requests a resolver; if not, it only adds its network to an existing one
+   * @param docker whether {@code netns} is a Docker sandbox
+   */
+  public record Client(
+      String netns, String networkId, MacAddress mac, boolean dns, boolean docker) {}
+}

@@ -1,0 +1,140 @@
+package io.weft.node.dns;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.CorruptedFrameException;
+import io.netty.handler.codec.dns.DefaultDnsRecordDecoder;
+import io.netty.handler.codec.dns.DnsRecord;
+import io.netty.handler.codec.dns.DnsRecordDecoder;
+import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponseCode;
+import io.netty.util.ReferenceCountUtil;
+import io.weft.overlay.dns.QueryType;
+import org.jspecify.annotations.Nullable;
+
+/** A parsed query. It keeps the original message, which is forwarded unchanged. */
+final class Query {
+  static final int HEADER_BYTES = 12;
+
+  /** The limit on queries, and on UDP responses from the zone; loopback does not fragment. */
+  static final int MAX_BYTES = 4096;
+
+  static final int FLAG_RESPONSE = 0x8000;
+  static final int OPCODE_MASK = 0x7800;
+
+  private static final int CLASSIC_UDP_BYTES = 512;
+  private static final int MAX_NAME_BYTES = 255;
+
+  private final byte[] message;
+  private final DnsResponseCode status;
+  private String name = "";
+  private QueryType type = QueryType.OTHER;
+  private int questionEnd = HEADER_BYTES;
+  private int udpPayloadSize = CLASSIC_UDP_BYTES;
+  private boolean edns;
+  private int ednsFlags;
+
+  private Query(byte[] message) {
+    this.message = message;
+    this.status = decode(Unpooled.wrappedBuffer(message));
+  }
+
+  /** Returns null for a message that must get no response: a runt, or itself a response. */
+  static @Nullable Query parse(ByteBuf in) {
+    if (in.readableBytes() < HEADER_BYTES
+        || (in.getUnsignedShort(in.readerIndex() + 2) & FLAG_RESPONSE) != 0) {
+      return null;
+    }
+    return new Query(ByteBufUtil.getBytes(in));
+  }
+
+  private DnsResponseCode decode(ByteBuf in) {
+    int flags = in.skipBytes(2).readUnsignedShort();
+    int questions = in.readUnsignedShort();
+    int records = in.readUnsignedShort() + in.readUnsignedShort() + in.readUnsignedShort();
+    if ((flags & OPCODE_MASK) != 0) {
+      return DnsResponseCode.NOTIMP;
+    }
+    if (questions != 1) {
+      return DnsResponseCode.FORMERR;
+    }
+    try {
+      decodeQuestion(in);
+      return records == 0 ? DnsResponseCode.NOERROR : decodeEdns(in);
+    } catch (Exception e) { // Netty's decoder declares Exception.
+      return DnsResponseCode.FORMERR;
+    }
+  }
+
+  private void decodeQuestion(ByteBuf in) {
+    // The slice bounds the work that a loop of compression pointers can cause.
+    ByteBuf labels = in.slice(HEADER_BYTES, Math.min(in.readableBytes(), MAX_NAME_BYTES));
+    name = DefaultDnsRecordDecoder.decodeName(labels);
+    if (in.skipBytes(labels.readerIndex() - 1).readByte() != 0) {
+      throw new CorruptedFrameException("unterminated name");
+    }
+    DnsRecordType requested = DnsRecordType.valueOf(in.readUnsignedShort());
+    int dnsClass = in.readUnsignedShort();
+    if (dnsClass == DnsRecord.CLASS_IN || dnsClass == DnsRecord.CLASS_ANY) {
+      type =
+          switch (requested.name()) {
+            case "A", "AAAA", "PTR", "SRV", "ANY" -> QueryType.valueOf(requested.name());
+            default -> QueryType.OTHER;
+          };
+    }
+    questionEnd = in.readerIndex();
+  }
+
+  /** OPT is the first record of an ordinary query. Others, such as TSIG, are left to upstream. */
+  private DnsResponseCode decodeEdns(ByteBuf in) throws Exception {
+    // The root name, then the type.
+    if (in.getUnsignedMedium(in.readerIndex()) != DnsRecordType.OPT.intValue()) {
+      return DnsResponseCode.NOERROR;
+    }
+    DnsRecord opt = DnsRecordDecoder.DEFAULT.decodeRecord(in);
+    if (opt == null) {
+      return DnsResponseCode.FORMERR;
+    }
+    edns = true;
+    ednsFlags = (int) opt.timeToLive();
+    udpPayloadSize = Math.max(CLASSIC_UDP_BYTES, opt.dnsClass());
+    ReferenceCountUtil.release(opt);
+    int version = (ednsFlags >> 16) & 0xff;
+    return version == 0 ? DnsResponseCode.NOERROR : DnsResponseCode.BADVERS_OR_BADSIG;
+  }
+
+  ByteBuf message() {
+    return Unpooled.wrappedBuffer(message);
+  }
+
+  /** NOERROR, or the code to reject the query with. */
+  DnsResponseCode status() {
+    return status;
+  }
+
+  String name() {
+    return name;
+  }
+
+  QueryType type() {
+    return type;
+  }
+
+  /** The offset after the question, or after the header if the question is malformed. */
+  int questionEnd() {
+    return questionEnd;
+  }
+
+  int udpPayloadSize() {
+    return udpPayloadSize;
+  }
+
+  boolean edns() {
+    return edns;
+  }
+
+  int ednsFlags() {
+    return ednsFlags;
+  }
+}

@@ -1,0 +1,56 @@
+package io.weft.node.dns;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.dns.DnsResponseCode;
+import io.weft.overlay.dns.Lookup;
+import io.weft.overlay.dns.Zone;
+import io.weft.overlay.dns.ZoneRecord;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Responds to one namespace's queries from its zone, and forwards the rest. */
+final class Responder {
+  private final Forwarder forwarder;
+  private volatile Scope scope;
+
+  /**
+   * What a namespace may resolve.
+   *
+   * @param upstreams null if names outside the zone do not exist for this namespace
+   */
+  record Scope(Zone zone, @Nullable List<InetSocketAddress> upstreams) {}
+
+  Responder(Forwarder forwarder, Scope scope) {
+    this.forwarder = forwarder;
+    this.scope = scope;
+  }
+
+  void update(Scope next) {
+    scope = next;
+  }
+
+  void respond(ByteBuf message, boolean tcp, Consumer<ByteBuf> reply) {
+    Query query = Query.parse(message);
+    if (query == null) {
+      return;
+    }
+    if (!query.status().equals(DnsResponseCode.NOERROR)) {
+      reply.accept(new ResponseWriter(query, message.alloc()).finish(query.status()));
+      return;
+    }
+    Scope current = scope;
+    Lookup result = current.zone().lookup(query.name(), query.type());
+    List<InetSocketAddress> upstreams = current.upstreams();
+    if (result instanceof Lookup.Found(List<ZoneRecord> records)) {
+      ResponseWriter response = new ResponseWriter(query, message.alloc());
+      reply.accept(response.answer(records, tcp).finish(DnsResponseCode.NOERROR));
+    } else if (result == Lookup.Miss.FORWARD && upstreams != null) {
+      forwarder.forward(query, tcp, upstreams, reply);
+    } else {
+      // Not REFUSED for outside names: that would end the client's walk of its search list.
+      reply.accept(new ResponseWriter(query, message.alloc()).finish(DnsResponseCode.NXDOMAIN));
+    }
+  }
+}

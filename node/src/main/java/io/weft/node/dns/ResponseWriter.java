@@ -1,0 +1,142 @@
+package io.weft.node.dns;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.EncoderException;
+import io.netty.handler.codec.dns.DefaultDnsRecordEncoder;
+import io.netty.handler.codec.dns.DnsRecord;
+import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponseCode;
+import io.weft.overlay.dns.ZoneRecord;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Encodes one response. It adds name compression and truncation, which Netty's message encoders
+ * lack. Negative responses carry no SOA record, so that clients do not cache them (RFC 2308).
+ */
+final class ResponseWriter extends DefaultDnsRecordEncoder {
+  static final int MAX_TCP_BYTES = 65_535;
+
+  private static final int TTL_SECONDS = 5;
+  private static final int FLAGS_OFFSET = 2;
+  private static final int AUTHORITATIVE = 0x0400;
+  private static final int TRUNCATED = 0x0200;
+  private static final int RECURSION_DESIRED = 0x0100;
+  private static final int RECURSION_AVAILABLE = 0x0080;
+  private static final int CHECKING_DISABLED = 0x0010;
+  private static final int DNSSEC_OK = 0x8000;
+  private static final int OPT_BYTES = 11;
+  private static final int POINTER = 0xc000;
+  private static final int MAX_POINTER_OFFSET = 0x3fff;
+
+  /** From the start of an SRV record to its target. */
+  private static final int SRV_TARGET_OFFSET = 18;
+
+  private final Query query;
+  private final ByteBuf out;
+  private int flags;
+  private int answers;
+  private int additionals;
+
+  ResponseWriter(Query query, ByteBufAllocator allocator) {
+    this.query = query;
+    // Copying the question preserves its letter case, which some clients verify.
+    out = allocator.ioBuffer().writeBytes(query.message(), query.questionEnd());
+    int echoed = Query.OPCODE_MASK | RECURSION_DESIRED | CHECKING_DISABLED;
+    flags =
+        (out.getUnsignedShort(FLAGS_OFFSET) & echoed) | Query.FLAG_RESPONSE | RECURSION_AVAILABLE;
+  }
+
+  /** Adds as many of the records as fit, in random order. */
+  ResponseWriter answer(List<ZoneRecord> records, boolean tcp) {
+    int size = tcp ? MAX_TCP_BYTES : Math.min(query.udpPayloadSize(), Query.MAX_BYTES);
+    int limit = size - (query.edns() ? OPT_BYTES : 0);
+    List<ZoneRecord> shuffled = new ArrayList<>(records);
+    Collections.shuffle(shuffled, ThreadLocalRandom.current());
+    Map<InetAddress, Integer> glue = new LinkedHashMap<>();
+    for (ZoneRecord record : shuffled) {
+      int target = out.writerIndex() + SRV_TARGET_OFFSET;
+      if (!append(Query.HEADER_BYTES, record, limit)) {
+        flags |= tcp ? 0 : TRUNCATED;
+        return this;
+      }
+      answers++;
+      if (record instanceof ZoneRecord.Srv srv && target <= MAX_POINTER_OFFSET) {
+        srv.addresses().forEach(address -> glue.putIfAbsent(address, target));
+      }
+    }
+    glue.forEach(
+        (address, owner) -> {
+          if (append(owner, new ZoneRecord.Address(address), limit)) {
+            additionals++;
+          }
+        });
+    return this;
+  }
+
+  /** Completes the message; the caller owns the buffer. */
+  ByteBuf finish(DnsResponseCode code) {
+    if (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)) {
+      flags |= AUTHORITATIVE;
+    }
+    if (query.edns()) {
+      out.writeByte(0).writeShort(DnsRecordType.OPT.intValue()).writeShort(Query.MAX_BYTES);
+      out.writeByte(code.intValue() >> 4).writeByte(0);
+      out.writeShort(query.ednsFlags() & DNSSEC_OK).writeShort(0);
+      additionals++;
+    }
+    int end = out.writerIndex();
+    int questions = query.questionEnd() > Query.HEADER_BYTES ? 1 : 0;
+    out.writerIndex(FLAGS_OFFSET).writeShort(flags | (code.intValue() & 0xf));
+    out.writeShort(questions).writeShort(answers).writeShort(0).writeShort(additionals);
+    return out.writerIndex(end);
+  }
+
+  private boolean append(int ownerOffset, ZoneRecord record, int limit) {
+    int start = out.writerIndex();
+    out.writeShort(POINTER | ownerOffset).writeShort(0);
+    out.writeShort(DnsRecord.CLASS_IN).writeInt(TTL_SECONDS).writeShort(0);
+    int data = out.writerIndex();
+    DnsRecordType type = writeData(record);
+    out.setShort(start + 2, type.intValue()).setShort(data - 2, out.writerIndex() - data);
+    if (out.writerIndex() > limit) {
+      out.writerIndex(start);
+      return false;
+    }
+    return true;
+  }
+
+  private DnsRecordType writeData(ZoneRecord record) {
+    return switch (record) {
+      case ZoneRecord.Address(InetAddress address) -> {
+        out.writeBytes(address.getAddress());
+        yield address instanceof Inet4Address ? DnsRecordType.A : DnsRecordType.AAAA;
+      }
+      case ZoneRecord.Ptr(String target) -> {
+        writeName(target);
+        yield DnsRecordType.PTR;
+      }
+      case ZoneRecord.Srv srv -> {
+        out.writeShort(0).writeShort(1).writeShort(srv.port()); // priority, weight, port
+        writeName(srv.target());
+        yield DnsRecordType.SRV;
+      }
+    };
+  }
+
+  private void writeName(String name) {
+    try {
+      encodeName(name, out);
+    } catch (Exception e) {
+      out.release();
+      throw new EncoderException(e);
+    }
+  }
+}

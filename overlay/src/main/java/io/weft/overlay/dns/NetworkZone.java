@@ -1,0 +1,119 @@
+package io.weft.overlay.dns;
+
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.vxlan.desired.PortRange;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The records of one network. Names are relative to {@code NETWORK.weft}. */
+record NetworkZone(Network network, EndpointIndex index) {
+  /** Keeps a wide port range from crowding the other replicas out of a response. */
+  private static final int MAX_SRV_PER_ENDPOINT = 64;
+
+  private static final Pattern SERVICE =
+      Pattern.compile("_(https?|[1-9][0-9]{0,4})\\._(tcp|udp)\\.(.+)");
+
+  /** The records of a name, or null if no endpoint has that name. */
+  @Nullable Lookup lookup(String name, QueryType type) {
+    List<EndpointRecord> endpoints = index.named(name);
+    if (endpoints.isEmpty()) {
+      return name.startsWith("_") ? lookupService(name, type) : null;
+    }
+    List<ZoneRecord> records = new ArrayList<>();
+    for (EndpointRecord endpoint : endpoints) {
+      if (type == QueryType.SRV) {
+        endpoint.ports().stream()
+            .filter(range -> range.protocol() != PortRange.Protocol.ICMP)
+            .flatMapToInt(range -> IntStream.rangeClosed(range.first(), range.last()))
+            .distinct()
+            .limit(MAX_SRV_PER_ENDPOINT)
+            .forEach(port -> records.add(srv(endpoint, port)));
+      }
+      for (InetAddress address : endpoint.ips()) {
+        QueryType family = address instanceof Inet4Address ? QueryType.A : QueryType.AAAA;
+        if ((type == family || type == QueryType.ANY) && contains(address)) {
+          records.add(new ZoneRecord.Address(address));
+        }
+      }
+    }
+    return new Lookup.Found(records);
+  }
+
+  private @Nullable Lookup lookupService(String name, QueryType type) {
+    Matcher service = SERVICE.matcher(name);
+    if (!service.matches()) {
+      return null;
+    }
+    List<EndpointRecord> endpoints = index.named(service.group(3));
+    if (endpoints.isEmpty()) {
+      return null;
+    }
+    int port =
+        switch (service.group(1)) {
+          case "http" -> 80;
+          case "https" -> 443;
+          default -> Integer.parseInt(service.group(1));
+        };
+    var protocol = PortRange.Protocol.valueOf(service.group(2).toUpperCase(Locale.ROOT));
+    List<ZoneRecord> records =
+        endpoints.stream()
+            .filter(endpoint -> exposes(endpoint, protocol, port))
+            .map(endpoint -> srv(endpoint, port))
+            .toList();
+    return records.isEmpty()
+        ? Lookup.Miss.NXDOMAIN
+        : new Lookup.Found(type == QueryType.SRV || type == QueryType.ANY ? records : List.of());
+  }
+
+  private static boolean exposes(EndpointRecord endpoint, PortRange.Protocol protocol, int port) {
+    return endpoint.ports().stream()
+        .anyMatch(r -> r.protocol() == protocol && r.first() <= port && port <= r.last());
+  }
+
+  Lookup reverse(InetAddress address, QueryType type) {
+    Optional<String> name =
+        index.at(address).map(e -> DomainNames.normalize(e.name())).filter(DomainNames::isValid);
+    if (name.isEmpty()) {
+      return Lookup.Miss.NXDOMAIN;
+    }
+    boolean wanted = type == QueryType.PTR || type == QueryType.ANY;
+    return new Lookup.Found(wanted ? List.of(new ZoneRecord.Ptr(qualify(name.get()))) : List.of());
+  }
+
+  /** Whether names may exist below this one, which NXDOMAIN would deny (RFC 8020). */
+  boolean isNonTerminal(String name) {
+    boolean protocol = name.startsWith("_tcp.") || name.startsWith("_udp.");
+    return index.hasNamesBelow(name)
+        || (protocol && !index.named(name.substring(name.indexOf('.') + 1)).isEmpty());
+  }
+
+  boolean contains(InetAddress address) {
+    IpAddress ip = IpAddress.of(address);
+    AddressBlock subnet = ip.isIpv6() ? network.subnet6() : network.subnet();
+    return subnet != null && subnet.contains(ip);
+  }
+
+  private ZoneRecord srv(EndpointRecord endpoint, int port) {
+    return new ZoneRecord.Srv(
+        port,
+        qualify(EndpointIndex.shortId(endpoint)),
+        endpoint.ips().stream().filter(this::contains).toList());
+  }
+
+  /** Falls back to the short name if the full one cannot be encoded. */
+  private String qualify(String name) {
+    String full = name + "." + network.name() + "." + Zone.DOMAIN;
+    return DomainNames.isValid(full) ? full : name;
+  }
+}

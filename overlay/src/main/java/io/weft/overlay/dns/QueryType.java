@@ -1,0 +1,11 @@
+package io.weft.overlay.dns;
+
+/** The query types that a zone distinguishes. */
+public enum QueryType {
+  A,
+  AAAA,
+  PTR,
+  SRV,
+  ANY,
+  OTHER
+}

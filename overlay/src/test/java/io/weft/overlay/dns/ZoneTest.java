@@ -1,0 +1,165 @@
+package io.weft.overlay.dns;
+
+import static io.weft.overlay.dns.Lookup.Miss.FORWARD;
+import static io.weft.overlay.dns.Lookup.Miss.NXDOMAIN;
+import static io.weft.overlay.dns.QueryType.A;
+import static io.weft.overlay.dns.QueryType.AAAA;
+import static io.weft.overlay.dns.QueryType.PTR;
+import static io.weft.overlay.dns.QueryType.SRV;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.desired.PortRange;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class ZoneTest {
+  private static final List<Network> NETWORKS = List.of(network("red.prod", 2), network("blue", 1));
+  private static final Lookup NODATA = new Lookup.Found(List.of());
+
+  private final Zone zone =
+      zoneOf(
+          endpoint(1, 1, "App_web.1", "web", "WEB"),
+          endpoint(1, 2, "app_web.2", "web"),
+          endpoint(1, 3, "db", "db.red.prod.weft", "db.red.prod"),
+          endpoint(2, 4, "db"),
+          endpoint(2, 5, "cache"));
+
+  @Test
+  void resolvesEveryFormOfANameInAnyCase() {
+    for (String name :
+        List.of("app_web.1", "APP_WEB.1.", "app_web.1.blue", "app_web.1.Blue.WEFT.")) {
+      assertThat(records(zone, name, A)).containsExactly(address("10.1.0.1"));
+      assertThat(records(zone, name, AAAA)).containsExactly(address("fd01::1"));
+    }
+  }
+
+  @Test
+  void listsEachReplicaOnce() {
+    assertThat(records(zone, "web", A))
+        .containsExactlyInAnyOrder(address("10.1.0.1"), address("10.1.0.2"));
+  }
+
+  @Test
+  void aQualifiedNameSelectsItsNetworkDespiteAliases() {
+    assertThat(records(zone, "db", A)).containsExactly(address("10.1.0.3"));
+    assertThat(records(zone, "db.red.prod", A)).containsExactly(address("10.2.0.4"));
+    assertThat(records(zone, "db.red.prod.weft", A)).containsExactly(address("10.2.0.4"));
+  }
+
+  @Test
+  void hidesOtherNetworks() {
+    Zone blue = zone.restrictTo(Set.of("id1"));
+    assertThat(blue.lookup("cache", A)).isEqualTo(FORWARD);
+    assertThat(blue.lookup("cache.red.prod.weft", A)).isEqualTo(NXDOMAIN);
+    assertThat(blue.lookup("red.prod.weft", A)).isEqualTo(NXDOMAIN);
+    assertThat(blue.lookup("5.0.2.10.in-addr.arpa", PTR)).isEqualTo(FORWARD);
+  }
+
+  @Test
+  void distinguishesNodataNxdomainAndForeignNames() {
+    for (String name :
+        List.of("db", "weft", "blue.weft", "prod.weft", "1.blue.weft", "_tcp.db.blue.weft")) {
+      assertThat(zone.lookup(name, QueryType.OTHER)).as(name).isEqualTo(NODATA);
+    }
+    for (String name :
+        List.of("x.blue.weft", "db.weft", "db.blue.weft.blue.weft", "9.0.1.10.in-addr.arpa")) {
+      assertThat(zone.lookup(name, A)).as(name).isEqualTo(NXDOMAIN);
+    }
+    for (String name :
+        List.of(".", "blue", "x.blue", "dbblue", "db.test", "xweft", "256.0.1.10.in-addr.arpa")) {
+      assertThat(zone.lookup(name, A)).as(name).isEqualTo(FORWARD);
+    }
+  }
+
+  @Test
+  void srvTargetsIdentifySingleReplicas() {
+    assertThat(records(zone, "_http._tcp.web", SRV))
+        .hasSize(2)
+        .allSatisfy(
+            record -> {
+              ZoneRecord.Srv srv = (ZoneRecord.Srv) record;
+              assertThat(srv.port()).isEqualTo(80);
+              assertThat(records(zone, srv.target(), A))
+                  .containsExactly(new ZoneRecord.Address(srv.addresses().getFirst()));
+            });
+    assertThat(records(zone, "_9000._udp.db.blue.weft", SRV)).hasSize(1);
+    assertThat(zone.lookup("_80._udp.db", SRV)).isEqualTo(NXDOMAIN);
+    assertThat(records(zone, "db", SRV)).hasSize(64);
+  }
+
+  @Test
+  void neverPointsToANameThatCannotBeEncoded() {
+    Zone odd = zoneOf(endpoint(1, 1, "x".repeat(64)), endpoint(1, 2, "a..b"));
+    assertThat(odd.lookup("1.0.1.10.in-addr.arpa", PTR)).isEqualTo(NXDOMAIN);
+    assertThat(odd.lookup("2.0.1.10.in-addr.arpa", PTR)).isEqualTo(NXDOMAIN);
+  }
+
+  @Test
+  void incrementalRebuildsFollowRandomChanges() {
+    Random random = new Random(1);
+    Map<Integer, EndpointRecord> live = new TreeMap<>();
+    Zone current = zone;
+    for (int step = 0; step < 500; step++) {
+      live.put(random.nextInt(60), endpoint(1, step % 250, "n" + random.nextInt(3)));
+      live.remove(random.nextInt(60));
+      current = current.rebuild(NETWORKS, List.of(List.copyOf(live.values())));
+      assertThat(records(current, "n0", A))
+          .hasSameElementsAs(
+              live.values().stream()
+                  .filter(e -> e.name().equals("n0"))
+                  .map(e -> new ZoneRecord.Address(e.ips().getFirst()))
+                  .toList());
+    }
+    assertThat(zone.lookup("n0", A)).as("the first snapshot").isEqualTo(FORWARD);
+  }
+
+  private static List<ZoneRecord> records(Zone zone, String name, QueryType type) {
+    return zone.lookup(name, type) instanceof Lookup.Found found ? found.records() : List.of();
+  }
+
+  private static ZoneRecord address(String text) {
+    return new ZoneRecord.Address(InetAddress.ofLiteral(text));
+  }
+
+  private static Zone zoneOf(EndpointRecord... endpoints) {
+    return Zone.EMPTY.rebuild(NETWORKS, List.of(List.of(endpoints)));
+  }
+
+  private static Network network(String name, int vni) {
+    return new Network(
+        name,
+        "id" + vni,
+        vni,
+        AddressBlock.parse("10." + vni + ".0.0/16"),
+        AddressBlock.parse("fd0" + vni + "::/64"),
+        1400,
+        24,
+        112,
+        null);
+  }
+
+  private static EndpointRecord endpoint(int vni, int number, String name, String... aliases) {
+    return new EndpointRecord(
+        "%012x".formatted(number),
+        name,
+        "id" + vni,
+        vni,
+        List.of(
+            InetAddress.ofLiteral("10." + vni + ".0." + number),
+            InetAddress.ofLiteral("fd0" + vni + "::" + number)),
+        new MacAddress(number),
+        new TreeMap<>(),
+        1,
+        List.of(aliases),
+        List.of(PortRange.parse("tcp/80"), PortRange.parse("udp/1000-9000")));
+  }
+}
