@@ -14,6 +14,10 @@
   <name>Weft chaos</name>
   <description>The invariants against real processes.</description>
 
+  <properties>
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>

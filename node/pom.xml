@@ -14,6 +14,10 @@
   <name>Weft node</name>
   <description>The process on each host: wiring, API, command line, lab.</description>
 
+  <properties>
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>

@@ -65,7 +65,7 @@ final class LauncherTest {
   void anInstallationWithoutItsJarsSaysSoInOneLine() throws Exception {
     Outcome outcome = weft(jdk, "version");
     assertThat(outcome.code()).isEqualTo(5);
-    assertThat(outcome.lines()).hasSize(1).first().asString().contains("not whole");
+    assertThat(outcome.lines()).hasSize(1).first().asString().contains("installation is incomplete");
   }
 
   @Test
@@ -114,7 +114,7 @@ final class LauncherTest {
     Outcome outcome = weft(jdk, "prepare");
 
     assertThat(outcome.code()).isEqualTo(5);
-    assertThat(outcome.lines()).singleElement().asString().contains("has made no archive");
+    assertThat(outcome.lines()).singleElement().asString().contains("did not create a class data");
     assertThat(home.resolve("weft.jsa")).doesNotExist();
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,7 +94,11 @@ public final class Repackage {
       for (Map.Entry<String, byte[]> each : needed.entrySet()) {
         Path file = output.resolve(each.getKey() + ".class");
         Files.createDirectories(file.getParent());
-        Files.write(file, Mends.apply(each.getValue(), mends, originals));
+        byte[] patched = Mends.apply(each.getValue(), mends, originals);
+        // A new timestamp would make Maven recompile every dependent module.
+        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), patched)) {
+          Files.write(file, patched);
+        }
       }
     }
   }
