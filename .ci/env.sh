@@ -1,0 +1,34 @@
+# shellcheck shell=bash
+# Settings shared by the CI scripts, which source this file from the repository root.
+
+# The last release: the baseline of the upgrade test and of the Java API check.
+export RELEASE=c69edcc3
+export WEFT_CACHE=${WEFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/weft}
+export WEFT_RELEASED=$WEFT_CACHE/release-$RELEASE/weft
+export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
+export PATH="$WEFT_CACHE/bin:$PATH:/usr/sbin:/sbin"
+
+say() { printf '\n== [%(%T)T] %s\n' -1 "$*"; }
+
+fail() {
+  printf '%s: %s\n' "$0" "$*" >&2
+  exit 1
+}
+
+# For single plugin goals; builds go through ./weft, which explains these flags.
+maven() {
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}" \
+    mvn -B -ntp -q -Daether.connector.resumeDownloads=false "$@"
+}
+
+find_jdk() {
+  local jdk
+  for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+    if [ -x "$jdk/bin/javac" ] && grep -qsE '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$jdk/release"; then
+      export JAVA_HOME=$jdk
+      return
+    fi
+  done
+  fail "no JDK 25 found in JAVA_HOME or /usr/lib/jvm: install one (for example Temurin 25)"
+}
+find_jdk
