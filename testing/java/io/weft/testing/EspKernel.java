@@ -45,6 +45,12 @@ public final class EspKernel {
    */
   public static void run(boolean here, int minutes, Clock clock, Class<?>... tests)
       throws IOException, InterruptedException {
+    run(here, minutes, clock, Arrays.stream(tests).map(Class::getName).toList());
+  }
+
+  /** The same for tests named as {@code CLASS} or {@code CLASS#METHOD(PARAMETER_TYPES)}. */
+  public static void run(boolean here, int minutes, Clock clock, List<String> tests)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     if (!here) {
       command.add(machine().toString());
@@ -57,7 +63,7 @@ public final class EspKernel {
             "-cp",
             System.getProperty("java.class.path"),
             TestsByName.class.getName()));
-    Arrays.stream(tests).map(Class::getName).forEach(command::add);
+    command.addAll(tests);
     Path output = Files.createTempFile("weft-esp-kernel", ".log");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

@@ -26,6 +26,7 @@ import org.testcontainers.DockerClientFactory;
 /** The ground that chaos stands on: the image, the containers, and a cut that really cuts. */
 @Tag("chaos")
 @Tag("docker")
+@Tag("slow")
 class ContainerWorldTest {
   @TempDir static Path dir;
 

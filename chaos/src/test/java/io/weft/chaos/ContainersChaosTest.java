@@ -66,6 +66,13 @@ final class ContainersChaosTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"addresses, kill, 1", "traffic, partition:leader, 2"})
+  @Tag("ci")
+  void invariantsSurviveACrashAndAPartition(String workload, String nemesis, long seed) throws IOException {
+    Rounds.hold(cluster, "containers", NAME + "-fixed", workload, nemesis, 1, seed);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "names, partition+loss, 1",
     "addresses, kill+bitrot, 1",
@@ -74,6 +81,7 @@ final class ContainersChaosTest {
     "traffic, 'sabotage,pause', 1",
     "names, starve:one, 1"
   })
+  @Tag("slow")
   void whatClientsAreToldHoldsThroughFaults(String workload, String nemesis, int rounds)
       throws IOException {
     Rounds.hold(cluster, "containers", NAME, workload, nemesis, rounds);

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 @Tag("smoke")
 @Tag("netns")
+@Tag("slow")
 final class LabChaosTest {
   private static final int HOSTS = 3;
   private static final String NAME =

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("chaos")
 @Tag("netns")
+@Tag("slow")
 final class LeavesNothingTest {
   @TempDir Path directory;
   private @Nullable Process started;

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     named = MatrixChaosTest.FOLDER,
     matches = ".+",
     disabledReason = "it takes hours: -Dweft.matrix=DIR runs it")
+@Tag("slow")
 final class MatrixChaosTest {
   static final String FOLDER = "weft.matrix";
 

@@ -28,6 +28,7 @@ import org.testcontainers.DockerClientFactory;
 /** INV-MEM-1, -2 and -5 with real agents in containers, seen through the public interface only. */
 @Tag("chaos")
 @Tag("docker")
+@Tag("slow")
 class PartitionChaosTest {
   /** The simulator's worst of 200 seeds is 8 s; a busy machine gets several times that. */
   private static final long BOUND_NANOS = 30_000_000_000L;

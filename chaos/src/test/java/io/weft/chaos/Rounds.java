@@ -26,6 +26,11 @@ final class Rounds {
       LiveCluster cluster, String backend, String name, String workload, String nemesis, int rounds)
       throws IOException {
     long seed = ThreadLocalRandom.current().nextLong(1, 1_000_000);
+    hold(cluster, backend, name, workload, nemesis, rounds, seed);
+  }
+
+  /** The same with a fixed seed, which must be unique among the runs of that name. */
+  static void hold(LiveCluster cluster, String backend, String name, String workload, String nemesis, int rounds, long seed) throws IOException {
     Path report = Path.of("target", "chaos", name + "-" + seed);
     int hosts = cluster.hosts().size();
     RunFolder folder =

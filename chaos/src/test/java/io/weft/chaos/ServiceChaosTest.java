@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("chaos")
 @Tag("netns")
+@Tag("slow")
 final class ServiceChaosTest {
   private static final String NAME =
       "served-" + Integer.toString(ThreadLocalRandom.current().nextInt(1 << 24), 36);

@@ -2,6 +2,7 @@ package io.weft.gossip.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.weft.gossip.MemberState;
 import java.util.List;
 import java.util.stream.DoubleStream;
@@ -54,6 +55,7 @@ class MassFailureTest {
 
   /** It takes a second longer where witnesses' words only go round as news. */
   @Test
+  @Tag("slow")
   void eightThatFallAtOnceAreAllMissedWithinFiveSeconds() {
     assertThat(medianSecondsUntilAllKnow(8)).isLessThan(5);
   }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is wrong is said in one line, with the contract's exit code, and nothing is half done. */
 @Tag("netns")
+@Tag("slow")
 final class BadInputTest {
   private static final int USAGE = 2;
   private static final int UNREACHABLE = 3;

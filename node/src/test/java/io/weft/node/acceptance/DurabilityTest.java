@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** What was acknowledged is there after every process was killed (INV-RAFT-1, INV-IPAM-1). */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class DurabilityTest {
   private static final int HOSTS = 3;
   private static final int ROUNDS = 2;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Agents with the {@code kernel} driver, on a kernel that has ESP. */
 @Tag("netns")
+@Tag("slow")
 final class KernelAgentTest {
   private static final String WORD = "qemu-agents";
 

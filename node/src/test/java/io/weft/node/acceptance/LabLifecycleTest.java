@@ -37,6 +37,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class LabLifecycleTest {
   private static final int HOSTS = 3;
   private static final int SIGUSR1 = 10;

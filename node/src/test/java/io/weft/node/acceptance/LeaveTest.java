@@ -22,6 +22,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Hosts leave one after the other, in good order, and the rest goes on. */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class LeaveTest {
   private static final int HOSTS = 4;
   private static final int VOTERS = 3;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who follows the registry's changes has what the registry has, whichever agent is asked. */
 @Tag("netns")
+@Tag("slow")
 final class RegistryChangesTest {
   private static AcceptanceLab lab;
 

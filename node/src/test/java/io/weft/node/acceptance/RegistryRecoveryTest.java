@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Two of three voters are lost; the third goes on, with new hosts and with an old one. */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class RegistryRecoveryTest {
   private static AcceptanceLab lab;
   private static Attached kept;

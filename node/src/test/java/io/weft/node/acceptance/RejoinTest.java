@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** A host finds the others after a restart though its seed is gone (INV-MEM-5). */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class RejoinTest {
   private static AcceptanceLab lab;
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Hosts get other addresses on the underlay, one after the other, until none has its first one. */
 @Tag("netns")
+@Tag("slow")
 final class RenumberTest {
   private static final int HOSTS = 3;
   private static final String NAT = "198.51.100.3";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** A host that is shut out is cut off everywhere, and its identity opens no door (INV-SEC-3). */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class RevokeTest {
   private static final int HOSTS = 4;
   private static final int VOTERS = 3;

@@ -2,6 +2,7 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand.FenceHost;
@@ -75,6 +76,7 @@ class CaRotationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 8, 16, 24, 32, 48})
+  @Tag("slow")
   void allMayCrashInItsMidstAndForgetThatItBegan(int afterMillis) {
     var copy = world.get(4).savedRegistry;
     ClusterCa next = fresh();

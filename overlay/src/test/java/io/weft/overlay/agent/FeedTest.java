@@ -2,6 +2,7 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.Transport;
@@ -123,6 +124,7 @@ class FeedTest {
   }
 
   @Test
+  @Tag("slow")
   void aStateLargerThanAMessageComesInPartsAlsoWhenOneIsLostOrTheVoterGoesOn() {
     world.founded().joined(2, 1);
     same();

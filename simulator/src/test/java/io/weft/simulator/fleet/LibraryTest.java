@@ -2,6 +2,7 @@ package io.weft.simulator.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.stream.Stream;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every scenario of the library, each with its own seed. */
+@Tag("slow")
 class LibraryTest {
   static Stream<String> names() {
     return Scenarios.library().stream()

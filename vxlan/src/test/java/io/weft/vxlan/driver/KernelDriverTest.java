@@ -1,11 +1,13 @@
 package io.weft.vxlan.driver;
 
+import org.junit.jupiter.api.Tag;
 import io.weft.testing.EspKernel;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.xfrm.LinuxXfrmCases;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The {@code kernel} driver, on a kernel that has ESP, wherever there is one. */
@@ -13,6 +15,16 @@ class KernelDriverTest {
   private static final int MINUTES = KernelHosts.MATRIX ? 30 : 10;
 
   @Test
+  @Tag("ci")
+  void kernelEspCarriesTrafficAndInteroperatesWithTheUserDriver() throws Exception {
+    String cases = KernelDriverCases.class.getName();
+    EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, List.of(
+      cases + "#endpointsReachEachOtherAndTheWireShowsOnlyProtocol50(boolean)",
+      cases + "#aKernelHostAndAUserHostUnderstandEachOther(boolean)"));
+  }
+
+  @Test
+  @Tag("slow")
   void allCasesHoldOnAKernelWithEsp() throws IOException, InterruptedException {
     EspKernel.run(
         thisKernelHasEsp(),

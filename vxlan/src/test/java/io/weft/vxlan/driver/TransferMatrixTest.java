@@ -2,6 +2,7 @@ package io.weft.vxlan.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
@@ -39,6 +40,7 @@ class TransferMatrixTest {
 
   @ParameterizedTest(name = "IPv6 underlay: {0}, offloads {1}, MTU {2}")
   @MethodSource("combinations")
+  @Tag("slow")
   void whatIsSentArrives(boolean six, Offloads offloads, int underlayMtu) throws Exception {
     try (TwoHosts hosts = new TwoHosts(six, underlayMtu, null);
         RawLink wire = RawLink.open(hosts.two.namespace, TwoHosts.CABLE)) {
@@ -54,6 +56,7 @@ class TransferMatrixTest {
 
   @ParameterizedTest(name = "IPv6 underlay: {0}, offloads {1}, MTU {2}")
   @MethodSource("combinations")
+  @Tag("slow")
   void alsoWhenPacketsAreLostAndOvertaken(boolean six, Offloads offloads, int underlayMtu)
       throws Exception {
     try (NetworkNamespace between = Namespaces.create();
