@@ -68,7 +68,8 @@ final class ContainersChaosTest {
   @ParameterizedTest
   @CsvSource({"addresses, kill, 1", "traffic, partition:leader, 2"})
   @Tag("ci")
-  void invariantsSurviveACrashAndAPartition(String workload, String nemesis, long seed) throws IOException {
+  void invariantsSurviveACrashAndAPartition(String workload, String nemesis, long seed)
+      throws IOException {
     Rounds.hold(cluster, "containers", NAME + "-fixed", workload, nemesis, 1, seed);
   }
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("chaos")
 @Tag("netns")
+@Tag("slow")
 final class PlantedFaultsTest {
   private static final String OVERLAY = "io.weft.overlay.";
   private static final String PROPERTY = "weft.planted";

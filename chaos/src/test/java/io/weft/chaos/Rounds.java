@@ -30,7 +30,15 @@ final class Rounds {
   }
 
   /** The same with a fixed seed, which must be unique among the runs of that name. */
-  static void hold(LiveCluster cluster, String backend, String name, String workload, String nemesis, int rounds, long seed) throws IOException {
+  static void hold(
+      LiveCluster cluster,
+      String backend,
+      String name,
+      String workload,
+      String nemesis,
+      int rounds,
+      long seed)
+      throws IOException {
     Path report = Path.of("target", "chaos", name + "-" + seed);
     int hosts = cluster.hosts().size();
     RunFolder folder =

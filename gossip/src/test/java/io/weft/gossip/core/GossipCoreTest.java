@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +122,7 @@ class GossipCoreTest {
    */
   @ParameterizedTest
   @ValueSource(doubles = {0.3, 1, 2, 3, 4, 6})
+  @Tag("slow")
   void whoStartsAgainAfterSecondsIsAliveToAllInASecondAndNobodyElseIsAccused(double away) {
     for (int seed = 1; seed <= 6; seed++) {
       Cluster cluster = new Cluster(seed);
@@ -408,6 +410,7 @@ class GossipCoreTest {
 
   /** Its first probes do not wait until the others' rounds are over (SWIM, section 4.3). */
   @Test
+  @Tag("slow")
   void whoHasJustJoinedAndFallsIsMissedAsSoonAsAnybodyElse() {
     double seconds = 0;
     for (long seed = 1; seed <= 24; seed++) {

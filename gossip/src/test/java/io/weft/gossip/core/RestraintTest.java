@@ -6,6 +6,7 @@ import io.weft.gossip.GossipConfig;
 import io.weft.gossip.MemberState;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +110,7 @@ class RestraintTest {
   /** As by a switch that starts again and again: each finds all others failed, and is itself. */
   @ParameterizedTest
   @CsvSource({"16, 60, 30", "16, 90, 30", "24, 120, 20"})
+  @Tag("slow")
   void allThatAreCutFromAllAgainAndAgainAreBackSoonEachTimeINVMEM5(
       int hosts, double down, double up) {
     for (boolean links : new boolean[] {false, true}) {
@@ -231,6 +233,7 @@ class RestraintTest {
   /** Where a part of all datagrams is lost everybody does badly, and is accused for it. */
   @ParameterizedTest
   @ValueSource(doubles = {0.1, 0.2, 0.3, 0.5})
+  @Tag("slow")
   void aNetworkThatLosesMuchKeepsNobodyOut(double rate) {
     Cluster cluster = new Cluster(8);
     cluster.withLinks = false;

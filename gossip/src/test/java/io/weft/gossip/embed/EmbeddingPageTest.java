@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ class EmbeddingPageTest {
   }
 
   @Test
+  @Tag("slow")
   void theProgramOnThePageRunsAndSeesTheOther() throws Exception {
     Path program = program();
     assertThat(Files.readAllLines(program).stream().dropWhile(l -> !l.startsWith("void main")))
@@ -85,6 +87,7 @@ class EmbeddingPageTest {
 
   /** Such a wait once lasted until CI was ended, and told nothing. */
   @Test
+  @Tag("slow")
   void whereTheOthersPortIsTakenNobodyWaitsForIt() throws Exception {
     Path program = program();
     int[] ports = freePorts();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nothing, and on a starved host the start then misses its bounds.
  */
 @Tag("netns")
+@Tag("slow")
 final class QuickStartTest {
   private final String name = "quick-" + ProcessHandle.current().pid();
   private final Path loaded;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * was wrong, and no frame is on the wire in clear meanwhile (INV-NET-3, INV-SEC-1).
  */
 @Tag("netns")
+@Tag("slow")
 final class SabotageTest {
   private static final MacAddress NOBODY = MacAddress.parse("02:00:00:00:00:99");
   private static final InetAddress NOWHERE = InetAddress.ofLiteral("10.99.0.99");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** A tunnel says whether it carries frames, whatever membership says of the peer. */
 @Tag("netns")
+@Tag("slow")
 final class TunnelStateTest {
   private static final int NARROW_MTU = 1450;
 

@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -486,6 +487,7 @@ final class CommandLineTest {
   }
 
   @Test
+  @Tag("slow")
   void everyCommandSaysTheVersionWhenAsked() {
     List<CommandLine> all = new ArrayList<>();
     collect(everything(), all);

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class LabTest {
   }
 
   @Test
+  @Tag("slow")
   void anInterruptedDemoNamesTheStepThatWasRunning() throws Exception {
     Map<String, String> next = Map.of("hosts", "init", "init", "join", "join", "alive");
     for (Map.Entry<String, String> pair : next.entrySet()) {

@@ -65,7 +65,11 @@ final class LauncherTest {
   void anInstallationWithoutItsJarsSaysSoInOneLine() throws Exception {
     Outcome outcome = weft(jdk, "version");
     assertThat(outcome.code()).isEqualTo(5);
-    assertThat(outcome.lines()).hasSize(1).first().asString().contains("installation is incomplete");
+    assertThat(outcome.lines())
+        .hasSize(1)
+        .first()
+        .asString()
+        .contains("installation is incomplete");
   }
 
   @Test

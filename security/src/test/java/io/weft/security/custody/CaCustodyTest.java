@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Instant;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CaCustodyTest {
@@ -57,6 +58,7 @@ class CaCustodyTest {
   }
 
   @Test
+  @Tag("slow")
   void whateverIsDamagedOrCutIsRefused() {
     byte[] good = wrapped();
     for (int at = 0; at < good.length; at++) {

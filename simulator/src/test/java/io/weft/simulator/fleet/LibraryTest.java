@@ -2,10 +2,10 @@ package io.weft.simulator.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

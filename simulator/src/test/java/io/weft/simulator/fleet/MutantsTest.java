@@ -9,12 +9,14 @@ import io.weft.testing.Mutant.CallEchoes;
 import io.weft.testing.Mutant.DoesNothing;
 import io.weft.testing.Mutant.StoreIsLost;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Faults planted into the product, each found by a sweep of the random scenario. */
+@Tag("slow")
 class MutantsTest {
   static Stream<Arguments> mutants() {
     String overlay = "io.weft.overlay.";

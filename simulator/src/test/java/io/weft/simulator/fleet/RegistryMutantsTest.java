@@ -9,11 +9,13 @@ import io.weft.testing.Mutant.DoesNothing;
 import io.weft.testing.Mutant.FieldIsOneMore;
 import io.weft.testing.Mutant.StoreIsLost;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Faults planted into the registry and its log, each found by a scenario that is about it. */
+@Tag("slow")
 class RegistryMutantsTest {
   private static final String CONTENDED = "registry-contended";
 

@@ -1,6 +1,5 @@
 package io.weft.vxlan.driver;
 
-import org.junit.jupiter.api.Tag;
 import io.weft.testing.EspKernel;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -8,6 +7,7 @@ import io.weft.vxlan.xfrm.LinuxXfrmCases;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The {@code kernel} driver, on a kernel that has ESP, wherever there is one. */
@@ -18,9 +18,13 @@ class KernelDriverTest {
   @Tag("ci")
   void kernelEspCarriesTrafficAndInteroperatesWithTheUserDriver() throws Exception {
     String cases = KernelDriverCases.class.getName();
-    EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, List.of(
-      cases + "#endpointsReachEachOtherAndTheWireShowsOnlyProtocol50(boolean)",
-      cases + "#aKernelHostAndAUserHostUnderstandEachOther(boolean)"));
+    EspKernel.run(
+        thisKernelHasEsp(),
+        MINUTES,
+        EspKernel.Clock.REAL,
+        List.of(
+            cases + "#endpointsReachEachOtherAndTheWireShowsOnlyProtocol50(boolean)",
+            cases + "#aKernelHostAndAUserHostUnderstandEachOther(boolean)"));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.weft.vxlan.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
