@@ -6,23 +6,23 @@ public final class ConfigDocs {
       """
       # Configuration
 
-      One YAML file, `/etc/weft/weft.yaml` where no other is named. Every key has a default. A `WEFT_...`
-      variable overrides the file, and `--set KEY=VALUE` overrides both. Keys with a dot stand in a section:
+      The agent reads one YAML file, by default `/etc/weft/weft.yaml`. Every key has a default.
+      Environment variables override the file, and `--set KEY=VALUE` overrides both. A dotted key
+      is nested in the file:
 
           cluster: weft
           seeds: [10.0.0.1, 10.0.0.2]
           gossip:
             probeInterval: 2s
 
-      Durations are written as `500ms`, `10s`, `5m`, `2h` or `1d`, sizes as `1200B`. In variables and flags,
-      lists are separated by commas (`WEFT_SEEDS=10.0.0.1,10.0.0.2`), and labels are `key=value` pairs
-      separated by commas. An unknown key, a bad value or values that do not go together are refused at
-      start, all of them at once, each with its file and line. A variable that is no key and stands for none in a
-      section, such as `WEFT_REQUIRE`, is passed over: it may be another program's.
+      Write durations as `500ms`, `10s`, `5m`, `2h` or `1d`, and sizes as `1200B`. In variables and
+      flags, separate list items and `key=value` labels with commas: `WEFT_SEEDS=10.0.0.1,10.0.0.2`.
+      Unknown keys and invalid or conflicting values are all reported at startup, with file and line.
+      A variable that matches no key or section, such as `WEFT_REQUIRE`, is ignored.
 
-      This page is generated from the schema.
+      This page is [generated](README.md#regenerating) from the schema.
 
-      | key | default | unit | allowed | variable | what it is |
+      | Key | Default | Unit | Allowed values | Variable | Description |
       |---|---|---|---|---|---|
       """;
 

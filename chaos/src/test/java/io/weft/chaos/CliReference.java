@@ -1,0 +1,50 @@
+package io.weft.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.cli.WeftMain;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+
+/** Generates docs/reference/cli.md from the output of every command's {@code --help}. */
+final class CliReference {
+  private static final String HEAD =
+      """
+      # Command line
+
+      [Generated](README.md#regenerating) from `--help`. Every command also takes `-h` and `-V`.
+      See also the [exit codes](README.md#exit-codes).
+      """;
+
+  private CliReference() {}
+
+  static String markdown() {
+    StringBuilder page = new StringBuilder(HEAD);
+    append(page, "");
+    return page.toString();
+  }
+
+  private static void append(StringBuilder page, String command) {
+    List<String> help = help(command);
+    page.append("\n## weft").append(command).append("\n\n```text\n");
+    help.stream()
+        .filter(line -> !line.matches(" +(-h, --help|-V, --version) .*"))
+        .forEach(line -> page.append(line.stripTrailing()).append('\n'));
+    page.append("```\n");
+    help.stream()
+        .dropWhile(line -> !line.equals("Commands:"))
+        .takeWhile(line -> !line.isBlank())
+        .filter(line -> line.matches(" {2}\\S.*"))
+        .forEach(line -> append(page, command + " " + line.strip().split("[ ,]", 2)[0]));
+  }
+
+  private static List<String> help(String command) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    int exitCode = WeftMain.run(out, out, (command + " --help").strip().split(" ", -1));
+    assertThat(exitCode).as("weft%s --help: %s", command, text).isZero();
+    // Picocli adds colours when the tests run in a terminal.
+    return text.toString().replaceAll("\\e\\[[0-9;]*m", "").lines().toList();
+  }
+}

@@ -1,0 +1,91 @@
+package io.weft.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.path.PathState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Keeps docs/reference in sync with the code. Only this module sees every CLI command. */
+class ReferenceDocsTest {
+  private static final Path ROOT = Path.of("..");
+  private static final Path REFERENCE = ROOT.resolve("docs/reference");
+
+  @Test
+  void theCliReferenceMatchesTheHelpTexts() throws IOException {
+    assertCurrent("cli.md", CliReference.markdown());
+  }
+
+  @Test
+  void theApiReferenceMatchesTheOpenApiDocument() throws IOException {
+    assertCurrent("api.md", ApiReference.markdown());
+  }
+
+  @Test
+  void theEventsPageListsExactlyTheEventTypesInTheSource() throws IOException {
+    Set<String> types = new TreeSet<>();
+    for (String source : agentSources("")) {
+      for (String firstArgument : find("(?:\\bevent|new HostEvent)\\(([^,;]*),", source)) {
+        types.addAll(find("\"([a-z]+(?:-[a-z]+)*)\"", firstArgument));
+      }
+      types.addAll(find("-> \"(member-[a-z-]+)\"", source));
+    }
+    Stream.of(PathState.UP, PathState.DEGRADED, PathState.DOWN)
+        .forEach(state -> types.add("tunnel-" + state.label()));
+    assertThat(firstColumn("events.md")).isNotEmpty().hasSameElementsAs(types);
+  }
+
+  @Test
+  void theMetricsPageListsExactlyTheMetersInTheSource() throws IOException {
+    List<String> meters =
+        agentSources("import io.micrometer").stream()
+            .flatMap(source -> find("\"(weft\\.[a-z.]+)\"", source).stream())
+            .map(name -> name.replace('.', '_'))
+            .toList();
+    assertThat(firstColumn("metrics.md"))
+        .map(name -> name.replaceFirst("_(total|seconds)$", ""))
+        .isNotEmpty()
+        .hasSameElementsAs(meters);
+  }
+
+  private static void assertCurrent(String name, String generated) throws IOException {
+    Path page = REFERENCE.resolve(name);
+    if ("1".equals(System.getenv("WEFT_UPDATE_DOCS"))) {
+      Files.writeString(page, generated);
+    }
+    assertThat(page)
+        .as("run this test with WEFT_UPDATE_DOCS=1 to regenerate")
+        .hasContent(generated);
+  }
+
+  /** The code spans in the first column of a page's tables. */
+  private static List<String> firstColumn(String page) throws IOException {
+    return find("(?m)^\\|([^|]*)\\|", Files.readString(REFERENCE.resolve(page))).stream()
+        .flatMap(cell -> find("`([^`]+)`", cell).stream())
+        .toList();
+  }
+
+  private static Set<String> agentSources(String containing) throws IOException {
+    Set<String> sources = new TreeSet<>();
+    for (String module : List.of("overlay", "node")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          sources.add(Files.readString(file));
+        }
+      }
+    }
+    sources.removeIf(source -> !source.contains(containing));
+    return sources;
+  }
+
+  private static List<String> find(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
+  }
+}
