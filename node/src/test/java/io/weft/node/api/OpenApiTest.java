@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Derives the OpenAPI document from the views, so that it never says anything else than they do. To
- * write it anew after a change: {@code -Dweft.openapi.write=true}.
+ * write it anew after a change: {@code WEFT_UPDATE_DOCS=1}.
  */
 final class OpenApiTest {
   private static final ObjectMapper MAPPER =
@@ -75,7 +75,7 @@ final class OpenApiTest {
   @Test
   void theServedDocumentIsTheOneTheViewsGive() throws Exception {
     String derived = MAPPER.writeValueAsString(derive()) + "\n";
-    if (Boolean.getBoolean("weft.openapi.write")) {
+    if ("1".equals(System.getenv("WEFT_UPDATE_DOCS"))) {
       Files.writeString(FILE, derived);
     }
     assertThat(Files.readString(FILE)).isEqualTo(derived);

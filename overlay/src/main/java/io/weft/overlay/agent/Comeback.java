@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An operator said that this host will not come back, and here it is (decision 0021). It registers
- * again, which gives it, under a higher fence, those of its blocks that nobody had since; endpoints
- * whose addresses lie elsewhere are given up as soon as that is known here (INV-IPAM-1).
+ * An operator said that this host will not come back, and here it is (docs/internals/registry.md).
+ * It registers again, which gives it, under a higher fence, those of its blocks that nobody had
+ * since; endpoints whose addresses lie elsewhere are given up as soon as that is known here
+ * (INV-IPAM-1).
  */
 final class Comeback {
   /** How long after a request that was not answered it asks again. */

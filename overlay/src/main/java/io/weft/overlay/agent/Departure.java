@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Addresses go before blocks: from when a block's release is written down its quarantine runs,
  * and a host that hears of that late, or is frozen, would use them past its end (INV-IPAM-2). It
- * first finds out whether the registry answers, so that where it does not nothing is lost (decision
- * 0018).
+ * first finds out whether the registry answers, so that where it does not nothing is lost
+ * (docs/internals/registry.md).
  */
 final class Departure {
   /**

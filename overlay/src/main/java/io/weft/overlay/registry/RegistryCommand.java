@@ -181,7 +181,7 @@ public sealed interface RegistryCommand {
 
   /**
    * Asks for nothing. A copy of the registry that holds it holds all that was acknowledged before
-   * it was sent, so what is read there then is linearizable (decision 0034).
+   * it was sent, so what is read there then is linearizable (docs/internals/registry.md).
    */
   record Barrier() implements RegistryCommand {}
 

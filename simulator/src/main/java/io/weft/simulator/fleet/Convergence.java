@@ -312,7 +312,8 @@ final class Convergence {
    * Where those are that this host holds failed, and has not heard to be gone for good. Nobody can
    * tell that their kernels carry nothing any more, so the way to them stays (INV-NET-4). An agent
    * that started after such a one had failed has none of its records, or no word of it: there the
-   * way is what the former run left, and must go with that run's keys (decision 0027).
+   * way is what the former run left, and must go with that run's keys
+   * (docs/internals/data-plane.md).
    */
   private SortedSet<InetAddress> silent(FleetHost at, HostCore core) {
     boolean takingOver = fleet.judge().restartedWithin(at, FORMER_KEYS_NANOS);
