@@ -8,6 +8,7 @@ import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.FreshnessView;
@@ -95,7 +96,7 @@ final class AgentApi implements AgentService {
     this.watch = watch;
     views = new AgentViews(options, plane, registry);
     this.networks = new NetworkOrders(options, calls, views);
-    this.endpoints = new EndpointOrders(calls, views);
+    this.endpoints = new EndpointOrders(options.identity().name(), calls, views);
     this.keys = new KeyOrders(calls);
     this.users = new UserOrders(calls);
   }
@@ -253,6 +254,16 @@ final class AgentApi implements AgentService {
   @Override
   public CompletableFuture<EndpointView> detach(String endpoint) {
     return endpoints.detach(endpoint);
+  }
+
+  @Override
+  public CompletableFuture<EndpointView> expose(ExposeRequest request) {
+    return endpoints.expose(request);
+  }
+
+  @Override
+  public CompletableFuture<EndpointView> unexpose(String network) {
+    return endpoints.unexpose(network);
   }
 
   @Override

@@ -25,11 +25,13 @@ import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.driver.PortTakenException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.filter.PortFilters;
+import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -156,7 +158,11 @@ final class AgentProcess implements AutoCloseable {
     TunnelMetrics tunnels = new TunnelMetrics(metrics, plane, events);
     PathWatch paths =
         new PathWatch(plane.probeLink(), new PathText(local, settings.vxlan().port()), tunnels);
-    PortWirer ports = new VethWirer(wiring, new PortFilters(kernel), inbox::put);
+    HostAccess access =
+        opened(
+            new HostAccess(
+                kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding")));
+    PortWirer ports = new VethWirer(wiring, new PortFilters(kernel), access, inbox::put);
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,

@@ -39,6 +39,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -230,6 +231,8 @@ final class AgentViews {
 
   List<EndpointView> endpoints(HostCore core) {
     List<EndpointView> views = new ArrayList<>();
+    Map<EndpointRecord, String> runtimes = new HashMap<>();
+    core.localEndpoints().forEach(e -> runtimes.put(e.record(), runtime(e)));
     core.endpoints()
         .forEach(
             (host, records) ->
@@ -242,12 +245,14 @@ final class AgentViews {
                                     .networkById(r.networkId())
                                     .map(Network::name)
                                     .orElse(r.networkId()),
-                                host))));
+                                host,
+                                runtimes.get(r)))));
     views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
     return views;
   }
 
-  private static EndpointView view(EndpointRecord r, String network, NodeId host) {
+  private static EndpointView view(
+      EndpointRecord r, String network, NodeId host, @Nullable String runtime) {
     String ip = "";
     String ip6 = null;
     for (InetAddress address : r.ips()) {
@@ -258,11 +263,24 @@ final class AgentViews {
       }
     }
     return new EndpointView(
-        r.id(), r.name(), network, ip, ip6, r.mac().toString(), host.hex(), r.labels());
+        r.id(),
+        r.name(),
+        network,
+        ip,
+        ip6,
+        r.mac().toString(),
+        host.hex(),
+        r.labels(),
+        r.aliases(),
+        runtime);
   }
 
   EndpointView view(LocalEndpoint e) {
-    return view(e.record(), e.networkName(), options.identity().id());
+    return view(e.record(), e.networkName(), options.identity().id(), runtime(e));
+  }
+
+  private static String runtime(LocalEndpoint endpoint) {
+    return endpoint.owner().runtime().name().toLowerCase(Locale.ROOT);
   }
 
   List<LeaseView> leases(HostCore core) {

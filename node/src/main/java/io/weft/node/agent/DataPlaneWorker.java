@@ -166,7 +166,8 @@ final class DataPlaneWorker implements AutoCloseable {
       if (!filtered.found().isEmpty()) {
         tellMended(filtered.found());
       }
-      ApplyReport report = plane.apply(plan.desired()).and(filtered.failures());
+      ApplyReport report =
+          plane.apply(plan.desired()).and(ports.reconcileHostAccess()).and(filtered.failures());
       keysPending = report.keysPending();
       for (ApplyFailure failure : report.failures()) {
         lines.add(failure.text());

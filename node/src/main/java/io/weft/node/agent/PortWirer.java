@@ -14,4 +14,7 @@ interface PortWirer {
 
   /** Has the endpoints' interfaces take what this state allows them. */
   ApplyReport filter(DesiredState desired);
+
+  /** Reconciles default routes and exposed networks, once the bridges exist. */
+  ApplyReport reconcileHostAccess();
 }

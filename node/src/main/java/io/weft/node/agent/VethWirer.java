@@ -4,10 +4,12 @@ import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.filter.PortFilters;
+import io.weft.vxlan.gateway.HostAccess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,17 +17,22 @@ import java.util.function.Consumer;
 
 /** Makes endpoints' interfaces as veth pairs in this host's kernel, and keeps their filters. */
 final class VethWirer implements PortWirer {
+  /** The agent's own namespace, by a path that stays valid across restarts. */
+  static final String HOST_NETNS = "/proc/self/ns/net";
+
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final PortWiring wiring;
   private final PortFilters filters;
+  private final HostAccess access;
   private final Consumer<HostInput> inputs;
   private List<ApplyFailure> told = List.of();
   private long sweptNanos = System.nanoTime();
 
-  VethWirer(PortWiring wiring, PortFilters filters, Consumer<HostInput> inputs) {
+  VethWirer(PortWiring wiring, PortFilters filters, HostAccess access, Consumer<HostInput> inputs) {
     this.wiring = wiring;
     this.filters = filters;
+    this.access = access;
     this.inputs = inputs;
   }
 
@@ -43,7 +50,29 @@ final class VethWirer implements PortWirer {
         order.addresses(),
         order.mtu(),
         order.vni(),
-        order.shut() ? () -> shut(order) : () -> {});
+        () -> beforeUp(order));
+    if (order.defaultRoute()) {
+      addDefaultRoute(order);
+    }
+  }
+
+  private void beforeUp(WireOrder order) {
+    if (order.netns().equals(HOST_NETNS)) {
+      access.prepareExposed(order.addresses());
+    }
+    if (order.shut()) {
+      shut(order);
+    }
+  }
+
+  private void addDefaultRoute(WireOrder order) {
+    boolean ipv6 = order.addresses().stream().anyMatch(IpPrefix::isIpv6);
+    try {
+      access.addDefaultRoute(order.endpointId(), Path.of(order.netns()), order.mtu(), ipv6);
+    } catch (RuntimeException e) {
+      detach(order.endpointId());
+      throw e;
+    }
   }
 
   private void shut(WireOrder order) {
@@ -59,6 +88,12 @@ final class VethWirer implements PortWirer {
   public void detach(String endpointId) {
     wiring.detach(endpointId);
     filters.forget(endpointId);
+    access.reconcile(); // a failure is retried and reported with the next plan
+  }
+
+  @Override
+  public ApplyReport reconcileHostAccess() {
+    return access.reconcile();
   }
 
   @Override

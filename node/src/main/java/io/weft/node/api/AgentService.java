@@ -5,6 +5,7 @@ import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.FreshnessView;
@@ -122,6 +123,12 @@ public interface AgentService {
 
   /** Removes an endpoint of this host by identity or name and answers what it was. */
   CompletableFuture<EndpointView> detach(String endpoint);
+
+  /** Gives this host an endpoint on a network, or updates the one it has. */
+  CompletableFuture<EndpointView> expose(ExposeRequest request);
+
+  /** Removes this host's own endpoint from a network. */
+  CompletableFuture<EndpointView> unexpose(String network);
 
   /** Begins to replace the CA; the rest goes by itself, see {@link #keys}. */
   CompletableFuture<CaRotationView> rotateCa();

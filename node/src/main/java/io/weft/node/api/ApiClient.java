@@ -8,6 +8,7 @@ import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ErrorView;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.EventsView;
+import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.IpamCheckView;
@@ -201,6 +202,16 @@ public final class ApiClient {
   /** Removes an endpoint by identity or name. */
   public EndpointView detach(String endpoint) {
     return call("DELETE", "/v1/endpoints/" + encoded(endpoint), null, EndpointView.class);
+  }
+
+  /** Gives this host an endpoint on a network, or updates the one it has. */
+  public EndpointView expose(ExposeRequest request) {
+    return call("POST", "/v1/exposed", request, EndpointView.class);
+  }
+
+  /** Removes this host's own endpoint from a network. */
+  public EndpointView unexpose(String network) {
+    return call("DELETE", "/v1/exposed/" + encoded(network), null, EndpointView.class);
   }
 
   /** Begins to replace the CA. */

@@ -4,6 +4,7 @@ import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.EventsView;
+import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.LabelsRequest;
@@ -128,6 +129,8 @@ final class ApiRoutes {
         });
     post("/v1/endpoints", body -> service.attach(endpoint(body)));
     add("DELETE", "/v1/endpoints/", "", asked -> service.detach(asked.name()));
+    post("/v1/exposed", body -> service.expose(exposure(body)));
+    add("DELETE", "/v1/exposed/", "", asked -> service.unexpose(asked.name()));
     read(
         "/v1/policies",
         service,
@@ -276,7 +279,25 @@ final class ApiRoutes {
     AttachRequest request = Json.request(body, AttachRequest.class);
     require(request.network(), "network");
     require(request.netns(), "netns");
+    requireMetadata(request.labels(), request.aliases());
     return request;
+  }
+
+  private static ExposeRequest exposure(byte[] body) {
+    ExposeRequest request = Json.request(body, ExposeRequest.class);
+    require(request.network(), "network");
+    requireMetadata(request.labels(), request.aliases());
+    return request;
+  }
+
+  private static void requireMetadata(
+      @Nullable Map<String, String> labels, @Nullable List<String> aliases) {
+    if (labels != null) {
+      requireValues(labels);
+    }
+    if (aliases != null && aliases.stream().anyMatch(Objects::isNull)) {
+      throw new ApiException(ErrorKind.USAGE, "'aliases' must be names, not null");
+    }
   }
 
   /** The index that a request for events starts from; 0 means all that are kept. */

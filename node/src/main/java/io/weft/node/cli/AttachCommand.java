@@ -49,7 +49,7 @@ final class AttachCommand extends AgentCall<EndpointView> {
   @Option(names = "--name", paramLabel = "NAME", description = "Endpoint name.")
   private @Nullable String name;
 
-  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label; may be repeated.")
+  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Label; may be repeated.")
   private Map<String, String> labels = new TreeMap<>();
 
   @Option(
@@ -57,6 +57,20 @@ final class AttachCommand extends AgentCall<EndpointView> {
       paramLabel = "NAME",
       description = "The interface inside the namespace (default: weft0, or the next free).")
   private @Nullable String ifname;
+
+  @Option(
+      names = "--alias",
+      paramLabel = "NAME",
+      description = "Additional DNS name; may be repeated.")
+  private @Nullable List<String> aliases;
+
+  @Option(names = "--dns", description = "Serve DNS at 127.0.0.11 in the namespace.")
+  private @Nullable Boolean dns;
+
+  @Option(
+      names = "--default-route",
+      description = "Add a default route for outbound traffic, masqueraded as this host.")
+  private @Nullable Boolean defaultRoute;
 
   /** Where the endpoint is to be. */
   static final class Target {
@@ -99,7 +113,10 @@ final class AttachCommand extends AgentCall<EndpointView> {
             address(client),
             name,
             new TreeMap<>(labels),
-            ifname));
+            ifname,
+            aliases,
+            dns,
+            defaultRoute));
   }
 
   private @Nullable String address(ApiClient client) {

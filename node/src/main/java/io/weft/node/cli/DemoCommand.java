@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
     name = "demo",
     description = {
       "Run a demo on a temporary cluster on this machine.",
-      "A cluster, an encrypted network, a ping between every two, a partition that is detected and",
-      "heals."
+      "Shows an encrypted network, pings between all hosts, an HTTP fetch by name,",
+      "and recovery from a partition."
     },
     footer = {"", "Example:", "  weft demo --hosts 5"})
 final class DemoCommand implements Callable<Integer> {
@@ -72,7 +72,7 @@ final class DemoCommand implements Callable<Integer> {
     for (int host = 1; host <= hosts; host++) {
       List<String> lines = lab.lastLines(host, LOG_LINES);
       if (!lines.isEmpty()) {
-        output.err().println("the end of host " + host + "'s log:");
+        output.err().println("last lines of host " + host + "'s log:");
         lines.forEach(line -> output.err().println("  " + line));
       }
     }
@@ -86,7 +86,7 @@ final class DemoCommand implements Callable<Integer> {
     }
     try {
       lab.down();
-      return demo.cleanedUp(result, true, "no process, namespace, link or file is left");
+      return demo.cleanedUp(result, true, "removed all processes, namespaces, links and files");
     } catch (IOException | RuntimeException e) {
       return demo.cleanedUp(result, false, String.valueOf(e.getMessage()));
     }
@@ -105,7 +105,7 @@ final class DemoCommand implements Callable<Integer> {
           lab.down();
         }
       } catch (IOException | InterruptedException | RuntimeException e) {
-        tell("cleaning up failed: " + e.getMessage() + "; try 'weft lab down'");
+        tell("cleanup failed: " + e.getMessage() + "; try 'weft lab down'");
       }
     };
   }

@@ -97,6 +97,8 @@ public final class WeftMain extends CommandGroup {
         new IpamCommand(),
         new AttachCommand(),
         new DetachCommand(),
+        new ExposeCommand(),
+        new UnexposeCommand(),
         new KeysCommand(),
         new CaCommand(),
         new NodeCommand(),

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a lab, a network on it, and an endpoint on each host; pings; cuts the last host off, waits
- * until both sides know while the others go on; heals, and waits until all is as it was. Every step
- * is judged, the first that does not hold ends it.
+ * Builds a lab, a network on it, and an endpoint on each host; pings; fetches by name; cuts the
+ * last host off, waits until both sides know while the others go on; heals, and waits until all is
+ * as it was. Every step is judged, the first that does not hold ends it.
  */
 public final class Demo {
   private final Lab lab;
@@ -120,6 +120,7 @@ public final class Demo {
         new Act("network", network::createNetwork),
         new Act("attach", network::attachEndpoints),
         new Act("ping", network::pingAll),
+        new Act("fetch", () -> FetchByName.run(network)),
         new Act("tunnels", network::checkTunnels),
         new Act("partition", partition::cutOffLast),
         new Act("heal", partition::heal),

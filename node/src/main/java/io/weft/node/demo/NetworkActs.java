@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The acts of the demo that make a network, put an endpoint on each host, and see it carry. */
@@ -57,6 +56,10 @@ final class NetworkActs {
     return InetAddress.getByName(endpoints.get(host - 1).ip());
   }
 
+  static String endpointName(int host) {
+    return "demo" + host;
+  }
+
   String createNetwork() {
     NetworkView network =
         client(1)
@@ -81,7 +84,15 @@ final class NetworkActs {
           client(host)
               .attach(
                   new AttachRequest(
-                      NETWORK, namespace.toString(), null, "demo" + host, new TreeMap<>(), null)));
+                      NETWORK,
+                      namespace.toString(),
+                      null,
+                      endpointName(host),
+                      null,
+                      null,
+                      null,
+                      /* dns= */ true,
+                      null)));
     }
     return endpoints.stream().map(EndpointView::ip).collect(Collectors.joining(", "));
   }
@@ -109,7 +120,7 @@ final class NetworkActs {
     }
     return String.format(
         Locale.ROOT,
-        "%d of %d ways, small and full-size packets, slowest %.1f ms",
+        "%d of %d paths, small and full-size packets, slowest %.1f ms",
         ways,
         hosts * (hosts - 1),
         slowest);

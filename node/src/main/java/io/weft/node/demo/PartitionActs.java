@@ -51,9 +51,9 @@ final class PartitionActs {
               tally.slowestMillis());
       if (tally.lost() > tally.sent() / TOLERATED_LOSS_DIVISOR) {
         throw new ApiException(
-            ErrorKind.REFUSED, "hosts 1 and 2 should have gone on meanwhile: " + pings);
+            ErrorKind.REFUSED, "hosts 1 and 2 lost traffic during the partition: " + pings);
       }
-      return seen + "; hosts 1 and 2 went on: " + pings;
+      return seen + "; hosts 1 and 2 stayed connected: " + pings;
     }
   }
 
@@ -93,7 +93,7 @@ final class PartitionActs {
         checkSuspectEvents(last);
         return String.format(
             Locale.ROOT,
-            "host %d cut off; suspected on both sides after %.1f s, failed after %.1f s",
+            "host %d isolated; suspected on both sides after %.1f s, failed after %.1f s",
             last,
             suspectSeconds,
             secondsSince(cutNanos));
@@ -109,14 +109,14 @@ final class PartitionActs {
       if (client(host).events(0).events().stream()
           .noneMatch(event -> event.type().equals("member-suspect"))) {
         throw new ApiException(
-            ErrorKind.REFUSED, "host " + host + " has no event member-suspect of it");
+            ErrorKind.REFUSED, "host " + host + " recorded no member-suspect event");
       }
     }
   }
 
   String heal() throws IOException {
     lab.heal();
-    return "the wire carries everything again";
+    return "partition removed";
   }
 
   String awaitBack() {
@@ -132,7 +132,7 @@ final class PartitionActs {
                   == hosts);
     }
     return String.format(
-        Locale.ROOT, "every host sees every other alive after %.1f s", secondsSince(startNanos));
+        Locale.ROOT, "all hosts are alive again after %.1f s", secondsSince(startNanos));
   }
 
   private ApiClient client(int host) {

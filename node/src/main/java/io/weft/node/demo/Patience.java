@@ -30,7 +30,8 @@ final class Patience {
 
   static ApiException timeout(String what) {
     return new ApiException(
-        ErrorKind.NOT_FOUND_OR_FALSE, "not within " + CONVERGE_SECONDS + " s: " + what);
+        ErrorKind.NOT_FOUND_OR_FALSE,
+        "timed out after " + CONVERGE_SECONDS + " s waiting until " + what);
   }
 
   static long deadline() {

@@ -188,7 +188,7 @@ final class SabotageTest {
     long event = lastEvent();
     iptables(1, "-P", "FORWARD", "DROP");
     iptables(2, "-P", "FORWARD", "DROP");
-    AcceptanceLab.until("it is told", () -> told(event, "iptables could not allow traffic"));
+    AcceptanceLab.until("it is told", () -> told(event, "iptables lacked the FORWARD rule"));
     lab.untilAllPing(List.of(first, second));
     iptables(1, "-F", "FORWARD");
     AcceptanceLab.until(

@@ -32,6 +32,11 @@ class DataPlaneWorkerTest {
   private static final PortWirer NO_THREAD =
       new PortWirer() {
         @Override
+        public ApplyReport reconcileHostAccess() {
+          return new ApplyReport(List.of(), List.of());
+        }
+
+        @Override
         public ApplyReport filter(DesiredState desired) {
           return new ApplyReport(List.of(), List.of());
         }

@@ -11,6 +11,7 @@ import io.weft.node.api.view.CaView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.FreshnessView;
@@ -372,6 +373,18 @@ public final class ListedAgent implements AgentService {
             request.labels());
     endpoints.add(endpoint);
     return CompletableFuture.completedFuture(endpoint);
+  }
+
+  @Override
+  public CompletableFuture<EndpointView> expose(ExposeRequest request) {
+    return attach(
+        new AttachRequest(
+            request.network(), request.network(), request.ip(), null, request.labels(), null));
+  }
+
+  @Override
+  public CompletableFuture<EndpointView> unexpose(String network) {
+    return detach(network);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.util.Collections;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the whole lifecycle for owners that have no engine to drive its steps. */
 final class Attachments {
@@ -34,6 +37,9 @@ final class Attachments {
 
   void attach(AttachOrder order, Reply<LocalEndpoint> reply) {
     Refusal invalid = OrderCheck.invalid(order);
+    if (invalid == null) {
+      invalid = unsupported(order);
+    }
     if (invalid != null) {
       reply.refused(invalid);
       return;
@@ -66,6 +72,22 @@ final class Attachments {
                         order.options(),
                         atomic),
                 reply::refused)));
+  }
+
+  /** Why the network's kind rules the order out, or null. */
+  private @Nullable Refusal unsupported(AttachOrder order) {
+    NetworkKind kind =
+        host.registry().network(order.network()).map(Network::kind).orElse(NetworkKind.OVERLAY);
+    String reason =
+        switch (kind) {
+          case OVERLAY -> null;
+          case INTERNAL ->
+              order.options().defaultRoute() ? "is internal; omit --default-route" : null;
+          case POOL -> "is an address pool; use an overlay network";
+        };
+    return reason == null
+        ? null
+        : new Refusal(Refusal.Kind.REFUSED, "network '" + order.network() + "' " + reason);
   }
 
   private void connect(

@@ -139,7 +139,8 @@ final class Lifecycle {
         Math.min(network.mtu(), host.innerMtu()),
         network.vni(),
         host.registry().policiesOf(network).stream()
-            .anyMatch(policy -> policy.select().matches(record.labels())));
+            .anyMatch(policy -> policy.select().matches(record.labels())),
+        endpoint.options().defaultRoute());
   }
 
   void wired(String id, @Nullable String error) {

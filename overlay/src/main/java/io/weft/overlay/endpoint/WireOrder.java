@@ -10,6 +10,7 @@ import java.util.List;
  * @param netns empty to leave the far end in the host's namespace, for a runtime to move
  * @param mtu bytes of the largest IP packet
  * @param shut whether a policy selects it: then it takes nothing until a plan says what
+ * @param defaultRoute whether the namespace also gets a gateway link
  */
 public record WireOrder(
     String endpointId,
@@ -19,7 +20,8 @@ public record WireOrder(
     List<IpPrefix> addresses,
     int mtu,
     int vni,
-    boolean shut) {
+    boolean shut,
+    boolean defaultRoute) {
   /** Copies the list. */
   public WireOrder {
     addresses = List.copyOf(addresses);

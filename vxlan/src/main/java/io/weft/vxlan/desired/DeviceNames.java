@@ -21,6 +21,12 @@ public final class DeviceNames {
   /** All bridges' names, as iptables takes them. */
   public static final String ALL_BRIDGES = BRIDGE + "+";
 
+  /** Prefix of the host's end of an endpoint's gateway link. */
+  public static final String GATEWAY = "wfg";
+
+  /** Prefix of the host's own interface on an exposed network. */
+  public static final String EXPOSED = "wfh";
+
   private static final String VXLAN = "wfx";
   private static final String PORT = "wfe";
   private static final Pattern CANONICAL_VNI = Pattern.compile("[1-9][0-9]{0,7}");
@@ -48,6 +54,31 @@ public final class DeviceNames {
           "endpoint id '" + endpointId + "' must be at least 11 lower-case hexadecimal digits");
     }
     return PORT + endpointId.substring(0, ENDPOINT_DIGITS);
+  }
+
+  /** {@code wfg<first 11 hexadecimal digits>}. */
+  public static String gateway(String endpointId) {
+    return GATEWAY + port(endpointId).substring(PORT.length());
+  }
+
+  /** Whether this is the name of a gateway link. */
+  public static boolean isGateway(String name) {
+    return name.startsWith(GATEWAY) && isPort(portOfGateway(name));
+  }
+
+  /** The bridge port of the endpoint that owns this gateway link. */
+  public static String portOfGateway(String name) {
+    return PORT + name.substring(GATEWAY.length());
+  }
+
+  /** {@code wfh<vni>}. */
+  public static String exposed(int vni) {
+    return EXPOSED + vni;
+  }
+
+  /** The VNI in the name of the host's interface on a network; empty for other names. */
+  public static OptionalInt vniOfExposed(String name) {
+    return vni(name, EXPOSED);
   }
 
   /** The VNI in a bridge's name; empty when it is not a bridge name of Weft's. */

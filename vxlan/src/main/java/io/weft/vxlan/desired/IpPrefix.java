@@ -1,5 +1,6 @@
 package io.weft.vxlan.desired;
 
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.Objects;
@@ -59,6 +60,15 @@ public record IpPrefix(InetAddress address, int length) implements Comparable<Ip
   /** Whether the address is an IPv6 one. */
   public boolean isIpv6() {
     return address.getAddress().length == 16;
+  }
+
+  /** Whether the two subnets share an address. */
+  public boolean overlaps(IpPrefix other) {
+    byte[] bytes = address.getAddress();
+    BigInteger difference =
+        new BigInteger(1, bytes).xor(new BigInteger(1, other.address.getAddress()));
+    return isIpv6() == other.isIpv6()
+        && difference.bitLength() <= bytes.length * 8 - Math.min(length, other.length);
   }
 
   @Override

@@ -54,7 +54,7 @@ public record ApplyReport(
   }
 
   /** What both did, one after the other. */
-  ApplyReport and(ApplyReport other) {
+  public ApplyReport and(ApplyReport other) {
     List<String> all = new ArrayList<>(found);
     all.addAll(other.found);
     List<String> damaged = new ArrayList<>(damage);

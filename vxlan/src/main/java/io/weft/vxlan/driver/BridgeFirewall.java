@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * agent ends, as the networks do. It is set by iptables itself, which knows where this host keeps
  * its rules; who changes them is noticed by what the kernel tells or by a {@link LegacyFilter}, or
  * else within half a minute.
+ *
+ * <p>{@link #forGateway} maintains the rules for endpoints' default routes in the same way.
  */
 public final class BridgeFirewall implements AutoCloseable {
   private static final String MARK = "weft-bridged";
@@ -67,11 +69,20 @@ public final class BridgeFirewall implements AutoCloseable {
     }
   }
 
+  /** A rule, and the comment by which it is found. */
+  private record Rule(String mark, boolean bridged, List<String> words) {
+    static Rule routed(String mark, String match) {
+      String text = "FORWARD %s -m comment --comment %s -j ACCEPT".formatted(match, mark);
+      return new Rule(mark, false, List.of(text.split(" ", -1)));
+    }
+  }
+
   private record Ended(int code, List<String> lines) {}
 
   private final NetworkNamespace host = NetworkNamespace.current();
   private final @Nullable NetlinkWatch rules;
   private final String variant;
+  private final List<Rule> accepted;
   private String legacy = "";
   private List<ApplyFailure> failures = List.of();
   private volatile boolean changed = true;
@@ -102,8 +113,24 @@ public final class BridgeFirewall implements AutoCloseable {
 
   /** With other programs than the host's own, whose names end so: "-legacy". */
   BridgeFirewall(String variant) {
+    this(variant, List.of(new Rule(MARK, true, RULE)));
+  }
+
+  private BridgeFirewall(String variant, List<Rule> accepted) {
+    this.accepted = accepted;
     this.variant = variant;
     rules = watch();
+  }
+
+  /** Accepts traffic from gateway links and its replies, in the calling thread's namespace. */
+  public static BridgeFirewall forGateway() {
+    String links = DeviceNames.GATEWAY + "+";
+    return new BridgeFirewall(
+        "",
+        List.of(
+            Rule.routed("weft-outbound", "-i " + links),
+            Rule.routed(
+                "weft-replies", "-o " + links + " -m conntrack --ctstate RELATED,ESTABLISHED")));
   }
 
   private @Nullable NetlinkWatch watch() {
@@ -120,7 +147,7 @@ public final class BridgeFirewall implements AutoCloseable {
    *
    * @return what was not so, and what could not be done
    */
-  ApplyReport apply(boolean networks) {
+  public ApplyReport apply(boolean networks) {
     long now = System.nanoTime();
     String legacyBefore = legacy;
     legacy = networks ? host.call(LegacyFilter::outlines) : "";
@@ -144,8 +171,7 @@ public final class BridgeFirewall implements AutoCloseable {
             } catch (IOException e) {
               failed.add(
                   new ApplyFailure(
-                      null,
-                      "this host's firewall may drop frames between endpoints: " + e.getMessage()));
+                      null, "this host's firewall may drop endpoint traffic: " + e.getMessage()));
             }
           }
         });
@@ -158,16 +184,19 @@ public final class BridgeFirewall implements AutoCloseable {
 
   private void see(Family family, boolean networks, List<String> found) throws IOException {
     Optional<String> program = find(family.program + variant);
-    if (program.isEmpty() || !isAsked(family)) {
+    if (program.isEmpty() || (accepted.stream().allMatch(Rule::bridged) && !isAsked(family))) {
       return;
     }
     List<String> present = run(program.get(), "-S", List.of("FORWARD"));
-    boolean there = present.stream().anyMatch(line -> line.contains(MARK));
-    if (networks && !there && !present.equals(NO_RULES)) {
-      run(program.get(), "-I", RULE);
-      found.add(family.program + " could not allow traffic within Weft networks");
-    } else if (!networks && there) {
-      run(program.get(), "-D", RULE);
+    for (Rule rule : accepted) {
+      boolean there = present.stream().anyMatch(line -> line.contains(rule.mark()));
+      if (networks && !there && !present.equals(NO_RULES)) {
+        // Routed traffic stays subject to the operator's rules, such as those in DOCKER-USER.
+        run(program.get(), rule.bridged() ? "-I" : "-A", rule.words());
+        found.add(family.program + " lacked the FORWARD rule " + rule.mark());
+      } else if (!networks && there) {
+        run(program.get(), "-D", rule.words());
+      }
     }
   }
 

@@ -21,11 +21,14 @@ public final class RuleWriter {
   private static final int REG = 8;
   private static final int META_IIF = 4;
   private static final int META_OIF = 5;
+  private static final int META_IIFNAME = 6;
+  private static final int META_OIFNAME = 7;
   private static final int META_NFPROTO = 15;
   private static final int META_L4PROTO = 16;
   private static final int CT_STATE = 0;
   private static final int CT_DIRECTION = 1;
   private static final int CT_RELATED = 4;
+  private static final int CT_INVALID = 1;
   private static final int CT_REPLY = 1;
   private static final int CT_ZONE = 17;
   private static final int NAT_DNAT = 1;
@@ -82,6 +85,16 @@ public final class RuleWriter {
   /** It would go out by the device of this index. */
   public RuleWriter outBy(int device) {
     return numbers("meta", REG, META_OIF).compare(CMP_EQ, hostOrder(device));
+  }
+
+  /** The name of its input device starts with this. */
+  public RuleWriter inByName(String prefix) {
+    return numbers("meta", REG, META_IIFNAME).compare(CMP_EQ, ascii(prefix));
+  }
+
+  /** The name of its output device starts with this. */
+  public RuleWriter outByName(String prefix) {
+    return numbers("meta", REG, META_OIFNAME).compare(CMP_EQ, ascii(prefix));
   }
 
   /** It goes one of these ways, at least one: each the index of a device in and of a device out. */
@@ -202,6 +215,11 @@ public final class RuleWriter {
     return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_RELATED));
   }
 
+  /** Connection tracking cannot assign it to a connection. */
+  public RuleWriter invalid() {
+    return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_INVALID));
+  }
+
   /** Holds by chance, for {@code share} of {@code scale} packets. */
   public RuleWriter byChance(int share, int scale) {
     // "Less than" compares octet by octet, which is right for the network's order only.
@@ -249,6 +267,12 @@ public final class RuleWriter {
     change.append(rule.end(expressions));
   }
 
+  /** Ends the rule by translating the source to an address of the output device. */
+  public void masquerade() {
+    numbers("masq");
+    change.append(rule.end(expressions));
+  }
+
   /** Lets it pass this table. */
   public void accept() {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
@@ -277,7 +301,7 @@ public final class RuleWriter {
   }
 
   private void comment(String comment) {
-    byte[] text = comment.getBytes(StandardCharsets.US_ASCII);
+    byte[] text = ascii(comment);
     int mark = rule.begin(USERDATA);
     rule.u8(0).u8(text.length + 1).bytes(text).u8(0).end(mark);
   }
@@ -378,6 +402,10 @@ public final class RuleWriter {
     int mark = rule.begin(type | NESTED);
     content.run();
     rule.end(mark);
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
   }
 
   private static byte[] octet(int value) {

@@ -22,6 +22,9 @@ public final class TableChange {
   /** The hook that sees what this host sends (NF_INET_LOCAL_OUT). */
   public static final int OUTPUT = 3;
 
+  /** The hook that sees everything that leaves (NF_INET_POST_ROUTING). */
+  public static final int POSTROUTING = 4;
+
   static final int OBJECT_COUNTER = 1;
   static final int NESTED = 0x8000;
 

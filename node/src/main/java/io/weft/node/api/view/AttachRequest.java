@@ -1,6 +1,8 @@
 package io.weft.node.api.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param labels null counts as none
  * @param ifname the interface name inside the namespace, null for the first free "weft0",
  *     "weft1"...
+ * @param aliases further DNS names
+ * @param dns whether the namespace gets a resolver
+ * @param defaultRoute whether it gets masqueraded outbound traffic
  */
 public record AttachRequest(
     String network,
@@ -22,11 +27,26 @@ public record AttachRequest(
     @Nullable String ip,
     @Nullable String name,
     @Nullable SortedMap<String, String> labels,
-    @Nullable String ifname) {
+    @Nullable String ifname,
+    // Omitted when unset, because older agents refuse unknown keys.
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> aliases,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean defaultRoute) {
   /** Copies the labels, so that the request never changes. */
   public AttachRequest {
     labels =
         labels == null ? new TreeMap<>() : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+  }
+
+  /** A request for the interface alone. */
+  public AttachRequest(
+      String network,
+      String netns,
+      @Nullable String ip,
+      @Nullable String name,
+      @Nullable SortedMap<String, String> labels,
+      @Nullable String ifname) {
+    this(network, netns, ip, name, labels, ifname, null, null, null);
   }
 
   /** The labels, never null. */

@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param ip its address without prefix length (IPv4 where it has one)
  * @param ip6 its IPv6 address beside an IPv4 one, else null
  * @param host the identity of the host it is on, 64 hex digits
+ * @param aliases its further DNS names
+ * @param runtime what manages it: attach, host or docker; null for another host's endpoint
  */
 public record EndpointView(
     String id,
@@ -19,4 +22,24 @@ public record EndpointView(
     @Nullable String ip6,
     String mac,
     String host,
-    SortedMap<String, String> labels) {}
+    SortedMap<String, String> labels,
+    List<String> aliases,
+    @Nullable String runtime) {
+  /** Older agents send no aliases. */
+  public EndpointView {
+    aliases = aliases == null ? List.of() : List.copyOf(aliases);
+  }
+
+  /** An endpoint without aliases, of an unknown runtime. */
+  public EndpointView(
+      String id,
+      String name,
+      String network,
+      String ip,
+      @Nullable String ip6,
+      String mac,
+      String host,
+      SortedMap<String, String> labels) {
+    this(id, name, network, ip, ip6, mac, host, labels, List.of(), null);
+  }
+}

@@ -1,0 +1,114 @@
+package io.weft.vxlan.gateway;
+
+import static io.weft.vxlan.desired.DeviceNames.EXPOSED;
+import static io.weft.vxlan.desired.DeviceNames.GATEWAY;
+
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.TableChange;
+import java.net.InetAddress;
+import java.util.List;
+
+/**
+ * The contents of the host's nftables table.
+ *
+ * @param gateway whether any endpoint has a default route
+ * @param uplinks indexes of the interfaces that outbound traffic may leave by
+ */
+record AccessRules(
+    boolean gateway,
+    List<Integer> uplinks,
+    List<RepliesOnly> repliesOnly,
+    List<Exposed> exposed,
+    int vxlanPort) {
+  /** An uplink that forwards only because Weft enabled it. */
+  record RepliesOnly(int device, boolean ipv6, boolean bridge) {}
+
+  /** An address of the host on a Weft network. */
+  record Exposed(int device, InetAddress address) {}
+
+  private static final String INPUT = "input";
+  private static final String FORWARD = "forward";
+  private static final String OUTPUT = "output";
+  private static final String OUTBOUND = "outbound";
+  private static final String INBOUND = "inbound";
+  private static final String NAT = "postrouting";
+  private static final String DROPPED = "dropped";
+  private static final int FILTER_PRIORITY = -10;
+  private static final int SRCNAT_PRIORITY = 100;
+  private static final int LOOPBACK = 1;
+  private static final int UDP = 17;
+  private static final int ICMPV6 = 58;
+  private static final List<Integer> NEIGHBOUR_DISCOVERY = List.of(135, 136);
+
+  void fill(TableChange table) {
+    table.counter(DROPPED);
+    table.chain(INPUT, TableChange.INPUT, FILTER_PRIORITY);
+    table.chain(FORWARD, TableChange.FORWARD, FILTER_PRIORITY);
+    isolateExposed(table);
+    if (gateway) {
+      isolateHost(table);
+      outbound(table);
+      inbound(table);
+      masquerade(table);
+    }
+  }
+
+  private void isolateExposed(TableChange table) {
+    drop(table.rule(FORWARD).inByName(EXPOSED));
+    drop(table.rule(FORWARD).outByName(EXPOSED));
+    // Linux accepts a local address on any interface, but policy filters only this one.
+    for (Exposed own : exposed) {
+      drop(table.rule(INPUT).to(own.address()).notInBy(own.device()).notInBy(LOOPBACK));
+    }
+  }
+
+  /** Policy does not see the gateway link, so it carries nothing between host and endpoint. */
+  private static void isolateHost(TableChange table) {
+    table.chain(OUTPUT, TableChange.OUTPUT, FILTER_PRIORITY);
+    for (int type : NEIGHBOUR_DISCOVERY) {
+      table.rule(INPUT).protocol(ICMPV6).icmpType(type).accept();
+      table.rule(OUTPUT).protocol(ICMPV6).icmpType(type).accept();
+    }
+    drop(table.rule(INPUT).inByName(GATEWAY));
+    table.rule(OUTPUT).outByName(GATEWAY).related().accept(); // path MTU discovery
+    drop(table.rule(OUTPUT).outByName(GATEWAY));
+  }
+
+  private void outbound(TableChange table) {
+    table.chain(OUTBOUND);
+    table.rule(FORWARD).inByName(GATEWAY).jump(OUTBOUND);
+    drop(table.rule(OUTBOUND).invalid()); // would leave without NAT
+    // Once masqueraded, it would pass for this host's own tunnel traffic.
+    drop(table.rule(OUTBOUND).protocol(UDP).toPorts(vxlanPort, vxlanPort));
+    for (int uplink : uplinks) {
+      table.rule(OUTBOUND).outBy(uplink).from(GatewayLink.RANGE_V4).accept();
+      table.rule(OUTBOUND).outBy(uplink).from(GatewayLink.RANGE_V6).accept();
+    }
+    drop(table.rule(OUTBOUND));
+  }
+
+  private void inbound(TableChange table) {
+    table.chain(INBOUND);
+    table.rule(FORWARD).outByName(GATEWAY).jump(INBOUND);
+    table.rule(INBOUND).reply().accept();
+    table.rule(INBOUND).related().accept();
+    drop(table.rule(INBOUND));
+    for (RepliesOnly uplink : repliesOnly) {
+      if (uplink.bridge()) {
+        // With br_netfilter, frames between a bridge's ports pass this hook too.
+        table.rule(FORWARD).inBy(uplink.device()).outBy(uplink.device()).accept();
+      }
+      drop(table.rule(FORWARD).inBy(uplink.device()).family(uplink.ipv6()));
+    }
+  }
+
+  private static void masquerade(TableChange table) {
+    table.natChain(NAT, TableChange.POSTROUTING, SRCNAT_PRIORITY);
+    table.rule(NAT).from(GatewayLink.RANGE_V4).masquerade();
+    table.rule(NAT).from(GatewayLink.RANGE_V6).masquerade();
+  }
+
+  private static void drop(RuleWriter rule) {
+    rule.count(DROPPED).drop();
+  }
+}
