@@ -12,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +149,7 @@ class ChaosCommandTest {
 
   /** The others run this build, and not the one that the upgrade begins with. */
   @Test
+  @Tag("slow")
   void aCombinationWhoseLabDidNotComeUpIsKeptAsAnError() {
     Needs.netns();
     String matrix = dir.resolve("matrix").toString();

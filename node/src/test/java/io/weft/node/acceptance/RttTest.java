@@ -5,28 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.acceptance.WeftProcess.Outcome;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Round trips by the command line, among running agents. */
 @Tag("netns")
+@ExtendWith(SharedLab.class)
 final class RttTest {
-  private static final int HOSTS = 3;
+  private static final int HOSTS = SharedLab.HOSTS;
   private static AcceptanceLab lab;
 
   @BeforeAll
-  static void build() throws Exception {
-    lab = AcceptanceLab.up(HOSTS);
+  static void build(AcceptanceLab shared) throws Exception {
+    lab = shared;
     lab.untilAllAlive();
-  }
-
-  @AfterAll
-  static void remove() throws Exception {
-    if (lab != null) {
-      lab.close();
-    }
   }
 
   @Test

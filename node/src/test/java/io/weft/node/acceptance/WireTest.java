@@ -14,13 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What an eavesdropper and a forger between the hosts can do: nothing (INV-SEC-1, INV-SEC-2). */
 @Tag("netns")
+@ExtendWith(SharedLab.class)
 final class WireTest {
   private static final int GOSSIP_PORT = 7940;
   private static final int ESP_PORT = 7942;
@@ -34,19 +35,12 @@ final class WireTest {
   private static Attached second;
 
   @BeforeAll
-  static void build() throws Exception {
-    lab = AcceptanceLab.up(2);
-    network = lab.createNetwork(1, "blue", "10.32.0.0/16");
-    first = lab.attach(1, "blue", "first");
-    second = lab.attach(2, "blue", "second");
+  static void build(AcceptanceLab shared) throws Exception {
+    lab = shared;
+    network = lab.createNetwork(1, "wire", "10.33.0.0/16");
+    first = lab.attach(1, "wire", "first");
+    second = lab.attach(2, "wire", "second");
     lab.untilAllPing(List.of(first, second));
-  }
-
-  @AfterAll
-  static void remove() throws Exception {
-    if (lab != null) {
-      lab.close();
-    }
   }
 
   private static byte[] secret() {
@@ -210,6 +204,13 @@ final class WireTest {
     return found;
   }
 
+  private static TunnelView tunnelToSecond() {
+    return lab.client(1).tunnels().tunnels().stream()
+        .filter(tunnel -> tunnel.peer().equals("host2"))
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static long replayDrops() {
     return lab.client(1).tunnels().tunnels().stream().mapToLong(TunnelView::replayDrops).sum();
   }
@@ -217,7 +218,7 @@ final class WireTest {
   @Test
   void rubbishForTheTunnelChangesNothingButACounter() throws Exception {
     try (Echo forger = new Echo(Path.of(lab.lab().status().hosts().get(1).netns()))) {
-      TunnelView tunnel = lab.client(1).tunnels().tunnels().getFirst();
+      TunnelView tunnel = tunnelToSecond();
       for (int size : IntStream.of(1, 7, 8, 40, 200, 1400).toArray()) {
         byte[] rubbish = new byte[size];
         ThreadLocalRandom.current().nextBytes(rubbish);
@@ -228,9 +229,8 @@ final class WireTest {
       }
       AcceptanceLab.until("a true ping arrives", () -> lab.pings(second, first));
       AcceptanceLab.until(
-          "forgeries are counted",
-          () -> lab.client(1).tunnels().tunnels().getFirst().authDrops() > tunnel.authDrops());
-      assertThat(lab.client(1).tunnels().tunnels().getFirst().state()).isEqualTo("up");
+          "forgeries are counted", () -> tunnelToSecond().authDrops() > tunnel.authDrops());
+      assertThat(tunnelToSecond().state()).isEqualTo("up");
     }
   }
 }
