@@ -2,6 +2,7 @@ package io.weft.simulator.detector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class CutRunTest {
     "INGRESS_LOSS, 10",
     "INGRESS_LOSS, 11"
   })
+  @Tag("slow")
   void whoMissedTheRefutationOfHearsayAsksBeforeItBelieves(CutPlan.Fault fault, long seed) {
     CutPlan plan = new CutPlan(seed, 100, Preset.WEFT.config(), 3, fault, 240 * SECOND);
     assertThat(CutRun.of(plan).falsePositivesAtHealthy()).isZero();

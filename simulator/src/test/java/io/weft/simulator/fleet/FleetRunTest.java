@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The whole control plane in virtual time. */
@@ -110,6 +111,7 @@ class FleetRunTest {
   }
 
   @Test
+  @Tag("slow")
   void aRotationOfTheGossipKeyIsNoticedByNobodyWhoIsThere() { // INV-SEC-3
     RunResult result = run(Scenarios.named("gossip-key-rotation").orElseThrow(), 3);
     assertThat(result.violations()).isEmpty();
@@ -145,6 +147,7 @@ class FleetRunTest {
   }
 
   @Test
+  @Tag("slow")
   void usersWhoGoOnWritingToTheRegistryAreNoReasonForWhichHostsDisagree() {
     List<Work> writers = List.of(new Work.Contend(5_000, 100, 70_000, 2, 6));
     List<FaultSpec> early = List.of(new FaultSpec.Isolate(10_000, 4_000, List.of(2)));
@@ -155,6 +158,7 @@ class FleetRunTest {
   }
 
   @Test
+  @Tag("slow")
   void aSlowDiskHoldsUpTheRegistry() {
     List<Work> users = List.of(new Work.Contend(10_000, 500, 40_000, 2, 2));
     List<FaultSpec> slow = List.of(new FaultSpec.SlowDisk(9_000, 35_000, List.of(1, 2, 3), 200));

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,7 @@ class RegressionsTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
+  @Tag("slow")
   void theKeysOfWhoLostItsAddressAreNeverUsedAgain(int host) {
     holds(
         FleetRunTest.scenario(
@@ -214,6 +216,7 @@ class RegressionsTest {
         "voters-restart-with-clocks-set-forward",
         "lagging-voter-leads"
       })
+  @Tag("slow")
   void whatFailedOnceHolds(String name) throws Exception {
     String file = name + ".yaml";
     try (InputStream text = RegressionsTest.class.getResourceAsStream(file)) {

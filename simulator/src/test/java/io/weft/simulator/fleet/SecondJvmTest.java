@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A seed takes the same way whatever else differs between two JVMs. */
+@Tag("slow")
 class SecondJvmTest {
   private static final long SEED = 7;
   private static final String NAMED = "minority-keeps-working";
