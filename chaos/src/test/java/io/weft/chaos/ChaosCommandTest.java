@@ -79,27 +79,27 @@ class ChaosCommandTest {
         .anySatisfy(
             line ->
                 assertThat(line)
-                    .contains("'x': take one of names, addresses, members, traffic, watch"))
+                    .contains("'x': use one of names, addresses, members, traffic, watch"))
         .anySatisfy(line -> assertThat(line).contains("'sabotage' needs endpoints"))
         .anySatisfy(
             line ->
                 assertThat(line).contains("cannot target 'nobody'; its targets are one, leader"))
-        .anySatisfy(line -> assertThat(line).contains("'flood': take kill, stop, storm, "));
+        .anySatisfy(line -> assertThat(line).contains("'flood': use kill, stop, storm, "));
     assertThat(dir).isEmptyDirectory();
   }
 
   @ParameterizedTest
   @CsvSource({
-    "--nemesis=kill, loses one agent at a time",
-    "--nemesis=stop, loses one agent at a time",
-    "'--nemesis=none,stop:all', loses one agent at a time",
-    "--nemesis=stop:one+stop:one, loses one agent at a time",
-    "--nemesis=roll, 'say how, by --stop-with'",
+    "--nemesis=kill, may only lose one agent at a time",
+    "--nemesis=stop, may only lose one agent at a time",
+    "'--nemesis=none,stop:all', may only lose one agent at a time",
+    "--nemesis=stop:one+stop:one, may only lose one agent at a time",
+    "--nemesis=roll, 'requires --stop-with'",
     "--workload=traffic, needs a lab",
-    "--stop-with=true, go together",
-    "--subnet=10.0.0.0/8, is a /16",
-    "--nodes=3, leave out --backend and --nodes",
-    "--resume=run, beside it only"
+    "--stop-with=true, must be used together",
+    "--subnet=10.0.0.0/8, must be an IPv4 /16",
+    "--nodes=3, cannot be combined with --backend or --nodes",
+    "--resume=run, accepts only"
   })
   void whatIsNotDoneToAClusterInServiceIsRefusedBeforeItIsAsked(String option, String why) {
     assertThat(weft("chaos", "run", "--socket=a", "--socket=b", "--socket=c", option)).isEqualTo(2);

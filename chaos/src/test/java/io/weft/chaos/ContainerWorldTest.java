@@ -57,7 +57,7 @@ class ContainerWorldTest {
     assertThat(layers(image)).containsAll(layers(base)).hasSizeGreaterThan(layers(base).size());
     assertThatThrownBy(() -> builder().ensure(probe(), "127.0.0.1:9/jre:25"))
         .isInstanceOf(ImageException.class)
-        .hasMessageContainingAll("127.0.0.1:9/jre:25 cannot be had", "WEFT_CHAOS_BASE");
+        .hasMessageContainingAll("127.0.0.1:9/jre:25 is not available", "WEFT_CHAOS_BASE");
   }
 
   @Test

@@ -143,6 +143,6 @@ final class LabChaosTest {
     assertThat(cluster.alive(cluster.hosts())).isEqualTo(cluster.hosts());
     assertThat(results.getFirst().violations())
         .extracting(Verdict.Violation::detail)
-        .containsExactly("the agent of host3 does not run, and no fault is why");
+        .containsExactly("the agent of host3 stopped without an injected fault");
   }
 }

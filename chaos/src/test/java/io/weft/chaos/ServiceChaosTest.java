@@ -152,7 +152,7 @@ final class ServiceChaosTest {
     assertThat(run(stopWith("touch " + dir.resolve("stopped")), startWith("echo no ssh; exit 255")))
         .isEqualTo(5);
 
-    assertThat(said.toString()).contains("--start-with ended with 255 for host1");
+    assertThat(said.toString()).contains("--start-with exited with code 255 for host1");
     assertThat(dir.resolve("run/commands.log")).content().contains("\nno ssh\n");
     assertThat(dir.resolve("stopped")).doesNotExist();
   }
@@ -163,7 +163,7 @@ final class ServiceChaosTest {
         .as("%s", said)
         .isEqualTo(5);
 
-    assertThat(said.toString()).contains("still answers");
+    assertThat(said.toString()).contains("still responds");
     assertThat(dir.resolve("tried")).hasContent("host1");
   }
 
@@ -180,7 +180,7 @@ final class ServiceChaosTest {
         .as("%s", said)
         .isEqualTo(5);
 
-    assertThat(said.toString()).contains("--stop-with ended with 1 for host2");
+    assertThat(said.toString()).contains("--stop-with exited with code 1 for host2");
     assertThat(dir.resolve("run/commands.log")).content().containsOnlyOnce("host3: ");
   }
 
@@ -197,13 +197,15 @@ final class ServiceChaosTest {
         word -> word.equals("--socket=" + lab.socket("host3")) ? "--socket=" + way : word);
 
     assertThat(weft(line)).as("%s", said).isEqualTo(1);
-    assertThat(said.toString()).contains("host3 does not run").containsOnlyOnce("stopping");
+    assertThat(said.toString())
+        .contains("host3 stopped without an injected fault")
+        .containsOnlyOnce("stopping");
   }
 
   @Test
   void noVoterIsHeldAwayUntilItIsReplaced() {
     assertThat(run("--hold=6m", stopWith("true"), startWith("true"))).isEqualTo(2);
-    assertThat(said.toString()).contains("replaces a voter that is away for 600 s");
+    assertThat(said.toString()).contains("replaces a voter that is down for 600 s");
   }
 
   @Test
@@ -215,7 +217,7 @@ final class ServiceChaosTest {
             .on(new Access(sockets, List.of("a", "b", "c"), "198.18.0.0/16", null)));
 
     assertThat(weft(List.of("chaos", "run", "--resume=" + dir.resolve("run")))).isEqualTo(2);
-    assertThat(said.toString()).contains("other hosts than when this run was begun");
+    assertThat(said.toString()).contains("different hosts than when this run started");
   }
 
   @Test
@@ -227,7 +229,7 @@ final class ServiceChaosTest {
   @Test
   void oneHostTwiceIsRefusedBeforeAFolderIsMade() {
     assertThat(run("--socket=" + lab.socket("host1"))).isEqualTo(2);
-    assertThat(said.toString()).contains("both lead to a host 'host1'");
+    assertThat(said.toString()).contains("both lead to host 'host1'");
     assertThat(dir).isEmptyDirectory();
   }
 

@@ -108,7 +108,8 @@ final class ServiceOptions {
     check(plan, access);
     Reached reached = Reached.of(access.sockets());
     if (!access.nodes().isEmpty() && !access.nodes().equals(reached.nodes())) {
-      throw usage("the sockets lead to other hosts than when this run was begun: begin a new one");
+      throw usage(
+          "the sockets belong to different hosts than when this run started: start a new run");
     }
     if (access.commands() != null) {
       reached.checkStoppable(plan.hold().mostMillis());

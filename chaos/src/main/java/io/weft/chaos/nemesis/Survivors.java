@@ -28,6 +28,6 @@ public final class Survivors {
   }
 
   static String missing(List<String> hosts) {
-    return "the agent of " + String.join(", ", hosts) + " does not run, and no fault is why";
+    return "the agent of " + String.join(", ", hosts) + " stopped without an injected fault";
   }
 }

@@ -108,7 +108,7 @@ final class Outage {
       if ("0".equals(code)) {
         return;
       }
-      fate = "ended with " + code;
+      fate = "exited with code " + code;
     } catch (TimeoutException e) {
       fate = "is still running after " + LIMIT_MINUTES + " minutes";
     } catch (ExecutionException e) {

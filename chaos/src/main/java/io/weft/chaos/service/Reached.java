@@ -42,7 +42,7 @@ public final class Reached {
       Agent other = agents.put(agent.name(), new Agent(agent.node(), Path.of(path)));
       if (other != null) {
         throw usage(
-            "%s and %s both lead to a host '%s': give one --socket for each host"
+            "%s and %s both lead to host '%s': pass one --socket per host"
                 .formatted(other.socket(), path, agent.name()));
       }
       if (known.stream().noneMatch(member -> member.id().equals(agent.node()))) {
@@ -76,7 +76,7 @@ public final class Reached {
     VoterPolicyView policy = ask(hosts().getFirst()).voters().policy();
     if (policy.pinned().isEmpty() && holdMillis > policy.replaceAfterMillis() / 2) {
       throw usage(
-          "this cluster replaces a voter that is away for %d s: give a --hold of at most half that"
+          "this cluster replaces a voter that is down for %d s: use a --hold of at most half that"
               .formatted(policy.replaceAfterMillis() / 1_000));
     }
   }

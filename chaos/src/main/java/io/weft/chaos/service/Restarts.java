@@ -78,7 +78,7 @@ final class Restarts {
     for (int seconds = 0; reached.answers(host); seconds++) {
       if (seconds == GOODBYE_SECONDS) {
         throw new ClusterException(
-            "the agent of %s still answers %d s after --stop-with has ended: see %s"
+            "the agent of %s still responds %d s after --stop-with finished: see %s"
                 .formatted(host, seconds, log));
       }
       Pause.millis(1_000);

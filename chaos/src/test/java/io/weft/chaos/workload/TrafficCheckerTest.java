@@ -90,7 +90,8 @@ class TrafficCheckerTest {
   void noFaultExplainsADuplicateOrOtherBytes() {
     duplicates = 1;
     wrong = 1;
-    assertThat(under("crash", OF_B)).contains("INV-SEC-2 a to b", "INV-NET-1 a to b: other bytes");
+    assertThat(under("crash", OF_B))
+        .contains("INV-SEC-2 a to b", "INV-NET-1 a to b: corrupted data");
   }
 
   @ParameterizedTest

@@ -73,7 +73,7 @@ class WatchCheckerTest {
     news("a", 3, 4, 5, 7);
     news("b", 3, 4, 7);
 
-    assertInvalid("b left out entry 5: network n5 is gone");
+    assertInvalid("b skipped entry 5: network n5 is gone");
   }
 
   @Test

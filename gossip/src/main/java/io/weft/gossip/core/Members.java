@@ -379,7 +379,8 @@ final class Members {
   }
 
   private String cause(MemberItem item, NodeId teller) {
-    String told = item.id().equals(teller) ? "self-reported" : "reported by " + teller.shortForm();
+    String told =
+        item.id().equals(teller) ? "reported by itself" : "reported by " + teller.shortForm();
     NodeId accuser = item.accuser();
     return accuser == null || accuser.equals(teller)
         ? told

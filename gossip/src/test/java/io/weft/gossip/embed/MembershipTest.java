@@ -349,13 +349,13 @@ class MembershipTest {
   void whatIsSaidWrongIsRefusedInOneLine() {
     assertThatThrownBy(() -> member("no name").start())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("'no name' is no member name");
+        .hasMessageContaining("'no name' is not a valid member name");
     assertThatThrownBy(() -> member("m").seeds("10.0.0.1:http").start())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("use host:port");
     assertThatThrownBy(() -> member("m").seeds("no-such-host.invalid").start())
         .isInstanceOf(UnknownHostException.class)
-        .hasMessageContaining("no address for 'no-such-host.invalid'");
+        .hasMessageContaining("cannot resolve 'no-such-host.invalid'");
   }
 
   @Test

@@ -102,7 +102,7 @@ final class RegistryCommand extends CommandGroup {
     private static ApiException exists(Path file) {
       return new ApiException(
           ErrorKind.REFUSED,
-          file + " is there already, and no backup is overwritten: name another");
+          file + " already exists and will not be overwritten: choose another file name");
     }
   }
 
@@ -157,8 +157,7 @@ final class RegistryCommand extends CommandGroup {
       warnings(view).forEach(line -> output.err().println(Table.printable(line)));
       output.err().flush();
       if (!view.done()) {
-        throw new ApiException(
-            ErrorKind.USAGE, "nothing was done: say --yes if that is what you want");
+        throw new ApiException(ErrorKind.USAGE, "nothing was changed: pass --yes to proceed");
       }
       output.print(
           view,
@@ -189,10 +188,10 @@ final class RegistryCommand extends CommandGroup {
       lines.add("- No host can lease a new address block until the quarantine ends.");
       if (!view.holdsCaKey()) {
         lines.add(
-            "- THE CA'S KEY IS NOT ON THIS HOST: no further host will be able to join, and no");
+            "- THE CA KEY IS NOT ON THIS HOST: no new host will be able to join, and you must");
         lines.add(
-            "  host follows by itself, but by 'weft registry follow' on each. Do this on one of");
-        lines.add("  the former voters instead, if any has its disk:");
+            "  run 'weft registry follow' on every other host. If a former voter still has its");
+        lines.add("  disk, run this command there instead:");
         lines.add("  " + String.join(", ", view.formerVoters()) + ".");
       }
       if (!view.formerVoters().isEmpty()) {

@@ -69,7 +69,7 @@ final class RegistryRecoveryTest {
         .isEqualTo("rw-------");
     Outcome again = lab.weft(2, "registry", "backup", file);
     assertThat(again.code()).isEqualTo(5);
-    assertThat(again.errorLines()).singleElement().asString().contains("is there already");
+    assertThat(again.errorLines()).singleElement().asString().contains("already exists");
 
     Outcome shown = WeftProcess.run(null, lab.folder(), List.of("registry", "show", file));
     assertThat(shown.code()).isZero();
@@ -119,10 +119,10 @@ final class RegistryRecoveryTest {
     lab.lab().kill(3);
     Outcome explained = registry(3, "recover");
     assertThat(explained.code()).isEqualTo(2);
-    assertThat(explained.err()).contains("LOST").contains("host1, host2").contains("say --yes");
+    assertThat(explained.err()).contains("LOST").contains("host1, host2").contains("pass --yes");
 
     Outcome done = registry(3, "recover", "--yes");
-    assertThat(done.err()).doesNotContain("CA'S KEY IS NOT");
+    assertThat(done.err()).doesNotContain("CA KEY IS NOT");
     assertThat(done.code()).as(done.err()).isZero();
     try (var files = Files.list(lab.data(3))) {
       assertThat(files.map(Path::toString)).anyMatch(name -> name.endsWith(".backup"));

@@ -124,7 +124,7 @@ final class TunnelStateTest {
           () -> String.valueOf(tunnel(1, 3).lastError()).contains("tunnel traffic does not reach"));
       assertThat(tunnel(1, 3).lastError())
           .contains("although gossip works")
-          .containsAnyOf("let UDP port 7942 through", "let IP protocol 50 (ESP) through");
+          .containsAnyOf("allow UDP port 7942", "allow IP protocol 50 (ESP)");
       assertThat(causes(1, "tunnel-down", 3)).isNotEmpty();
       assertThat(tunnel(1, 2).state()).isEqualTo("up");
     } finally {

@@ -73,7 +73,7 @@ final class Permission {
         };
     return allowed
         ? FeatureLevel.refusal(asked, view.featureLevel())
-        : "host %s may not ask for %s"
+        : "host %s is not authorized to request %s"
             .formatted(from.shortForm(), asked.getClass().getSimpleName());
   }
 }

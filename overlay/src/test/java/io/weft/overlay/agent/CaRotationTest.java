@@ -135,7 +135,7 @@ class CaRotationTest {
     stranger.start();
     world.until("it is in", () -> stranger.registry().created());
     assertThat(world.await(world.begin(9, new RegisterHost(stranger.id, "x"))).refusal().message())
-        .contains("may not ask");
+        .contains("is not authorized to request");
     assertThat(stranger.core().links()).anyMatch(link -> link.up());
 
     rotate(1, fresh()).granted();

@@ -58,7 +58,7 @@ class MemberEventsTest {
     other.start();
     world.until("the address is told", () -> updates(observer).size() == 2);
     assertThat(updates(observer).getLast().cause())
-        .startsWith("its address was " + before + ", now 10.0.0.99:7940; told by ");
+        .startsWith("its address was " + before + ", now 10.0.0.99:7940; reported by ");
   }
 
   @Test

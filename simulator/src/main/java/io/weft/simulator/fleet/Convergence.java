@@ -347,7 +347,7 @@ final class Convergence {
         int keys = fleet.judge().acceptedKeys(host, peer.address().ip());
         if (keys > 1) {
           missing.add(
-              "INV-SEC-3", host, "still takes %d keys of host %d".formatted(keys, peer.number));
+              "INV-SEC-3", host, "still accepts %d keys of host %d".formatted(keys, peer.number));
         }
       }
     }

@@ -96,8 +96,7 @@ final class DialJudge {
           .violated(
               "INV-SYN-4",
               host,
-              "%d of %d waits before a further dial were whole steps of the backoff, not random"
-                  .formatted(wholeWaits, waits));
+              "%d of %d reconnect delays had no jitter".formatted(wholeWaits, waits));
     }
     waits = 0;
     wholeWaits = 0;

@@ -81,7 +81,7 @@ final class RotationJudge {
             .violated(
                 broken.invariant(),
                 way.from(),
-                "a frame to host %d is lost while tunnel keys are replaced: %s"
+                "a frame to host %d was lost during tunnel key rotation: %s"
                     .formatted(way.to().number, broken.where()));
       }
     }

@@ -106,13 +106,13 @@ class MutantsTest {
             Mutant.of(
                 "links are tried again after whole steps of the backoff, without jitter",
                 new CallEchoes(gossip + "link.DialPlan", "backOff", "nextLong")),
-            "whole steps of the backoff",
+            "reconnect delays had no jitter",
             20),
         Arguments.of(
             Mutant.of(
                 "the old key of a tunnel is taken for ever",
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1L << 40)),
-            "still takes",
+            "still accepts",
             20),
         Arguments.of(
             Mutant.of(
@@ -140,7 +140,7 @@ class MutantsTest {
                     + " up",
                 new StoreIsLost(overlay + "agent.TunnelDesk", "useOutbound", "installed"),
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
-            "while tunnel keys are replaced",
+            "during tunnel key rotation",
             60,
             12));
   }
@@ -158,7 +158,7 @@ class MutantsTest {
         Mutant.of(
             "the replay window takes all",
             new Answers("io.weft.vxlan.esp.ReplayWindow", "fresh", 1));
-    assertThat(new MutantLoader(mutant).firstFound("traffic-through-faults", "delivered again", 1))
+    assertThat(new MutantLoader(mutant).firstFound("traffic-through-faults", "were duplicated", 1))
         .isOne();
   }
 

@@ -27,7 +27,7 @@ class RegistryMutantsTest {
                 "a command that is sent twice takes effect twice",
                 new DoesNothing("io.weft.overlay.registry.RegistryData", "remember")),
             CONTENDED,
-            "no order of the calls explains",
+            "not linearizable",
             20),
         Arguments.of(
             Mutant.of(

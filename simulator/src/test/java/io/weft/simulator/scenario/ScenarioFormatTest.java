@@ -117,11 +117,11 @@ class ScenarioFormatTest {
                     .contains("172.16.0.0/12"),
             e ->
                 assertThat(e)
-                    .startsWith("test.yaml:4: workload[1].contend.users: some 10000 calls"),
+                    .startsWith("test.yaml:4: workload[1].contend.users: about 10000 calls"),
             e ->
                 assertThat(e)
                     .isEqualTo(
-                        "test.yaml:5: workload[2].every: goes with churn and contend and move only"));
+                        "test.yaml:5: workload[2].every: is only valid with churn and contend and move"));
   }
 
   @Test

@@ -73,7 +73,7 @@ public final class LinearizabilityChecker implements Checker {
     return new Verdict.Violation(
         invariant,
         stuck.returned() == null ? asked.timeNanos() : stuck.returned().timeNanos(),
-        "key %s: no order of the calls explains that '%s' %s of %s (line %d) gave %s"
+        "key %s: not linearizable: '%s' %s of %s (line %d) returned %s"
             .formatted(
                 key, asked.f(), stuck.argument(), asked.process(), asked.index(), stuck.answer()));
   }

@@ -111,7 +111,7 @@ public final class TrafficChecker implements Checker {
         violated(NET, nanos, "corrupted data arrived " + talk.wrong() + " times");
       }
       if (talk.duplicates() > 0) {
-        violated("INV-SEC-2", nanos, talk.duplicates() + " datagrams were delivered again");
+        violated("INV-SEC-2", nanos, talk.duplicates() + " datagrams were duplicated");
       }
     }
 

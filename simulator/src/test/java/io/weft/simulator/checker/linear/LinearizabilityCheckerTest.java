@@ -91,8 +91,7 @@ class LinearizabilityCheckerTest {
             violation -> {
               assertThat(violation.invariant()).isEqualTo("INV-RAFT-1");
               assertThat(violation.detail())
-                  .isEqualTo(
-                      "key \"y\": no order of the calls explains that 'read' null of d (line 6) gave 8");
+                  .isEqualTo("key \"y\": not linearizable: 'read' null of d (line 6) returned 8");
             });
     assertThat(verdict.judged()).isEqualTo(4);
   }
