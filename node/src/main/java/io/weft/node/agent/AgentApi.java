@@ -77,6 +77,7 @@ final class AgentApi implements AgentService {
   private final EventLog events;
   private final RegistryWatch watch;
   private final AgentViews views;
+  private final DockerSupport docker;
 
   AgentApi(
       HostOptions options,
@@ -86,7 +87,9 @@ final class AgentApi implements AgentService {
       Supplier<EngineStatus> registry,
       EventLog events,
       RegistryWatch watch,
+      DockerSupport docker,
       Runnable purge) {
+    this.docker = docker;
     this.calls = new CoreCalls(loop);
     this.orders = new HostOrders(options, calls, purge);
     this.plane = plane;
@@ -218,7 +221,7 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
-    return networks.create(request);
+    return networks.create(request).thenCompose(docker::mirrored);
   }
 
   @Override

@@ -8,7 +8,9 @@ import io.weft.node.api.AdminServer;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ApiServer;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostEvent;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.config.EffectiveConfig;
@@ -44,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +75,7 @@ final class AgentProcess implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean purge = new AtomicBoolean();
   private final Set<NodeId> revoked = ConcurrentHashMap.newKeySet();
+  private final DockerSupport docker = new DockerSupport();
   private volatile End end = End.STOPPED;
   private volatile String failure = "the cause is in its log above";
   private volatile Runnable kernelCleaner = () -> {};
@@ -193,10 +197,18 @@ final class AgentProcess implements AutoCloseable {
             peer -> shutOut(peer, identity.id()));
     kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
-    opened(DnsFeed.connect(loop));
+    DnsService dns = opened(DnsFeed.connect(loop));
     AgentApi api =
         new AgentApi(
-            options, loop, plane, paths, engine::status, events, watch, () -> purge.set(true));
+            options,
+            loop,
+            plane,
+            paths,
+            engine::status,
+            events,
+            watch,
+            docker,
+            () -> purge.set(true));
     AgentMetrics.bind(metrics, loop);
     tunnels.states(paths::statuses);
     opened(worker);
@@ -206,8 +218,8 @@ final class AgentProcess implements AutoCloseable {
     loop.put(new HostInput.Start());
     worker.start();
     loop.start();
-    paths.start(
-        () -> loop.look(HostCore::watchedPeers), event -> loop.run(() -> effects.emit(event)));
+    Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
+    paths.start(() -> loop.look(HostCore::watchedPeers), emit);
     started.set(loop);
     transport.start(inbox);
     if (settings.advertise().isEmpty()) {
@@ -215,6 +227,13 @@ final class AgentProcess implements AutoCloseable {
           new AddressWatch(
               LinuxKernel.open(), local, seeds.addresses(), next -> finish(End.MOVED)));
     }
+    watch.onChange(docker::registryChanged);
+    opened(docker)
+        .start(
+            settings,
+            files.dockerState(),
+            new DockerSupport.Agent(new CoreCalls(loop), api, emit),
+            dns);
     opened(ApiServer.start(settings.socket(), api));
     LOG.info(
         "event=agent-started node={} name={} cluster={} address={} driver={} why=\"{}\" mtu={}",
@@ -277,6 +296,7 @@ final class AgentProcess implements AutoCloseable {
    * more.
    */
   void clearKernel() {
+    docker.withdraw();
     kernelCleaner.run();
   }
 

@@ -58,6 +58,7 @@ public final class HostFiles {
           "generation",
           "peers.json",
           "endpoints.json",
+          "docker.json",
           "registry",
           "raft",
           "audit.log",
@@ -176,6 +177,10 @@ public final class HostFiles {
         SecretFiles.removeTemporaries(folder);
       }
     }
+  }
+
+  Path dockerState() {
+    return directory.resolve("docker.json");
   }
 
   /** Removes a directory and all in it, if it is there. */

@@ -26,6 +26,12 @@ final class RegistryWatch {
 
   private long last;
   private int changes;
+  private Runnable listener = () -> {};
+
+  /** Runs on the control thread after each change, so it must not block. */
+  synchronized void onChange(Runnable changed) {
+    listener = changed;
+  }
 
   synchronized void add(RegistryNews news) {
     if (!news.reset() && news.changes().isEmpty()) {
@@ -46,6 +52,7 @@ final class RegistryWatch {
       }
     }
     notifyAll();
+    listener.run();
   }
 
   /** Waits until something came after this index, or for so long. */

@@ -2,6 +2,7 @@ package io.weft.node.api;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The API on a Unix socket: HTTP/1.1 and JSON, paths under {@code /v1/}, errors as {@code
@@ -47,7 +49,8 @@ public final class ApiServer implements AutoCloseable {
       new DefaultChannelGroup("weft-api", GlobalEventExecutor.INSTANCE);
   private final Channel listener;
 
-  private ApiServer(Path socket, AgentService service) throws IOException {
+  private ApiServer(Path socket, Function<ExecutorService, ChannelHandler> handlers)
+      throws IOException {
     this.socket = socket;
     this.workers = Executors.newVirtualThreadPerTaskExecutor();
     this.loop =
@@ -64,7 +67,7 @@ public final class ApiServer implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    accept(channel, service);
+                    accept(channel, handlers);
                   }
                 });
     try {
@@ -82,9 +85,16 @@ public final class ApiServer implements AutoCloseable {
    *     (NOT_PERMITTED)
    */
   public static ApiServer start(Path socket, AgentService service) {
+    return serve(socket, workers -> new ApiHandler(service, workers));
+  }
+
+  /**
+   * As {@link #start}, for another HTTP protocol: each connection gets a handler of whole requests.
+   */
+  public static ApiServer serve(Path socket, Function<ExecutorService, ChannelHandler> handlers) {
     SocketFile.claim(socket);
     try {
-      ApiServer server = new ApiServer(socket, service);
+      ApiServer server = new ApiServer(socket, handlers);
       try {
         SocketFile.restrict(socket);
         return server;
@@ -101,7 +111,7 @@ public final class ApiServer implements AutoCloseable {
 
   // A write that fails closes the connection, and a closed one needs no more care.
   @SuppressWarnings("FutureReturnValueIgnored")
-  private void accept(Channel channel, AgentService service) {
+  private void accept(Channel channel, Function<ExecutorService, ChannelHandler> handlers) {
     if (connections.size() >= MAX_CONNECTIONS) {
       channel.close();
       return;
@@ -112,7 +122,7 @@ public final class ApiServer implements AutoCloseable {
         .addLast(new IdleStateHandler(IDLE_SECONDS, 0, 0))
         .addLast(new HttpServerCodec())
         .addLast(new BoundedBody(MAX_BODY_BYTES))
-        .addLast(new ApiHandler(service, workers));
+        .addLast(handlers.apply(workers));
   }
 
   /** Where it listens. */

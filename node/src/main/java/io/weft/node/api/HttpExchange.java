@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * One HTTP/1.1 request and its answer on a Unix socket. The JDK's own HTTP client speaks TCP only,
  * and loading Netty would cost a short command a third of its time.
  */
-final class HttpExchange implements AutoCloseable {
+public final class HttpExchange implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 1 << 20;
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
@@ -40,13 +40,24 @@ final class HttpExchange implements AutoCloseable {
   @SuppressWarnings("MustBeClosedChecker")
   static HttpExchange open(Path socket, String method, String path, byte[] body)
       throws IOException {
-    SocketChannel channel = connect(socket);
+    return send(connect(socket), method + " " + path + " HTTP/1.1", body);
+  }
+
+  /** Sends a request to another program, as HTTP/1.0 so that the response is never chunked. */
+  public static HttpExchange openUnchunked(Path socket, String method, String path, byte[] body)
+      throws IOException {
+    return send(
+        SocketChannel.open(UnixDomainSocketAddress.of(socket)),
+        method + " " + path + " HTTP/1.0",
+        body);
+  }
+
+  private static HttpExchange send(SocketChannel channel, String requestLine, byte[] body)
+      throws IOException {
     try {
       String head =
-          method
-              + " "
-              + path
-              + " HTTP/1.1\r\nHost: weft\r\nConnection: close\r\nAccept: application/json\r\n"
+          requestLine
+              + "\r\nHost: weft\r\nConnection: close\r\nAccept: application/json\r\n"
               + "Content-Type: application/json\r\nContent-Length: "
               + body.length
               + "\r\n\r\n";
@@ -101,7 +112,7 @@ final class HttpExchange implements AutoCloseable {
   }
 
   /** Reads the status line and the headers. */
-  int readHead(int timeoutMillis) throws IOException {
+  public int readHead(int timeoutMillis) throws IOException {
     String status = line(timeoutMillis);
     String[] parts = status.split(" ", 3);
     if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || parts[1].length() != 3) {
@@ -121,7 +132,7 @@ final class HttpExchange implements AutoCloseable {
   }
 
   /** Reads the whole body. */
-  byte[] readBody(int timeoutMillis) throws IOException {
+  public byte[] readBody(int timeoutMillis) throws IOException {
     if (contentLength > MAX_ANSWER_BYTES) {
       throw new IOException("unsupported response size of " + contentLength + " bytes");
     }
@@ -147,7 +158,7 @@ final class HttpExchange implements AutoCloseable {
   }
 
   /** Reads a line, null at the end of the answer. */
-  @Nullable String readLine(int timeoutMillis) throws IOException {
+  public @Nullable String readLine(int timeoutMillis) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     while (true) {
       if (!buffer.hasRemaining() && !fill(timeoutMillis)) {
@@ -188,6 +199,9 @@ final class HttpExchange implements AutoCloseable {
         }
         selector.select(leftMillis);
         selector.selectedKeys().clear();
+        if (Thread.currentThread().isInterrupted()) {
+          throw new ClosedByInterruptException();
+        }
       }
     } finally {
       buffer.flip();

@@ -49,6 +49,10 @@ final class ConfigBuilder {
         new WeftConfig.Vxlan(whole("vxlan.port")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
         new WeftConfig.Registry(millis("registry.quarantine")),
+        new WeftConfig.Docker(
+            text("docker.enabled"),
+            Path.of(text("docker.socket")),
+            Path.of(text("docker.pluginSocket"))),
         new WeftConfig.Log(text("log.level")));
   }
 

@@ -261,6 +261,22 @@ final class Schema {
               "Quarantine period before a released or fenced address block is reused; set once by"
                   + " `weft init`."),
           key(
+              "docker.enabled",
+              new Choice(List.of("auto", "true", "false")),
+              "auto",
+              "Whether to serve the Docker network and IPAM driver. auto: if the agent has the default"
+                  + " socket or runs in the host's own network namespace."),
+          key(
+              "docker.socket",
+              ABSOLUTE_PATH,
+              "/run/docker.sock",
+              "Unix socket of the Docker engine."),
+          key(
+              "docker.pluginSocket",
+              ABSOLUTE_PATH,
+              "/run/docker/plugins/weft.sock",
+              "Unix socket on which the engine finds the driver; it must be named weft.sock."),
+          key(
               "log.level",
               new Choice(List.of("error", "warn", "info", "debug", "trace")),
               "info",

@@ -35,6 +35,7 @@ public record WeftConfig(
     Vxlan vxlan,
     Raft raft,
     Registry registry,
+    Docker docker,
     Log log) {
 
   /** Copies the collections. */
@@ -61,6 +62,9 @@ public record WeftConfig(
 
   /** The registry. */
   public record Registry(long quarantineMillis) {}
+
+  /** The Docker driver; {@code enabled} is auto, true or false. */
+  public record Docker(String enabled, Path socket, Path pluginSocket) {}
 
   /** Logging; {@code level} is error, warn, info, debug or trace. */
   public record Log(String level) {}

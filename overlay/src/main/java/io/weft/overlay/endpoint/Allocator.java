@@ -58,6 +58,12 @@ final class Allocator {
       host.submit(
           new RegistryCommand.LeaseAddress(network.name(), host.self(), wanted),
           afterLease(request, true, reserved.during(request.id(), network, wanted, reply)));
+    } else if (wanted != null
+        && request.owner().isEngine()
+        && leases(network).stream().noneMatch(lease -> lease.block().contains(wanted))) {
+      host.submit(
+          new RegistryCommand.LeaseBlockAt(network.name(), host.self(), wanted),
+          afterLease(request, true, reply));
     } else if (holdsBlocks(network, request.families())) {
       choose(request, network, true, reply);
     } else {

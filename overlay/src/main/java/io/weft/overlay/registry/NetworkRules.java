@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The rules for networks, their subnets and their VNIs. */
 final class NetworkRules {
   private static final int MIN_SUBNET_LENGTH = 8;
-  private static final int MAX_SUBNET_LENGTH = 28;
+
   private static final int MIN_SUBNET6_LENGTH = 16;
 
   /** A subnet has room for at least this many host blocks (as a power of two), where it can. */
@@ -111,7 +111,7 @@ final class NetworkRules {
       return Refusals.invalid("%s is no %s subnet".formatted(subnet, ipv6 ? "IPv6" : "IPv4"));
     }
     int min = ipv6 ? MIN_SUBNET6_LENGTH : MIN_SUBNET_LENGTH;
-    int max = ipv6 ? RegistryLimits.MAX_SUBNET6_LENGTH : MAX_SUBNET_LENGTH;
+    int max = ipv6 ? RegistryLimits.MAX_SUBNET6_LENGTH : RegistryLimits.MAX_SUBNET_LENGTH;
     if (subnet.length() < min || subnet.length() > max) {
       return Refusals.invalid(
           "subnet %s: its prefix length is from %d to %d".formatted(subnet, min, max));

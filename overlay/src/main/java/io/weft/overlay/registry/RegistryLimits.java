@@ -47,6 +47,9 @@ public final class RegistryLimits {
   /** The longest prefix of an IPv6 subnet. */
   public static final int MAX_SUBNET6_LENGTH = 104;
 
+  /** Prefix length of the smallest IPv4 subnet. */
+  public static final int MAX_SUBNET_LENGTH = 28;
+
   /** Networks at once. */
   public static final int MAX_NETWORKS = 16_384;
 

@@ -1,0 +1,113 @@
+package io.weft.node.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.endpoint.Stage;
+import io.weft.overlay.ipam.IpAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Reconciles this host's endpoints with the engine's: completes their metadata, and releases what
+ * the engine dropped while the agent was down. Only the engine's word releases anything, since
+ * containers can outlive it.
+ */
+final class ContainerController {
+  private final ControlPlane control;
+  private final Engine engine;
+  private final Containers containers;
+  private final Sandboxes sandboxes;
+
+  /** The engine lists an endpoint only some time after it asked for the address. */
+  private final Absences<Owner> unlisted = new Absences<>(Duration.ofSeconds(20));
+
+  private final Set<Owner> failing = new HashSet<>();
+
+  ContainerController(
+      ControlPlane control, Engine engine, Containers containers, Sandboxes sandboxes) {
+    this.control = control;
+    this.engine = engine;
+    this.containers = containers;
+    this.sandboxes = sandboxes;
+  }
+
+  /** Runs one pass and returns whether everything has settled. */
+  boolean reconcile() throws IOException {
+    Set<Owner> stale = new HashSet<>(containers.owners());
+    // Read before the engine is, so that whatever it does not list is older than its list.
+    List<LocalEndpoint> local =
+        control.look(HostCore::allocations).stream().filter(e -> e.owner().isEngine()).toList();
+    local.forEach(e -> stale.remove(e.owner()));
+    containers.owners().removeAll(stale);
+    failing.removeAll(stale);
+
+    Map<String, String> names = new HashMap<>();
+    Set<InetAddress> addresses = new HashSet<>();
+    for (JsonNode listed : listed(local)) {
+      names.put(listed.path("EndpointID").asText(), listed.path("Name").asText());
+      Stream.of("IPv4Address", "IPv6Address")
+          .map(key -> listed.path(key).asText(""))
+          .filter(text -> !text.isEmpty())
+          .forEach(text -> addresses.add(Pool.address(text).toInetAddress()));
+    }
+    boolean settled = true;
+    List<Owner> missing = new ArrayList<>();
+    for (LocalEndpoint endpoint : local) {
+      Owner owner = endpoint.owner();
+      String name = names.get(owner.id());
+      if (name != null) {
+        settled &= refresh(owner, name);
+      } else if (endpoint.stage().isPublished()
+          && control.look(HostCore::localEndpoints).contains(endpoint)) {
+        control.release(owner, true);
+      } else if (owner.runtime() == Owner.Kind.DOCKER
+          || !addresses.containsAll(endpoint.record().ips())) {
+        missing.add(owner);
+      }
+    }
+    unlisted.overdue(missing).forEach(owner -> control.release(owner, true));
+    return settled && missing.isEmpty();
+  }
+
+  /** The engine's endpoints on the networks where this host has addresses. */
+  private List<JsonNode> listed(List<LocalEndpoint> local) throws IOException {
+    List<IpAddress> ips =
+        local.stream().map(e -> IpAddress.of(e.record().ips().getFirst())).toList();
+    List<JsonNode> listed = new ArrayList<>();
+    for (EngineNetwork network : ips.isEmpty() ? List.<EngineNetwork>of() : engine.networks()) {
+      if (network.usesWeftIpam()
+          && network.ranges().stream().anyMatch(range -> ips.stream().anyMatch(range::contains))) {
+        listed.addAll(engine.endpoints(network.id(), Engine.TIMEOUT_MILLIS));
+      }
+    }
+    return listed;
+  }
+
+  private boolean refresh(Owner owner, String name) {
+    try {
+      Containers.Description described = containers.describe(owner, name);
+      boolean joined = sandboxes.advance(owner, "").stage() == Stage.JOINED;
+      failing.remove(owner);
+      return joined && described != null && described.complete();
+    } catch (IOException | ApiException | IllegalStateException e) {
+      boolean released =
+          e instanceof ApiException refusal && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE;
+      if (!released && !(e instanceof IOException) && failing.add(owner)) {
+        control.event("docker-endpoint-failed", name, String.valueOf(e.getMessage()));
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.weft.node.docker;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.request.Reply;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+/** What the driver needs from the agent. Refusals are thrown as {@link ApiException}. */
+public interface ControlPlane {
+  /** Reads the core between two steps. */
+  <T> T look(Function<HostCore, T> question);
+
+  /** Queues an input; inputs are taken in order. */
+  <T> CompletableFuture<T> ask(Function<Reply<T>, HostInput> input);
+
+  /** Brings the replica up to date; false without a quorum. */
+  boolean confirm();
+
+  /** Removes a network that has no endpoints. */
+  void removeNetwork(String name);
+
+  /** Emits an event. */
+  void event(String type, String subject, String cause);
+
+  /** Queues one step of an endpoint's lifecycle. */
+  default <T> CompletableFuture<T> step(Function<Reply<T>, EndpointRequest> request) {
+    return ask(reply -> new HostInput.EndpointStep(request.apply(reply)));
+  }
+
+  /** Releases what the owner holds, if anything. */
+  default void release(Owner owner, boolean orphaned) {
+    await(this.<Boolean>step(reply -> new EndpointRequest.Release(owner, orphaned, reply)));
+  }
+
+  /** This host's endpoints of one runtime, in every stage. */
+  default List<LocalEndpoint> ownedBy(Owner.Kind runtime) {
+    return look(HostCore::allocations).stream()
+        .filter(e -> e.owner().runtime() == runtime)
+        .toList();
+  }
+
+  /** Waits for the core's response. */
+  static <T> T await(CompletableFuture<T> response) {
+    try {
+      return response.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(ErrorKind.REFUSED, "the agent is stopping", e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof ApiException refusal ? refusal : new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package io.weft.node.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.EndpointRequest.Families;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryLimits;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Docker's remote IPAM protocol. Addresses come from this host's blocks, so they need no quorum.
+ */
+final class IpamDriver {
+  /** Docker keeps asking for pools while the one it got overlaps a route of the host. */
+  private static final int MAX_UNUSED_POOLS = 16;
+
+  private static final int ID_BYTES = 16;
+
+  private final ControlPlane control;
+  private final NetworkController networks;
+  private final Bindings bindings;
+  private final SecureRandom random = new SecureRandom();
+
+  /** Pools that no container has used, whose network the engine may still be creating. */
+  private final Set<Pool> unused = ConcurrentHashMap.newKeySet();
+
+  IpamDriver(ControlPlane control, NetworkController networks, Bindings bindings) {
+    this.control = control;
+    this.networks = networks;
+    this.bindings = bindings;
+  }
+
+  ObjectNode requestPool(JsonNode request) {
+    String name = NetworkOptions.parse(request.path("Options")).network();
+    String given = request.path("Pool").asText("");
+    String subPool = request.path("SubPool").asText("");
+    AddressBlock subnet =
+        given.isEmpty() ? chooseSubnet(name, request.path("V6").asBoolean()) : Pool.cidr(given);
+    Pool pool = new Pool(subnet, subPool.isEmpty() ? subnet : Pool.cidr(subPool), randomId());
+    if (given.isEmpty()
+        && unused.stream().filter(p -> p.range().equals(subnet)).count() >= MAX_UNUSED_POOLS) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "%s overlaps a route of this host; pass --subnet %s to use it anyway"
+              .formatted(subnet, subnet));
+    }
+    if (networks.withSubnet(pool.range()).isEmpty()) {
+      checkNew(pool.range());
+    }
+    unused.add(pool);
+    return Engine.JSON.createObjectNode().put("PoolID", pool.id()).put("Pool", subnet.toString());
+  }
+
+  /** The registry decides later; this reports the usual mistakes while the user still waits. */
+  private void checkNew(AddressBlock range) {
+    if (!control.confirm()) {
+      throw NetworkController.noQuorum();
+    }
+    int longest =
+        range.isIpv6() ? RegistryLimits.MAX_SUBNET6_LENGTH : RegistryLimits.MAX_SUBNET_LENGTH;
+    if (range.length() > longest) {
+      throw new ApiException(
+          ErrorKind.USAGE, "%s is too small; use a /%d or larger".formatted(range, longest));
+    }
+    for (Network other : control.look(core -> core.registry().networks())) {
+      if (EngineNetwork.subnetsOf(other).stream()
+          .anyMatch(s -> s.overlaps(range) && !s.equals(range))) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "%s overlaps Weft network '%s'; choose another subnet".formatted(range, other.name()));
+      }
+    }
+    for (IpAddress host : hostAddresses()) {
+      if (range.contains(host)) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "%s contains the host address %s; choose a --subnet or --ip-range without hosts"
+                .formatted(range, host));
+      }
+    }
+  }
+
+  private List<IpAddress> hostAddresses() {
+    return control.look(HostCore::members).stream()
+        .map(m -> IpAddress.of(m.address().ip()))
+        .toList();
+  }
+
+  /** A new subnet is random, as it is not committed yet and another host may be choosing too. */
+  private AddressBlock chooseSubnet(@Nullable String name, boolean ipv6) {
+    control.confirm();
+    Network named = name == null ? null : networks.named(name).orElse(null);
+    if (named != null) {
+      AddressBlock subnet = ipv6 ? named.subnet6() : named.subnet();
+      if (subnet == null) {
+        throw new ApiException(
+            ErrorKind.USAGE, "Weft network '%s' has no IPv6 subnet; omit --ipv6".formatted(name));
+      }
+      return subnet;
+    }
+    if (ipv6) {
+      return AddressBlock.parse("fd00::/8").block(64, new BigInteger(56, random));
+    }
+    List<AddressBlock> taken = new ArrayList<>();
+    control.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
+    control.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
+    hostAddresses().forEach(ip -> taken.add(AddressBlock.around(ip, ip.bits())));
+    unused.forEach(pool -> taken.add(pool.range()));
+    int length = RegistryLimits.AUTOMATIC_SUBNET_LENGTH;
+    AddressBlock all = RegistryLimits.AUTOMATIC_SUBNETS;
+    List<AddressBlock> free =
+        IntStream.range(0, all.blockCount(length).intValueExact())
+            .mapToObj(i -> all.block(length, BigInteger.valueOf(i)))
+            .filter(block -> taken.stream().noneMatch(block::overlaps))
+            .toList();
+    if (free.isEmpty()) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "no free /%d is left in %s; pass --subnet".formatted(length, all));
+    }
+    return free.get(random.nextInt(free.size()));
+  }
+
+  /** Whether a network that is being created on this subnet has an {@code --ip-range}. */
+  boolean isNarrowed(AddressBlock subnet) {
+    return unused.stream().anyMatch(p -> p.subnet().equals(subnet) && !p.range().equals(subnet));
+  }
+
+  void releasePool(JsonNode request) {
+    Pool pool = Pool.parse(request.path("PoolID").asText());
+    unused.remove(pool);
+    held(pool).forEach(e -> control.release(e.owner(), false));
+  }
+
+  ObjectNode requestAddress(JsonNode request) throws IOException {
+    Pool pool = Pool.parse(request.path("PoolID").asText());
+    String given = request.path("Address").asText("");
+    IpAddress wanted = given.isEmpty() ? null : Pool.address(given);
+    // Every host has the same gateway, so it is excluded and not allocated.
+    IpAddress address =
+        request.path("Options").has("RequestAddressType")
+            ? Objects.requireNonNullElse(wanted, Pool.defaultGateway(pool.subnet()))
+            : assign(pool, wanted);
+    return Engine.JSON.createObjectNode().put("Address", address + "/" + pool.subnet().length());
+  }
+
+  private IpAddress assign(Pool pool, @Nullable IpAddress wanted) throws IOException {
+    Network network = networks.withSubnet(pool.range()).orElse(null);
+    if (network == null || bound(network).isEmpty() || unused.contains(pool)) {
+      List<EngineNetwork> users =
+          networks.reconcile().stream().filter(n -> n.ranges().contains(pool.range())).toList();
+      if (wanted != null && users.isEmpty()) {
+        return wanted; // an --aux-address of a network that is being created
+      }
+      network =
+          networks
+              .withSubnet(pool.range())
+              .filter(n -> !bound(n).isEmpty())
+              .orElseThrow(() -> networks.refusal(users));
+    }
+    unused.remove(pool);
+    List<IpAddress> excluded = bound(network).stream().flatMap(b -> b.excluded().stream()).toList();
+    if (wanted != null && excluded.contains(wanted)) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          wanted + " is the network's gateway or an auxiliary address; choose another");
+    }
+    // Excluded addresses are held meanwhile, so that a block with no others left counts as full.
+    List<Owner> skipped = new ArrayList<>();
+    try {
+      while (true) {
+        LocalEndpoint allocation = allocate(pool, network, wanted);
+        IpAddress address = IpAddress.of(allocation.record().ips().getFirst());
+        if (!excluded.contains(address)) {
+          return address;
+        }
+        skipped.add(allocation.owner());
+      }
+    } finally {
+      skipped.forEach(owner -> control.release(owner, false));
+    }
+  }
+
+  private List<Bindings.Binding> bound(Network network) {
+    return bindings.all().values().stream()
+        .filter(b -> b.networkId().equals(network.id()))
+        .toList();
+  }
+
+  private LocalEndpoint allocate(Pool pool, Network network, @Nullable IpAddress wanted) {
+    String id = randomId();
+    Owner owner = new Owner(Owner.Kind.DOCKER_IPAM, pool.id(), id);
+    Families family = pool.range().isIpv6() ? Families.IPV6 : Families.IPV4;
+    return ControlPlane.await(
+        control.<LocalEndpoint>step(
+            reply ->
+                new EndpointRequest.Allocate(
+                    owner, id, network.name(), family, wanted, Metadata.anonymous(id), reply)));
+  }
+
+  /** An address that the network driver took over was released with its endpoint. */
+  void releaseAddress(JsonNode request) {
+    InetAddress address = Pool.address(request.path("Address").asText()).toInetAddress();
+    held(Pool.parse(request.path("PoolID").asText())).stream()
+        .filter(e -> e.record().ips().contains(address))
+        .forEach(e -> control.release(e.owner(), false));
+  }
+
+  private List<LocalEndpoint> held(Pool pool) {
+    return control.ownedBy(Owner.Kind.DOCKER_IPAM).stream()
+        .filter(e -> e.owner().id().equals(pool.id()))
+        .toList();
+  }
+
+  private String randomId() {
+    byte[] id = new byte[ID_BYTES];
+    random.nextBytes(id);
+    return HexFormat.of().formatHex(id);
+  }
+
+  /** The engine has stopped, so it is not creating any network. */
+  void engineStopped() {
+    unused.clear();
+  }
+}

@@ -1,0 +1,180 @@
+package io.weft.node.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.MacAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+
+/**
+ * Docker's remote network driver protocol. Join names no gateway, so Docker adds its own {@code
+ * docker_gwbridge} interface, which carries published ports and outbound traffic.
+ */
+final class NetworkDriver {
+  /** Names the container's end of the veth pair until Docker moves and renames it. */
+  private static final String PEER_PREFIX = "wfd";
+
+  private static final List<String> ADDRESS_KEYS = List.of("Address", "AddressIPv6");
+
+  private final ControlPlane control;
+  private final NetworkController networks;
+  private final Bindings bindings;
+  private final IpamDriver ipam;
+  private final Sandboxes sandboxes;
+
+  NetworkDriver(
+      ControlPlane control,
+      NetworkController networks,
+      Bindings bindings,
+      IpamDriver ipam,
+      Sandboxes sandboxes) {
+    this.control = control;
+    this.networks = networks;
+    this.bindings = bindings;
+    this.ipam = ipam;
+    this.sandboxes = sandboxes;
+  }
+
+  /** Only validates: {@link NetworkController} takes over once the engine lists the network. */
+  void createNetwork(JsonNode request) {
+    var _ = NetworkOptions.parse(request.path("Options").path("com.docker.network.generic"));
+    JsonNode ipv4 = request.path("IPv4Data");
+    if (ipv4.size() != 1 || request.path("IPv6Data").size() > 1) {
+      throw new ApiException(
+          ErrorKind.USAGE, "a network needs one IPv4 subnet and at most one IPv6 subnet");
+    }
+    if (!ipv4.path(0).path("AddressSpace").asText().equals(EngineNetwork.DRIVER)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "Docker's own addresses are not unique across hosts; add --ipam-driver weft");
+    }
+    for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
+      for (JsonNode data : family) {
+        if (ipam.isNarrowed(Pool.cidr(data.path("Pool").asText()))
+            || !data.path("AuxAddresses").isEmpty()) {
+          throw new ApiException(
+              ErrorKind.USAGE,
+              "--ip-range and --aux-address are not supported; set addresses aside with -o reserve=CIDR");
+        }
+      }
+    }
+  }
+
+  void deleteNetwork(JsonNode request) throws IOException {
+    networks.deleted(id(request, "NetworkID"));
+  }
+
+  ObjectNode createEndpoint(JsonNode request) throws IOException {
+    Owner owner = owner(request);
+    String networkId = networkId(owner.slot());
+    JsonNode given = request.path("Interface");
+    List<InetAddress> ips =
+        ADDRESS_KEYS.stream()
+            .map(key -> given.path(key).asText(""))
+            .filter(text -> !text.isEmpty())
+            .map(text -> Pool.address(text).toInetAddress())
+            .toList();
+    List<LocalEndpoint> held =
+        control.ownedBy(Owner.Kind.DOCKER_IPAM).stream()
+            .filter(e -> e.record().networkId().equals(networkId))
+            .toList();
+    // On a repeated call the owner itself holds the addresses.
+    List<Owner> allocations =
+        ips.stream()
+            .map(
+                ip ->
+                    held.stream()
+                        .filter(e -> e.record().ips().contains(ip))
+                        .map(LocalEndpoint::owner)
+                        .findFirst()
+                        .orElse(owner))
+            .toList();
+    String macText = given.path("MacAddress").asText("");
+    MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
+    String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
+    LocalEndpoint created =
+        ControlPlane.await(
+            control.<LocalEndpoint>step(
+                reply ->
+                    new EndpointRequest.Create(
+                        owner,
+                        allocations,
+                        mac,
+                        "",
+                        peer,
+                        new EndpointOptions(true, false),
+                        reply)));
+    ObjectNode response = Engine.JSON.createObjectNode();
+    if (mac == null) { // Docker refuses a response that repeats what it gave
+      response.putObject("Interface").put("MacAddress", created.record().mac().toString());
+    }
+    return response;
+  }
+
+  private String networkId(String dockerId) throws IOException {
+    List<EngineNetwork> listed =
+        bindings.all().containsKey(dockerId) ? List.of() : networks.reconcile();
+    Bindings.Binding binding = bindings.all().get(dockerId);
+    if (binding == null) {
+      throw networks.refusal(listed.stream().filter(n -> n.id().equals(dockerId)).toList());
+    }
+    return binding.networkId();
+  }
+
+  private MacAddress unusedMac(String text, String networkId, List<InetAddress> ips) {
+    MacAddress mac = MacAddress.parse(text);
+    if ((mac.octets()[0] & 1) != 0 || mac.equals(MacAddress.ZERO)) {
+      throw new ApiException(
+          ErrorKind.USAGE, mac + " is not a unicast MAC address; choose one that starts with 02");
+    }
+    for (List<EndpointRecord> host : control.look(HostCore::endpoints).values()) {
+      for (EndpointRecord other : host) {
+        if (other.networkId().equals(networkId)
+            && other.mac().equals(mac)
+            && !other.ips().equals(ips)) {
+          throw new ApiException(
+              ErrorKind.REFUSED,
+              "MAC address %s is in use by '%s'; choose another".formatted(mac, other.name()));
+        }
+      }
+    }
+    return mac;
+  }
+
+  ObjectNode join(JsonNode request) {
+    LocalEndpoint joined = sandboxes.join(owner(request), request.required("SandboxKey").asText());
+    ObjectNode response = Engine.JSON.createObjectNode();
+    response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", "eth");
+    return response;
+  }
+
+  void leave(JsonNode request) {
+    sandboxes.leave(owner(request));
+  }
+
+  void deleteEndpoint(JsonNode request) {
+    control.release(owner(request), false);
+  }
+
+  private static Owner owner(JsonNode request) {
+    return new Owner(Owner.Kind.DOCKER, id(request, "EndpointID"), id(request, "NetworkID"));
+  }
+
+  private static String id(JsonNode request, String key) {
+    String id = request.path(key).asText();
+    if (!id.matches("[0-9a-z]{12,64}")) {
+      throw new ApiException(ErrorKind.USAGE, key + " is missing or is not a Docker ID");
+    }
+    return id;
+  }
+}

@@ -1,0 +1,42 @@
+package io.weft.node.docker;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.ipam.AddressBlock;
+import io.weft.overlay.ipam.IpAddress;
+import io.weft.vxlan.desired.IpPrefix;
+
+/**
+ * One address family of one Docker network. Docker stores the ID, which encodes all of this.
+ *
+ * @param subnet gives addresses their prefix length
+ * @param range the Weft subnet that addresses come from: {@code --ip-range}, or the whole subnet
+ * @param nonce tells apart the Docker networks that share a range
+ */
+record Pool(AddressBlock subnet, AddressBlock range, String nonce) {
+  static Pool parse(String id) {
+    String[] parts = id.split(",", -1);
+    if (parts.length != 3) {
+      throw new ApiException(ErrorKind.USAGE, "unknown address pool; recreate the Docker network");
+    }
+    return new Pool(cidr(parts[0]), cidr(parts[1]), parts[2]);
+  }
+
+  String id() {
+    return subnet + "," + range + "," + nonce;
+  }
+
+  static IpAddress defaultGateway(AddressBlock subnet) {
+    return subnet.base().plus(1);
+  }
+
+  /** Reads an address with or without a prefix length. */
+  static IpAddress address(String text) {
+    return IpAddress.parse(text.split("/", 2)[0]);
+  }
+
+  /** Reads a subnet; Docker passes host bits through. */
+  static AddressBlock cidr(String text) {
+    return AddressBlock.around(address(text), IpPrefix.parse(text).length());
+  }
+}

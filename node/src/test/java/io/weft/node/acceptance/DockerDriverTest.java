@@ -1,0 +1,244 @@
+package io.weft.node.acceptance;
+
+import static io.weft.node.acceptance.DockerChecks.address;
+import static io.weft.node.acceptance.DockerChecks.assertCleanAfterRemoval;
+import static io.weft.node.acceptance.DockerChecks.assertRefused;
+import static io.weft.node.acceptance.DockerChecks.awaitNetwork;
+import static io.weft.node.acceptance.DockerChecks.awaitOutput;
+import static io.weft.node.acceptance.DockerChecks.createNetwork;
+import static io.weft.node.acceptance.DockerChecks.eventually;
+import static io.weft.node.acceptance.DockerChecks.fetch;
+import static io.weft.node.acceptance.DockerChecks.names;
+import static io.weft.node.acceptance.DockerChecks.serve;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.acceptance.DockerHosts.Host;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The Docker driver's features, on two real engines. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DockerDriverTest {
+  private DockerHosts hosts;
+  private Host one;
+  private Host two;
+
+  @BeforeAll
+  void start() throws IOException {
+    hosts = DockerHosts.start("driver");
+    one = hosts.host(1);
+    two = hosts.host(2);
+    createNetwork(hosts, "blue", "");
+    serve(two, "db", "--network blue --network-alias sql -p 8080:80");
+    eventually(() -> assertThat(names(one, "blue")).contains("db"));
+    // The main job, with the first container that this agent sees.
+    assertThat(one.sh("docker run --rm --network blue busybox timeout 20 wget -qO- http://db"))
+        .isEqualTo("db");
+    serve(one, "app", "--network blue");
+  }
+
+  @AfterAll
+  void nothingLeaks() {
+    if (hosts != null) {
+      try (var _ = hosts) {
+        assertCleanAfterRemoval(one);
+        assertCleanAfterRemoval(two);
+      }
+    }
+  }
+
+  @Test
+  void namesAliasesAndPortsResolveAcrossHosts() {
+    for (String name : List.of("db", "sql", "DB.blue.weft")) {
+      awaitOutput(one, fetch("app", name), "db");
+    }
+    String dig = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' app) dig @127.0.0.11 +short ";
+    assertThat(one.sh(dig + "+tcp db")).isEqualTo(address(two, "db"));
+    assertThat(one.sh(dig + "-x " + address(two, "db"))).isEqualTo("db.blue.weft.");
+    assertThat(one.sh(dig + "SRV db.blue.weft")).contains(" 80 ");
+  }
+
+  @Test
+  void publishedPortsAndOutboundTrafficWorkUnlessTheNetworkIsInternal() {
+    assertThat(hosts.router().sh("curl -sSm10 http://192.0.2.2:8080")).isEqualTo("db");
+    assertThat(one.succeeds("docker exec app ping -c1 -W5 192.0.2.254")).isTrue();
+
+    createNetwork(hosts, "inner", "--internal");
+    serve(two, "vault", "--network inner");
+    serve(one, "clerk", "--network inner");
+    awaitOutput(one, fetch("clerk", "vault"), "vault");
+    assertRefused(two, "docker exec vault ping -c1 -W1 192.0.2.254", "unreachable");
+    assertThat(one.run("docker exec clerk nslookup -type=a db.blue.weft").out()).contains("NXDOMAIN");
+  }
+
+  @Test
+  void fixedAddressesAndDualStack() {
+    createNetwork(
+        hosts, "fixed", "--subnet 10.70.0.0/16 --subnet6 fd00:70::/64 --reserve 10.70.255.0/24");
+    serve(
+        two,
+        "pinned",
+        "--network fixed --ip 10.70.9.9 --ip6 fd00:70::9 --mac-address 02:00:00:00:09:09");
+    serve(one, "floating", "--network fixed --ip 10.70.255.1");
+    awaitOutput(one, fetch("floating", "10.70.9.9"), "pinned");
+    awaitOutput(one, fetch("floating", "[fd00:70::9]"), "pinned");
+    assertThat(one.sh("docker exec floating ping -6 -c1 -W5 pinned")).contains("fd00:70::9");
+    assertThat(one.sh("docker exec floating ip neigh")).contains("02:00:00:00:09:09");
+
+    String run = "docker run --rm --network fixed ";
+    assertRefused(two, run + "--ip 10.70.9.9 busybox true", "in use");
+    assertRefused(one, run + "--ip 10.70.9.9 busybox true", "h2", "--reserve");
+    assertRefused(one, run + "--mac-address 02:00:00:00:09:09 busybox true", "in use by 'pinned'");
+
+    one.sh("docker rm -f floating");
+    serve(two, "moved", "--network fixed --ip 10.70.255.1");
+    awaitOutput(two, fetch("pinned", "10.70.255.1"), "moved");
+  }
+
+  @Test
+  void connectRenameSidecarAndDisconnect() {
+    one.sh("docker network create local");
+    serve(one, "neighbour", "--network local");
+    serve(one, "late", "--network local");
+    one.sh("docker network connect --alias tardy blue late");
+    awaitOutput(two, fetch("db", "tardy"), "late");
+    assertThat(one.sh(fetch("late", "neighbour"))).as("Docker's own names").isEqualTo("neighbour");
+    assertThat(
+            one.sh(
+                "docker run --rm --network container:late busybox timeout 20 wget -qO- http://db"))
+        .isEqualTo("db");
+    one.sh("docker rename late renamed");
+    awaitOutput(two, fetch("db", "renamed"), "late");
+    one.sh("docker network disconnect blue renamed");
+    eventually(() -> assertThat(names(two, "blue")).doesNotContain("late", "renamed"));
+    assertThat(one.sh("docker exec renamed ip addr")).doesNotContain("10.32.");
+awaitOutput(one, fetch("renamed", "neighbour"), "neighbour");
+  }
+
+  @Test
+  void policyHoldsFromTheFirstPacketWhateverTheLabels() {
+    createNetwork(hosts, "guarded", "--subnet 10.71.0.0/16");
+    two.sh(
+        "echo '{name: safe, network: guarded, select: {role: safe}, allow: [{from: {org.opencontainers.image.title: friend}}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
+    // With the neighbour entry in place, the stranger's pings arrive as soon as the port opens.
+    serve(two, "stranger", "--network guarded --ip 10.71.5.1");
+    String inStranger = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' stranger) ";
+    two.sh(inStranger + "ip neigh add 10.71.5.5 lladdr 02:00:00:00:05:05 dev eth0");
+    two.spawn("pings", inStranger + "busybox ping -q -i 0.002 -w 60 10.71.5.5");
+    String noise = " $(seq -f '-l k%g=v' 200) -l long=$(printf %05000d 0)";
+    serve(
+        two,
+        "safe",
+        "--network guarded --ip 10.71.5.5 --mac-address 02:00:00:00:05:05 -l role=safe" + noise);
+    serve(one, "friend", "--network guarded -l org.opencontainers.image.title=friend" + noise);
+    awaitOutput(one, fetch("friend", "safe"), "safe");
+    two.sh("kill $(cat /run/spawned-pings.pid)");
+    assertThat(
+            Integer.parseInt(
+                two.sh("docker exec safe cat /sys/class/net/eth0/statistics/rx_packets")))
+        .isGreaterThan(30);
+    assertThat(two.sh("docker exec safe awk '/^Icmp: [0-9]/ {print $10}' /proc/net/snmp"))
+        .as("echo requests let in")
+        .isEqualTo("0");
+
+    two.sh(
+        "echo '{name: later, network: guarded, select: {k200: v}, allow: [{ports: [icmp]}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
+    eventually(
+        () ->
+            assertThat(two.succeeds("docker exec stranger ping -c1 -W1 10.71.5.5"))
+                .as("a dropped label returns for a new policy")
+                .isTrue());
+  }
+
+  @Test
+  void aNetworkCreatedInDockerAppearsEverywhereAndGoesWithIt() {
+    two.sh("docker network create -d weft --ipam-driver weft -o mtu=1300 green");
+    serve(two, "leaf", "--network green");
+    awaitNetwork(hosts, "green");
+    eventually(() -> assertThat(names(one, "green")).contains("leaf"));
+    assertThat(
+            one.sh(
+                "docker run --rm --network green busybox sh -c 'timeout 20 wget -qO- http://leaf; cat /sys/class/net/eth0/mtu'"))
+        .isEqualTo("leaf\n1300");
+    eventually(() -> assertThat(names(two, "green")).containsExactly("leaf"));
+    two.sh("docker rm -f leaf; docker network rm green");
+    awaitOutput(one, "docker network ls -qf name=green", "");
+
+    String create = "docker network create -d weft ";
+    assertRefused(one, create + "bad", "--ipam-driver weft");
+    assertRefused(one, create + "--ipam-driver weft -o mut=1 bad", "unknown option 'mut'");
+    assertRefused(one, create + "--ipam-driver weft --subnet 10.32.0.0/24 bad", "overlaps", "blue");
+  }
+
+  @Test
+  void aNameClashIsReportedAndNothingIsOverwritten() {
+    String id = two.sh("docker network create red");
+    one.sh("weft network create red");
+    eventually(
+        () ->
+            assertThat(two.sh("weft events"))
+                .contains("docker-network-failed", "already has a network named 'red'"));
+    two.sh("docker network create -d weft --ipam-driver weft --ipam-opt network=red other");
+    serve(two, "guest", "--network other");
+    assertThat(names(two, "red")).containsExactly("guest");
+    two.sh("docker rm -f guest; weft network rm red");
+    awaitOutput(one, "docker network ls -qf name=^red", "");
+    awaitOutput(two, "docker network ls -qf name=other", "");
+    assertThat(two.sh("docker network inspect -f '{{.Id}}' red")).isEqualTo(id);
+  }
+
+  @Test
+  void macvlanAndBridgeNetworksGetAddressesThatAreUniqueAcrossHosts() {
+    for (Host host : List.of(one, two)) {
+      host.sh(
+          "docker network create -d macvlan -o parent=eth0 --ipam-driver weft --subnet 192.0.2.0/24 --ip-range 192.0.2.64/26 --gateway 192.0.2.254 --aux-address printer=192.0.2.65 lan");
+      host.sh("docker network create --ipam-driver weft --subnet 10.72.0.0/16 routed");
+      serve(host, "on-lan", "--network lan");
+      serve(host, "bridged", "--network routed");
+    }
+    assertThat(List.of(address(one, "on-lan"), address(two, "on-lan")))
+        .containsExactly("192.0.2.66", "192.0.2.68");
+    assertThat(List.of(address(one, "bridged"), address(two, "bridged")))
+        .containsExactly("10.72.0.2", "10.72.1.0");
+    awaitOutput(one, fetch("on-lan", "192.0.2.68"), "on-lan");
+    assertThat(one.sh("docker network ls -qf name=pool")).isEmpty();
+  }
+
+  @Test
+  void composeReplicasShareTheirServiceName() throws IOException {
+    Files.writeString(
+        two.path("/run/compose.yaml"),
+        """
+        name: shop
+        services:
+          web: {image: busybox, stop_signal: SIGKILL, scale: 2, networks: [blue, back]}
+        networks:
+          blue: {external: true}
+          back: {driver: weft, ipam: {driver: weft}}
+        """);
+    two.sh("docker compose -f /run/compose.yaml up -d --pull never");
+    awaitOutput(one, "docker exec app nslookup -type=a web | grep -c '^Address: 10.32'", "2");
+    eventually(
+        () ->
+            assertThat(names(one, "shop_back"))
+                .containsExactlyInAnyOrder("shop-web-1", "shop-web-2"));
+    two.sh("docker compose -f /run/compose.yaml down");
+    awaitOutput(one, "docker network ls -qf name=shop_back", "");
+  }
+
+  @Test
+  void anAttachedNamespaceSharesTheNetworkUntilItIsDeleted() {
+    one.sh("ip netns add plain; weft attach blue --netns plain --name plain");
+    eventually(() -> assertThat(two.succeeds("docker exec db ping -c1 -W1 plain")).isTrue());
+    one.sh("ip netns del plain");
+    eventually(() -> assertThat(names(two, "blue")).doesNotContain("plain"));
+    assertThat(one.sh("weft events")).containsPattern("endpoint-released.*plain");
+  }
+}

@@ -1,0 +1,105 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Policy;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Fits a container's metadata into the host's gossip quota. Images and Compose add labels of any
+ * number and size, which must never keep a container from starting.
+ */
+public final class MetadataBudget {
+  private static final int MAX_SHARE_BYTES = 1_024;
+  private static final int MAX_ALIAS_BYTES = 2_048;
+
+  /** Protobuf's tags and lengths around one label or alias. */
+  private static final int FRAMING_BYTES = 9;
+
+  private static final Pattern BOILERPLATE =
+      Pattern.compile(
+          "(org\\.opencontainers|org\\.label-schema)\\..*|com\\.docker\\.compose\\.(?!(project|service)$).*");
+
+  private MetadataBudget() {}
+
+  /**
+   * Bytes of optional labels for each of this many endpoints; a power of two, so it rarely changes.
+   */
+  public static int share(int endpoints) {
+    return Integer.highestOneBit(
+        Math.min(MAX_SHARE_BYTES, RecordLimits.MAX_ENDPOINTS_BYTES / 4 / Math.max(1, endpoints)));
+  }
+
+  /**
+   * Keeps the labels that policies use, then the shortest others up to {@code optionalBytes}. A
+   * label is never truncated: it could come to match a selector.
+   *
+   * @param id names the endpoint if its own name is unusable
+   */
+  public static Metadata fit(String id, Metadata full, List<Policy> policies, int optionalBytes) {
+    List<LabelSelector> matching =
+        selectors(policies).stream().filter(s -> s.matches(full.labels())).toList();
+    TreeMap<String, String> labels = new TreeMap<>();
+    matching.forEach(selector -> labels.putAll(selector.labels()));
+    List<Map.Entry<String, String>> optional =
+        full.labels().entrySet().stream()
+            .filter(
+                l ->
+                    !labels.containsKey(l.getKey())
+                        && !OrderCheck.tooLong(l)
+                        && !BOILERPLATE.matcher(l.getKey()).matches())
+            .sorted(Comparator.comparingInt(l -> bytes(l.getKey() + l.getValue())))
+            .toList();
+    int left = optionalBytes;
+    for (Map.Entry<String, String> label : optional) {
+      left -= bytes(label.getKey() + label.getValue());
+      if (left >= 0 && labels.size() < RecordLimits.MAX_LABELS) {
+        labels.put(label.getKey(), label.getValue());
+      }
+    }
+    return new Metadata(
+        OrderCheck.isName(full.name()) ? full.name() : Metadata.anonymous(id).name(),
+        labels,
+        aliases(full),
+        full.ports().stream().limit(RecordLimits.MAX_PORTS).toList());
+  }
+
+  private static List<LabelSelector> selectors(List<Policy> policies) {
+    List<LabelSelector> selectors = new ArrayList<>();
+    for (Policy policy : policies) {
+      selectors.add(policy.select());
+      for (Policy.Rule rule : policy.allow()) {
+        if (rule.from() != null) {
+          selectors.add(rule.from());
+        }
+      }
+    }
+    return selectors;
+  }
+
+  private static List<String> aliases(Metadata full) {
+    List<String> aliases = new ArrayList<>();
+    int left = MAX_ALIAS_BYTES;
+    for (String alias : full.aliases()) {
+      boolean fits = bytes(alias) <= left && aliases.size() < RecordLimits.MAX_ALIASES;
+      if (fits
+          && OrderCheck.isName(alias)
+          && !alias.equals(full.name())
+          && !aliases.contains(alias)) {
+        aliases.add(alias);
+        left -= bytes(alias);
+      }
+    }
+    return aliases;
+  }
+
+  private static int bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length + FRAMING_BYTES;
+  }
+}

@@ -1,0 +1,75 @@
+package io.weft.overlay.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.records.EndpointMac;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Policy;
+import java.net.InetAddress;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MetadataBudgetTest {
+  private static final String ID = "0123456789abcdef0123456789abcdef";
+
+  private static Metadata noisy(String name) {
+    TreeMap<String, String> labels =
+        new TreeMap<>(
+            Map.of(
+                "app", "db", "long", "x".repeat(256), "org.opencontainers.image.vendor", "acme"));
+    IntStream.range(0, 100).forEach(i -> labels.put("noise-" + i, "é".repeat(i)));
+    return new Metadata(name, labels, List.of("sql", "sql", "not a name", name), List.of());
+  }
+
+  @Test
+  void anyContainerYieldsValidMetadata() {
+    Metadata fit = MetadataBudget.fit(ID, noisy("n".repeat(300)), List.of(), Integer.MAX_VALUE);
+    assertThat(OrderCheck.invalid(ID, fit)).isNull();
+    assertThat(fit.labels())
+        .containsEntry("app", "db")
+        .doesNotContainKeys("long", "org.opencontainers.image.vendor");
+    assertThat(fit.aliases()).containsExactly("sql");
+  }
+
+  @Test
+  void labelsThatPoliciesUseNeedNoBudget() {
+    Policy policy =
+        new Policy(
+            "p",
+            "blue",
+            new LabelSelector(new TreeMap<>(Map.of("app", "db"))),
+            List.of(
+                new Policy.Rule(
+                    new LabelSelector(
+                        new TreeMap<>(Map.of("org.opencontainers.image.vendor", "acme"))),
+                    null,
+                    List.of())));
+    assertThat(MetadataBudget.fit(ID, noisy("db"), List.of(policy), 0).labels())
+        .containsOnlyKeys("app", "org.opencontainers.image.vendor");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 14, 57, 228, 300})
+  void labelsLeaveRoomForEveryContainer(int count) {
+    EndpointRecord record =
+        MetadataBudget.fit(ID, noisy("project-service-1"), List.of(), MetadataBudget.share(count))
+            .applyTo(
+                new EndpointRecord(
+                    ID,
+                    "",
+                    "net-1",
+                    1,
+                    List.of(InetAddress.ofLiteral("10.0.0.1")),
+                    EndpointMac.of(ID),
+                    new TreeMap<>(),
+                    1));
+    assertThat(OrderCheck.tooMuch(record, Collections.nCopies(count - 1, record))).isNull();
+  }
+}
