@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.signing.IdentitySigner;
 import io.weft.gossip.transport.netty.NettyTransport;
@@ -83,7 +84,8 @@ final class AgentHost {
             List.of(),
             files.loadRegistry(),
             LocalState.NONE,
-            "bench");
+            "bench",
+            FeatureLevel.SUPPORTED);
     HostCore core =
         new HostCore(
             options,

@@ -3,6 +3,7 @@ package io.weft.chaos.cluster;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.WeftMain;
@@ -48,6 +49,9 @@ public final class LabCluster implements LiveCluster {
 
   private volatile List<Host> hosts = List.of();
 
+  /** Holds this build at the other build's feature level, so that a later round can downgrade. */
+  private volatile List<String> thisBuild = List.of();
+
   private LabCluster(String lab, Guard guard) {
     this.lab = lab;
     this.guard = guard;
@@ -80,6 +84,10 @@ public final class LabCluster implements LiveCluster {
       shape.addAll(buildOption(outfit.otherBuild()));
       cluster.lab("up", shape.toArray(String[]::new));
       cluster.hosts = hosts(cluster.lab("status"));
+      if (outfit.otherBuild() != null) {
+        int level = new ApiClient(cluster.hosts.getFirst().socket()).status().featureLevel();
+        cluster.thisBuild = List.of("--max-feature-level=" + level);
+      }
       cluster.hosts().forEach(host -> cluster.install(host, outfit.otherBuild()));
       return cluster;
     } catch (RuntimeException e) {
@@ -274,7 +282,7 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public void install(String host, @Nullable Path launcher) {
-    builds.put(host, buildOption(launcher));
+    builds.put(host, launcher == null ? thisBuild : buildOption(launcher));
   }
 
   @Override

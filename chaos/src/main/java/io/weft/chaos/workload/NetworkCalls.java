@@ -45,7 +45,8 @@ final class NetworkCalls {
           try {
             return keyed(name, cluster.client(host).createNetwork(request).id());
           } catch (ApiException e) {
-            if (e.line().contains("is there already")) {
+            // Level 1 builds use the second wording.
+            if (e.line().contains("already exists") || e.line().contains("is there already")) {
               return keyed(name, null);
             }
             throw e;

@@ -2,7 +2,7 @@ package io.weft.gossip.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a link's messages are about. Messages of one channel on one link keep their order. */
+/** What a link's messages are about. All messages on one link keep their order. */
 public enum Channel {
   GOSSIP(1),
   RAFT(2),

@@ -15,6 +15,7 @@ import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryMachine;
 import io.weft.overlay.registry.atomix.AtomixEngine;
 import io.weft.overlay.registry.atomix.EngineConfig;
@@ -126,7 +127,8 @@ final class AgentRehearsal {
             List.of(),
             null,
             LocalState.NONE,
-            WeftVersion.current());
+            WeftVersion.current(),
+            FeatureLevel.SUPPORTED);
     HostCore core =
         new HostCore(
             options,

@@ -92,6 +92,13 @@ final class AgentStart {
     Copy copy = registry();
     if (copy != null) {
       refuseIfGone(copy.state());
+      int level = copy.state().featureLevel();
+      if (level > settings.registry().maxFeatureLevel()) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "the cluster is already at feature level %d; raise or remove maxFeatureLevel"
+                .formatted(level));
+      }
     }
     if (copy != null || files.metOthers()) {
       // A host that has seen its cluster never founds a second one, whatever else it has lost.
@@ -127,7 +134,8 @@ final class AgentStart {
         seeds.former(),
         copy == null ? null : copy.saved(),
         local,
-        WeftVersion.current());
+        WeftVersion.current(),
+        settings.registry().maxFeatureLevel());
   }
 
   /** An endpoint whose interfaces went (with its container, or a reboot) is no more. */
@@ -175,6 +183,9 @@ final class AgentStart {
           ? null
           : new Copy(saved, RegistryState.restore(saved.state().toByteArray()));
     } catch (IOException | MalformedRegistryException e) {
+      if (e instanceof MalformedRegistryException malformed && malformed.isUnsupported()) {
+        throw new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
+      }
       LOG.warn("event=registry-copy-damaged cause=\"{}\"", e.getMessage());
       return null;
     }

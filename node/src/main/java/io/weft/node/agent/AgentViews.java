@@ -22,11 +22,13 @@ import io.weft.node.api.view.VotersView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.agent.RegistryNews;
+import io.weft.overlay.agent.UpgradeBlockers;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryChange;
@@ -96,6 +98,7 @@ final class AgentViews {
     long alive = members.stream().filter(m -> m.state() == MemberState.ALIVE).count();
     EngineStatus engine = registry.get();
     long known = members.stream().filter(m -> m.state() != MemberState.LEFT).count();
+    UpgradeBlockers blockers = core.upgradeBlockers(FeatureLevel.SUPPORTED);
     return new StatusView(
         self.id().hex(),
         options.identity().name(),
@@ -114,7 +117,12 @@ final class AgentViews {
         options.innerMtu(),
         WeftVersion.current(),
         freshness.stale(),
-        freshness.ageSeconds());
+        freshness.ageSeconds(),
+        core.registry().featureLevel(),
+        options.maxFeatureLevel(),
+        blockers.outdated(),
+        blockers.unreachable(),
+        core.registryDiverged());
   }
 
   private static @Nullable Long term(EngineStatus engine) {

@@ -5,6 +5,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostEffects;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostInput.Datagram;
+import io.weft.overlay.consensus.ReplicaHaltedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -121,6 +122,9 @@ final class ControlLoop implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (ReplicaHaltedException e) {
+      LOG.error("event=replica-halted cause=\"{}\"", e.getMessage());
+      failed.run();
     } catch (RuntimeException | Error e) {
       // Better no agent than one whose state cannot be trusted: it is restarted and reads its disk.
       LOG.error("event=control-loop-failed", e);

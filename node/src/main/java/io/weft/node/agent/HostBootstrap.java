@@ -119,7 +119,7 @@ public final class HostBootstrap implements Bootstrap {
     // Before the token is used: a join that cannot be kept must not count.
     try (Staging staging = Staging.begin(settings)) {
       SslContext tls = TlsContexts.joiner(token.caFingerprint(), Settings.namedCluster(effective));
-      Welcome welcome = ask(addresses, tls, token, request, Settings.nodeName(settings));
+      Welcome welcome = ask(addresses, tls, token, request, settings);
       JoinReply reply = welcome.reply();
       NodeIdentity identity = identity(reply, keys, token, request.nodeId());
       GossipKeys keyring = keyring(reply);
@@ -177,13 +177,14 @@ public final class HostBootstrap implements Bootstrap {
       SslContext tls,
       JoinToken token,
       CertificateRequest request,
-      String name) {
+      WeftConfig settings) {
     byte[] message =
         JoinRequest.newBuilder()
             .setTokenId(token.id())
             .setSecret(token.secret())
             .setCertificateRequest(ByteString.copyFrom(request.encoded()))
-            .setName(name)
+            .setName(Settings.nodeName(settings))
+            .setFeatureLevel(settings.registry().maxFeatureLevel())
             .build()
             .toByteArray();
     List<String> failures = new ArrayList<>();

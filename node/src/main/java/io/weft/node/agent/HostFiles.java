@@ -5,6 +5,7 @@ import io.weft.overlay.agent.HostOptions.SavedRegistry;
 import io.weft.overlay.agent.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.atomix.EraLogs;
 import io.weft.security.files.SecretFiles;
 import io.weft.security.identity.NodeIdentity;
@@ -12,7 +13,6 @@ import io.weft.security.keyring.GossipKeys;
 import io.weft.security.keyring.KeyringFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -151,19 +151,7 @@ public final class HostFiles {
 
   /** Begins a new generation, see {@link HostOptions#nextGeneration}. */
   public long nextGeneration(long wallMillis) throws IOException {
-    long last = 0;
-    if (Files.exists(generation())) {
-      String text = Files.readString(generation()).strip();
-      try {
-        last = Long.parseLong(text);
-      } catch (NumberFormatException e) {
-        throw new IOException(
-            generation() + " does not contain a number; write the last generation number to it", e);
-      }
-    }
-    long next = HostOptions.nextGeneration(last, wallMillis);
-    SecretFiles.write(generation(), Long.toString(next).getBytes(StandardCharsets.US_ASCII));
-    return next;
+    return new GenerationFile(generation()).next(wallMillis);
   }
 
   /**
@@ -300,6 +288,7 @@ public final class HostFiles {
     CRC32C crc = new CRC32C();
     crc.update(bytes.array(), CHECKSUM_BYTES, bytes.limit() - CHECKSUM_BYTES);
     bytes.putInt(0, (int) crc.getValue());
+    new GenerationFile(generation()).guardFor(FeatureLevel.ofSnapshot(state));
     SecretFiles.write(registry(), bytes.array());
   }
 

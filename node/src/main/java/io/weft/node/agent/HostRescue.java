@@ -8,6 +8,7 @@ import io.weft.node.backup.Backup;
 import io.weft.node.cli.Rescue;
 import io.weft.overlay.agent.HostOptions.SavedRegistry;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
@@ -167,6 +168,8 @@ public final class HostRescue implements Rescue {
                   identity.name(),
                   Base64.getEncoder().encodeToString(saved.state().toByteArray())));
       return copy.state().created() ? copy : null;
+    } catch (ReplicaHaltedException e) {
+      throw new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       if (optional) {
         return null;

@@ -41,6 +41,9 @@ final class LogReplay {
       term = tail.term();
       return new SavedRegistry(index, Blob.of(state.snapshot()));
     } catch (IOException | MalformedRegistryException e) {
+      if (e instanceof MalformedRegistryException malformed) {
+        malformed.haltIfUnsupported();
+      }
       LOG.warn(
           "event=log-not-read cause=\"{}; using this host's replica, which may lack the latest"
               + " writes\"",

@@ -74,8 +74,15 @@ final class LabCommand extends CommandGroup {
         description = "Run the agents with the 'weft' launcher of another build.")
     private @Nullable Path launcher;
 
+    @Option(
+        names = "--max-feature-level",
+        paramLabel = "N",
+        description = "Set the agents' maxFeatureLevel, to keep a downgrade possible.")
+    private @Nullable Integer maxFeatureLevel;
+
     Lab of(Lab lab) {
-      return launcher == null ? lab : lab.running(AgentProgram.ofLauncher(launcher));
+      Lab chosen = launcher == null ? lab : lab.running(AgentProgram.ofLauncher(launcher));
+      return maxFeatureLevel == null ? chosen : chosen.withMaxFeatureLevel(maxFeatureLevel);
     }
   }
 

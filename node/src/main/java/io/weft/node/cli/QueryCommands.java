@@ -117,13 +117,26 @@ final class QueryCommands {
               s.raftRole()
                   + (s.term() == null ? "" : ", term " + s.term())
                   + ", index "
-                  + s.commitIndex())
+                  + s.commitIndex()
+                  + (s.registryDiverged() ? ", DIVERGED from the leader" : ""))
           .row("driver", s.driver() + " (" + s.driverWhy() + ")")
           .row("mtu", s.mtu())
           .row("generation", s.generation())
           .row("incarnation", s.incarnation())
           .row("version", s.version())
+          .row(
+              "feature level",
+              "%d (this host supports %d%s%s)"
+                  .formatted(
+                      s.featureLevel(),
+                      s.supportedFeatureLevel(),
+                      listed("to upgrade", s.outdatedHosts()),
+                      listed("unreachable", s.unreachableHosts())))
           .format();
+    }
+
+    private static String listed(String label, List<String> hosts) {
+      return hosts.isEmpty() ? "" : "; " + label + ": " + String.join(", ", hosts);
     }
   }
 

@@ -90,6 +90,12 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
     }
   }
 
+  /** The same program, advertising at most this feature level; level 1 builds ignore that. */
+  public AgentProgram withMaxFeatureLevel(int level) {
+    List<String> env = List.of("env", "WEFT_MAX_FEATURE_LEVEL=" + level);
+    return new AgentProgram(with(env, agentPrefix), with(env, shortPrefix));
+  }
+
   List<String> agent(Path config) {
     return with(agentPrefix, List.of("agent", "--config", config.toString()));
   }

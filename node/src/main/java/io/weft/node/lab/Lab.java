@@ -94,6 +94,11 @@ public final class Lab {
     return new Lab(folder, other);
   }
 
+  /** The same lab, where newly started agents advertise at most this feature level. */
+  public Lab withMaxFeatureLevel(int level) {
+    return running(program.withMaxFeatureLevel(level));
+  }
+
   /** The lab as it is now. */
   public LabView status() {
     return LabView.of(store.state());

@@ -10,6 +10,7 @@ import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.lab.AgentProgram;
 import io.weft.node.lab.Families;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabOptions;
@@ -81,13 +82,20 @@ final class AcceptanceLab implements AutoCloseable {
   }
 
   static AcceptanceLab up(int hosts, Families underlay) throws IOException {
+    return up(hosts, underlay, WeftProcess.PROGRAM);
+  }
+
+  /** The agents first run {@code program}; {@link #lab} restarts them with this build. */
+  static AcceptanceLab up(int hosts, Families underlay, AgentProgram program) throws IOException {
     requireNamespaces();
     String name = "acc-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     AcceptanceLab made = new AcceptanceLab(name, hosts);
-    made.lab.up(
-        new LabOptions(name, hosts, "auto", MTU, false, false, null, underlay),
-        (step, detail) -> {},
-        false);
+    made.lab
+        .running(program)
+        .up(
+            new LabOptions(name, hosts, "auto", MTU, false, false, null, underlay),
+            (step, detail) -> {},
+            false);
     return made;
   }
 

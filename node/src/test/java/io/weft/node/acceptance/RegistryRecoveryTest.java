@@ -180,7 +180,7 @@ final class RegistryRecoveryTest {
           try {
             lab.createNetwork(2, "green", "10.41.0.0/16");
           } catch (ApiException e) {
-            return String.valueOf(e.getMessage()).contains("is there already");
+            return String.valueOf(e.getMessage()).contains("already exists");
           }
           return true;
         });

@@ -43,10 +43,17 @@ final class WeftProcess {
   static Outcome run(
       @Nullable NetworkNamespace namespace, Path labFolder, List<String> wrapper, List<String> args)
       throws IOException, InterruptedException {
+    return runCommand(namespace, labFolder, command(wrapper, args));
+  }
+
+  /** Runs a complete command line, such as one of another build. */
+  static Outcome runCommand(
+      @Nullable NetworkNamespace namespace, Path labFolder, List<String> command)
+      throws IOException, InterruptedException {
     Path out = Files.createTempFile("weft-acc", ".out");
     Path err = Files.createTempFile("weft-acc", ".err");
     try {
-      Process process = start(namespace, labFolder, wrapper, args, out, err);
+      Process process = spawn(namespace, labFolder, command, out, err);
       boolean ended = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (!ended) {
         process.destroyForcibly().waitFor();
@@ -70,9 +77,23 @@ final class WeftProcess {
       Path out,
       Path err)
       throws IOException {
+    return spawn(namespace, labFolder, command(wrapper, args), out, err);
+  }
+
+  private static List<String> command(List<String> wrapper, List<String> args) {
     List<String> command = new ArrayList<>(wrapper);
     command.addAll(PROGRAM.shortPrefix());
     command.addAll(args);
+    return command;
+  }
+
+  private static Process spawn(
+      @Nullable NetworkNamespace namespace,
+      Path labFolder,
+      List<String> command,
+      Path out,
+      Path err)
+      throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("WEFT_LAB", labFolder.toString());
     builder.directory(Path.of("/").toFile());

@@ -2,7 +2,6 @@ package io.weft.overlay.agent;
 
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
@@ -184,7 +183,7 @@ final class EngineKeeper {
             identity.name(),
             founding.wrappedCaKey(),
             founding.quarantineMillis(),
-            FeatureLevel.SUPPORTED),
+            context.options.maxFeatureLevel()),
         new Ignored<>(() -> genesisAsked = false));
   }
 

@@ -92,6 +92,8 @@ final class GossipDesk {
       case Opened.Accepted a -> {
         if (shutOut.test(a.sender())) {
           rejected.merge("SENDER_REVOKED", 1L, Long::sum);
+        } else if (links.isOutdated(a.sender())) {
+          rejected.merge("SENDER_OUTDATED", 1L, Long::sum);
         } else {
           nats.heard(a.sender(), from.ip());
           step(new GossipInput.DatagramReceived(from, a.sender(), a.payload()));

@@ -83,6 +83,7 @@ public final class HostCore {
   private final Namesakes namesakes = new Namesakes();
   private final Reception reception;
   private final OwnHost ownHost;
+  private final UpgradeController upgrades;
   private boolean registryChanged = true;
   private boolean membersChanged;
   private long topologyRevision;
@@ -127,6 +128,7 @@ public final class HostCore {
     links =
         new Links(
             context,
+            mirror,
             new Links.Listener() {
               @Override
               public void linkUp(NodeId peer) {
@@ -140,6 +142,7 @@ public final class HostCore {
             });
     voters = new Voters(context.self, directory, links, mirror);
     registrar = new Registrar(context, links, voters, mirror);
+    upgrades = new UpgradeController(context, links, voters, mirror, registrar);
     keyringDesk = new KeyringDesk(context, keyring, directory, links, mirror, registrar);
     rotation = new KeyRotation(context, directory, voters, mirror, registrar, keyringDesk);
     gossipDesk =
@@ -378,6 +381,7 @@ public final class HostCore {
 
   private void runDue() {
     long now = context.now();
+    upgrades.runDue();
     gossipDesk.runDue();
     if (links.core().nextDeadlineNanos() <= now) {
       links.step(new LinkInput.Timer());
@@ -491,6 +495,16 @@ public final class HostCore {
   /** The last index of the log that this host has taken in. */
   public long registryIndex() {
     return mirror.index();
+  }
+
+  /** The hosts that keep the cluster below a feature level. */
+  public UpgradeBlockers upgradeBlockers(int level) {
+    return upgrades.blockers(level);
+  }
+
+  /** Whether this replica's state hash differed from the leader's at the last comparison. */
+  public boolean registryDiverged() {
+    return feed.hashes().diverged();
   }
 
   /** What the consensus engine here says of itself. */

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param registry the registry as it was last kept here, or null
  * @param local what {@link HostEffects#saveLocal} was given last
  * @param version of this program, for whoever asks
+ * @param maxFeatureLevel the highest feature level that this host advertises
  */
 public record HostOptions(
     NodeIdentity identity,
@@ -56,7 +57,8 @@ public record HostOptions(
     List<KnownPeer> former,
     @Nullable SavedRegistry registry,
     LocalState local,
-    String version) {
+    String version,
+    int maxFeatureLevel) {
 
   /**
    * A host may begin this many lives within one run, of which its disk does not know: when others

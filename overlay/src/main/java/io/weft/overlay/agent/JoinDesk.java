@@ -13,6 +13,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Seed;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
@@ -61,7 +62,7 @@ final class JoinDesk {
   private record Joiner(PeerAddress from, long deadlineNanos) {}
 
   private static final String TOO_MANY_REFUSALS =
-      "too many joins from there were refused lately; try again in a minute";
+      "too many joins from this address were refused recently; try again in a minute";
 
   private final HostContext context;
   private final Directory directory;
@@ -131,7 +132,7 @@ final class JoinDesk {
       Optional<Network> around = HostAddresses.networkAround(from.ip(), mirror.view().networks());
       if (around.isPresent()) {
         String why =
-            "this host's address %s lies in network %s, which would draw its tunnels into itself; give the host another address, or the network another subnet"
+            "this host's address %s lies in network %s, which would create a routing loop; give the host another address, or the network another subnet"
                 .formatted(from.ip().getHostAddress(), around.get().name());
         refuse(why, from.ip().getHostAddress(), reply);
         return;
@@ -168,7 +169,7 @@ final class JoinDesk {
       return;
     }
     if (authority.ca() == null) {
-      reply.accept(refusal("the voter that was asked does not hold the CA's key yet; try again"));
+      reply.accept(refusal("the voter does not have the CA key yet; try again"));
       return;
     }
     decide(message.getRequest(), source, reply);
@@ -189,7 +190,10 @@ final class JoinDesk {
     if (request.getTokenId().length() > MAX_TEXT
         || request.getSecret().length() > MAX_TEXT
         || request.getName().length() > MAX_TEXT) {
-      refuse("a join request with a text of more than " + MAX_TEXT + " characters", from, reply);
+      refuse("a join request with a field of more than " + MAX_TEXT + " characters", from, reply);
+      return;
+    }
+    if (refuseIfOutdated(request, from, reply)) {
       return;
     }
     ClusterCa ca = authority.ca();
@@ -198,7 +202,7 @@ final class JoinDesk {
       return;
     }
     if (underWay >= MAX_PENDING) {
-      reply.accept(refusal("too many hosts join at once; try again in a few seconds"));
+      reply.accept(refusal("too many hosts are joining at once; try again in a few seconds"));
       return;
     }
     CertificateRequest csr;
@@ -218,7 +222,10 @@ final class JoinDesk {
           @Override
           public void done(CommandResult.Answer answer) {
             underWay--;
-            sign(ca, csr, request.getName(), from, reply);
+            // The level may have been raised while the token was being committed.
+            if (!refuseIfOutdated(request, from, reply)) {
+              sign(ca, csr, request.getName(), from, reply);
+            }
           }
 
           @Override
@@ -227,6 +234,15 @@ final class JoinDesk {
             refuse(refusal.message(), from, reply);
           }
         });
+  }
+
+  private boolean refuseIfOutdated(JoinRequest request, String from, Consumer<JoinReply> reply) {
+    int level = FeatureLevel.decode(request.getFeatureLevel());
+    int required = mirror.view().featureLevel();
+    if (level < required) {
+      refuse(LinkLevels.tooOld(level, required), from, reply);
+    }
+    return level < required;
   }
 
   private void forward(JoinRequest request, String from, Consumer<JoinReply> reply) {
@@ -308,8 +324,7 @@ final class JoinDesk {
     List<Pending> late =
         forwarded.values().stream().filter(p -> p.deadlineNanos() <= context.now()).toList();
     forwarded.values().removeIf(p -> p.deadlineNanos() <= context.now());
-    late.forEach(
-        p -> p.reply().accept(refusal("the voter that was asked did not answer; try again")));
+    late.forEach(p -> p.reply().accept(refusal("the voter did not respond; try again")));
   }
 
   long nextDeadlineNanos() {

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class Links {
 
   private final HostContext context;
   private final LinkCore core;
+  private final LinkLevels levels;
   private final Listener listener;
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
 
@@ -77,7 +79,8 @@ final class Links {
         }
       };
 
-  Links(HostContext context, Listener listener) {
+  Links(HostContext context, RegistryMirror mirror, Listener listener) {
+    this.levels = new LinkLevels(context, mirror);
     this.context = context;
     this.listener = listener;
     this.core = new LinkCore(context.options.gossip(), context.self, context.random);
@@ -87,10 +90,17 @@ final class Links {
     switch (input) {
       case LinkInput.Dialed d -> {
         peerOf.put(d.linkId(), d.peer());
+        levels.opened(d.linkId(), d.peer());
         seedDials.values().removeIf(dial -> dial.linkId() == d.linkId());
       }
-      case LinkInput.Accepted a -> peerOf.put(a.linkId(), a.peer());
-      case LinkInput.Closed c -> peerOf.remove(c.linkId());
+      case LinkInput.Accepted a -> {
+        peerOf.put(a.linkId(), a.peer());
+        levels.opened(a.linkId(), a.peer());
+      }
+      case LinkInput.Closed c -> {
+        peerOf.remove(c.linkId());
+        levels.closed(c.linkId());
+      }
       case LinkInput.Want w -> {}
       case LinkInput.Unwant u -> {}
       case LinkInput.Seed s -> {}
@@ -169,8 +179,39 @@ final class Links {
           "message-too-large", peer.shortForm(), channel + ", " + bytes.length + " bytes");
       return false;
     }
-    context.out().sendLink(link, channel, bytes);
+    levels.send(link, channel, bytes);
     return true;
+  }
+
+  /** Whether to process an inbound message; closes the link if its peer's level is too low. */
+  boolean admit(long linkId, Channel channel, byte[] bytes) {
+    levels.received(linkId, channel, bytes);
+    return !closeIfOutdated(linkId);
+  }
+
+  /** Closes the links to all peers below the cluster's feature level. */
+  void closeOutdated() {
+    List.copyOf(peerOf.keySet()).forEach(this::closeIfOutdated);
+  }
+
+  private boolean closeIfOutdated(long linkId) {
+    String reason = levels.refuseIfOutdated(linkId);
+    if (reason != null) {
+      context.out().closeLink(linkId);
+      step(new LinkInput.Closed(linkId, reason));
+    }
+    return reason != null;
+  }
+
+  /** Whether the peer was refused for its feature level. */
+  boolean isOutdated(NodeId peer) {
+    return levels.isRefused(peer);
+  }
+
+  /** The feature level that the peer supports; empty unless it is connected. */
+  OptionalInt featureLevel(NodeId peer) {
+    Long link = linkOf.get(peer);
+    return link == null ? OptionalInt.empty() : levels.level(link);
   }
 
   LinkCore core() {

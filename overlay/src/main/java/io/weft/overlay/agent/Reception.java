@@ -84,7 +84,7 @@ final class Reception {
       }
       return;
     }
-    if (peer == null) {
+    if (peer == null || !links.admit(linkId, channel, bytes)) {
       return;
     }
     switch (channel) {
@@ -137,7 +137,8 @@ final class Reception {
       }
       case RENEWAL_REQUEST -> caDesk.asked(peer, message.getRenewalRequest().toByteArray());
       case RENEWAL -> caDesk.renewed(message.getRenewal().toByteArray());
-      case BODY_NOT_SET -> {}
+      case STATE_HASHES -> feed.hashes().compare(peer, message.getStateHashes());
+      case HELLO, BODY_NOT_SET -> {}
     }
   }
 

@@ -63,7 +63,7 @@ final class Registrar {
     /** Whether an engine or a voter was given it: then it may take effect at any later time. */
     boolean sent;
 
-    String lastError = "no voter of the registry is linked";
+    String lastError = "no voter is connected";
 
     Request(
         RegistryCommand command,
@@ -106,7 +106,7 @@ final class Registrar {
       reply.refused(
           new Refusal(
               Refusal.Kind.NO_QUORUM,
-              MAX_REQUESTS + " requests to the registry are under way; try again later"));
+              MAX_REQUESTS + " requests to the registry are in flight; try again later"));
       return;
     }
     long aloneMillis = mirror.ageMillis(context.now());
@@ -115,15 +115,15 @@ final class Registrar {
       reply.refused(
           new Refusal(
               Refusal.Kind.NO_QUORUM,
-              "nothing was changed: no majority of the registry's voters has been in reach for %d s%s;"
+              "nothing was changed: the registry has had no quorum for %d s%s;"
                       .formatted(aloneMillis / 1_000, unreachable())
-                  + " try again when one is, or see 'weft registry recover --help' if it never"
-                  + " will be"));
+                  + " retry when quorum returns, or see 'weft registry recover --help' if it is"
+                  + " permanently lost"));
       return;
     }
-    String gated = FeatureLevel.refusal(command, mirror.view().featureLevel());
+    Refusal gated = gate(command);
     if (gated != null) {
-      reply.refused(new Refusal(Refusal.Kind.REFUSED, gated));
+      reply.refused(gated);
       return;
     }
     byte[] key = new byte[RegistryLimits.IDEMPOTENCY_KEY_BYTES];
@@ -166,15 +166,35 @@ final class Registrar {
             unanswered.accept(
                 new Refusal(
                     Refusal.Kind.NO_QUORUM,
-                    "no majority of the registry's voters answered within %d s%s"
+                    "no quorum of voters responded within %d s%s"
                         .formatted(REQUEST_MILLIS / 1_000, unreachable())));
           }
         });
   }
 
+  private @Nullable Refusal gate(RegistryCommand command) {
+    String cause = FeatureLevel.refusal(command, mirror.view().featureLevel());
+    if (cause == null) {
+      return null;
+    }
+    if (!mirror.view().created()) {
+      return new Refusal(
+          Refusal.Kind.NO_QUORUM,
+          "nothing was changed: this host has not received the registry yet; retry shortly");
+    }
+    UpgradeBlockers blockers =
+        UpgradeBlockers.of(FeatureLevel.requiredBy(command), context, mirror.view(), links);
+    return new Refusal(Refusal.Kind.REFUSED, cause + "; " + blockers.remedy());
+  }
+
   private void attempt(Blob key, Request request) {
     request.attempts++;
     request.attemptNanos = context.inMillis(ATTEMPT_MILLIS);
+    Refusal gated = gate(request.command);
+    if (gated != null) { // a restore lowered the level since the first attempt
+      request.lastError = gated.message();
+      return;
+    }
     long id = nextRequestId++;
     NodeId voter = voters.engineFollows() ? null : voters.linkedVoter(request.attempts);
     if (voters.engineFollows() || (voter == null && voters.engineServes())) {
@@ -203,9 +223,9 @@ final class Registrar {
   void forward(NodeId from, Submit submit) {
     String refusal = null;
     if (!voters.engineServes()) {
-      refusal = "this host is no voter";
+      refusal = "this host is not a voter";
     } else if (forwarded.size() >= MAX_FORWARDED) {
-      refusal = MAX_FORWARDED + " requests are under way";
+      refusal = MAX_FORWARDED + " requests are in flight";
     } else {
       refusal = Permission.refusal(mirror.view(), from, submit.getCommand().toByteArray());
     }
@@ -334,7 +354,7 @@ final class Registrar {
     return request.sent
         ? "the outcome is unknown: the registry did not confirm this %s%s; it may still take effect: %s"
             .formatted(within, unreachable(), OpenOutcome.advice(request.command))
-        : "nothing was changed: the registry could not be asked %s%s; try again when a majority of its"
+        : "nothing was changed: the registry could not be reached %s%s; retry when a quorum of"
                 .formatted(within, unreachable())
             + " voters can be reached";
   }

@@ -50,6 +50,7 @@ final class RegistryFeed {
   private final RegistryMirror mirror;
   private final Authority authority;
   private final Listener listener;
+  private final StateHashCheck hashes;
 
   /** A watcher that does not renew is forgotten: it has another source by now. */
   static final long WATCH_MILLIS = 3 * RENEW_MILLIS;
@@ -99,6 +100,11 @@ final class RegistryFeed {
     this.mirror = mirror;
     this.authority = authority;
     this.listener = listener;
+    this.hashes = new StateHashCheck(context, links, voters, mirror);
+  }
+
+  StateHashCheck hashes() {
+    return hashes;
   }
 
   void start() {
@@ -124,12 +130,14 @@ final class RegistryFeed {
 
   void committed(long index, long timeMillis, byte[] command) {
     long before = mirror.index();
+    long beforeMillis = mirror.view().timeMillis();
     long era = mirror.view().era();
     Optional<RegistryMirror.Applied> applied = mirror.apply(index, timeMillis, command);
     if (mirror.index() == before) {
       applied.ifPresent(listener::applied);
       return;
     }
+    hashes.applied(beforeMillis);
     RegistryNews news = mirror.news(era);
     context.out().registryNews(news);
     applied.ifPresent(listener::applied);
@@ -154,6 +162,7 @@ final class RegistryFeed {
         changed(news);
       }
     } catch (MalformedRegistryException e) {
+      e.haltIfUnsupported();
       context.event(
           "registry-refused",
           context.self.shortForm(),
@@ -333,14 +342,16 @@ final class RegistryFeed {
         context.event(
             "registry-refused",
             from.shortForm(),
-            "it tells of a recovery of the registry that the CA has not signed; if nobody has the"
-                + " CA's key any more, see 'weft registry follow --help'");
+            "it announced a registry recovery that the CA has not signed; if the"
+                + " CA key is lost, see 'weft registry follow --help'");
       }
       return;
     }
     if (era > known && mirror.view().created()) {
       context.event(
-          "registry-era", from.shortForm(), "the registry was recovered or restored: era " + era);
+          "registry-era",
+          from.shortForm(),
+          "the registry was recovered or restored: recovery epoch " + era);
     }
     mirror.isCurrent(context.now());
     restored(index, state);
@@ -367,6 +378,7 @@ final class RegistryFeed {
 
   /** A voter may have come up, or this host may have become one. */
   void runDue() {
+    hashes.runDue();
     boolean follows = voters.engineFollows();
     if (follows) {
       mirror.isCurrent(context.now());

@@ -69,6 +69,10 @@ final class RegistryMirror {
     return (nowNanos - currentNanos) / HostContext.NANOS_PER_MILLI;
   }
 
+  String stateHash() {
+    return state.stateHash();
+  }
+
   byte[] snapshot() {
     return state.snapshot();
   }
@@ -105,7 +109,7 @@ final class RegistryMirror {
     RegistryState told = RegistryState.restore(bytes);
     if (told.era() > NewEra.of(stateIndex)) {
       // What era it is of is proven by its index: voters give up their logs for a later one.
-      throw new MalformedRegistryException("a state of a later era than its index");
+      throw new MalformedRegistryException("the snapshot's recovery epoch is ahead of its index");
     }
     state = told;
     index = stateIndex;

@@ -48,7 +48,7 @@ final class ConfigBuilder {
             (Boolean) value("esp.detached")),
         new WeftConfig.Vxlan(whole("vxlan.port")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
-        new WeftConfig.Registry(millis("registry.quarantine")),
+        new WeftConfig.Registry(millis("registry.quarantine"), whole("maxFeatureLevel")),
         new WeftConfig.Docker(
             text("docker.enabled"),
             Path.of(text("docker.socket")),

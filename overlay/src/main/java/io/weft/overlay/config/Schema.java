@@ -9,6 +9,7 @@ import io.weft.overlay.config.ValueType.Text;
 import io.weft.overlay.config.ValueType.Texts;
 import io.weft.overlay.config.ValueType.Whole;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.registry.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -90,6 +91,13 @@ final class Schema {
               new Pairs(RecordLimits.MAX_HOST_LABELS, RecordLimits.MAX_HOST_LABEL_BYTES),
               List.of(),
               "Labels of this host, such as its region."),
+          // Top level, because older builds refuse unknown environment variables of a section.
+          number(
+              "maxFeatureLevel",
+              Integer.toString(FeatureLevel.SUPPORTED),
+              FeatureLevel.BASE,
+              FeatureLevel.SUPPORTED,
+              "Highest feature level that this host advertises. Set it to the cluster's current level to keep a rollback possible during an upgrade."),
           key("gossip.port", port(), "7940", "UDP and TCP port for gossip and links."),
           duration(
               "gossip.probeInterval",

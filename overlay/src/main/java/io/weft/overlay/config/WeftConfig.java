@@ -1,6 +1,7 @@
 package io.weft.overlay.config;
 
 import io.weft.gossip.GossipConfig;
+import io.weft.overlay.registry.FeatureLevel;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -61,7 +62,12 @@ public record WeftConfig(
   public record Raft(long electionTimeoutMillis) {}
 
   /** The registry. */
-  public record Registry(long quarantineMillis) {}
+  public record Registry(long quarantineMillis, int maxFeatureLevel) {
+    /** With the highest feature level of this build. */
+    public Registry(long quarantineMillis) {
+      this(quarantineMillis, FeatureLevel.SUPPORTED);
+    }
+  }
 
   /** The Docker driver; {@code enabled} is auto, true or false. */
   public record Docker(String enabled, Path socket, Path pluginSocket) {}

@@ -28,7 +28,7 @@ final class CaRules {
     }
     if (data.isYoung()) {
       return Refusals.young(
-          data, "hosts that it does not know yet would be shut out: ask again in %d s");
+          data, "hosts that have not re-registered would be locked out; retry in %d s");
     }
     List<NodeId> hosts =
         data.hosts.values().stream()
@@ -38,8 +38,7 @@ final class CaRules {
     if (!hosts.containsAll(data.wantedVoters)
         || c.number() != data.caRotation.number() + 1
         || !c.keys().keySet().equals(data.wantedVoters)) {
-      return new Refused(
-          RefusalCode.CONFLICT, "the CA or the voters have changed meanwhile; ask again");
+      return new Refused(RefusalCode.CONFLICT, "the CA or the voters changed concurrently; retry");
     }
     data.caRotation =
         new CaRotation(
@@ -63,7 +62,7 @@ final class CaRules {
     return data.caRotation.isUnderWay()
         ? new Refused(
             RefusalCode.WRONG_PHASE,
-            "the CA is being replaced; ask again when that is done: 'weft keys' shows whom it waits for")
+            "the CA is being replaced; retry afterwards ('weft keys' lists the pending hosts)")
         : null;
   }
 }

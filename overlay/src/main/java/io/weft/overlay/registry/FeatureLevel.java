@@ -1,12 +1,16 @@
 package io.weft.overlay.registry;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
 import io.weft.overlay.registry.RegistryCommand.RaiseFeatureLevel;
+import io.weft.overlay.registry.proto.Snapshot;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +62,22 @@ public final class FeatureLevel {
   /** Reads a level from a protobuf field, where absent means {@link #BASE}. */
   public static int decode(int field) {
     return Math.clamp(Integer.toUnsignedLong(field), BASE, Integer.MAX_VALUE);
+  }
+
+  /** The level of a snapshot, without decoding the rest; {@link #BASE} if it is corrupt. */
+  public static int ofSnapshot(byte[] snapshot) {
+    CodedInputStream in = CodedInputStream.newInstance(snapshot);
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (WireFormat.getTagFieldNumber(tag) == Snapshot.FEATURE_LEVEL_FIELD_NUMBER) {
+          return decode(in.readUInt32());
+        }
+        in.skipField(tag);
+      }
+      return BASE;
+    } catch (IOException e) {
+      return BASE;
+    }
   }
 
   /** Omits the base level, so that level 1 data is identical to what level 1 builds write. */

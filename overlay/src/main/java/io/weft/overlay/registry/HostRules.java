@@ -22,7 +22,7 @@ final class HostRules {
     if (data.caCertificate != null) {
       return new Refused(
           RefusalCode.WRONG_PHASE,
-          "the cluster '%s' is created already; join it with a token".formatted(data.cluster));
+          "the cluster '%s' already exists; join it with a token".formatted(data.cluster));
     }
     Refused bad = Refusals.label("cluster", c.cluster());
     bad = bad != null ? bad : Refusals.hostName(c.hostName());
@@ -32,7 +32,7 @@ final class HostRules {
       return bad;
     }
     if (c.quarantineMillis() < 0 || c.quarantineMillis() > RegistryLimits.MAX_QUARANTINE_MILLIS) {
-      return Refusals.invalid("the quarantine is from 0 to 30 days");
+      return Refusals.invalid("the quarantine must be 0 to 30 days");
     }
     data.cluster = c.cluster();
     data.featureLevel = c.featureLevel();
@@ -66,7 +66,7 @@ final class HostRules {
     }
     if (known == null && data.hosts.size() >= RegistryLimits.MAX_HOSTS) {
       return new Refused(
-          RefusalCode.LIMIT, "the registry holds %d hosts already".formatted(data.hosts.size()));
+          RefusalCode.LIMIT, "the limit of %d hosts is reached".formatted(data.hosts.size()));
     }
     return known != null && known.state() == HostState.ACTIVE ? null : CaRules.underWay(data);
   }
@@ -96,7 +96,7 @@ final class HostRules {
     }
     if (known.state() == HostState.LEFT) {
       return new Refused(
-          RefusalCode.WRONG_PHASE, "host %s has left already".formatted(known.name()));
+          RefusalCode.WRONG_PHASE, "host %s has already left".formatted(known.name()));
     }
     Refused bad = VoterRules.onlyVoter(data, known);
     if (bad != null) {

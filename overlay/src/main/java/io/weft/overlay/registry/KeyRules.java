@@ -32,7 +32,7 @@ final class KeyRules {
     if (c.epoch() != epochs.newest() + 1) {
       return new Refused(
           RefusalCode.CONFLICT,
-          "the next gossip key has epoch %d, not %d: the key was rotated meanwhile; ask again"
+          "the next gossip key has epoch %d, not %d: the key was rotated concurrently; retry"
               .formatted(epochs.newest() + 1, c.epoch()));
     }
     data.gossipEpochs = epochs.installed(data.index, c.epoch(), c.fingerprint());

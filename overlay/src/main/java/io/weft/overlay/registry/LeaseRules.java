@@ -136,9 +136,9 @@ final class LeaseRules {
     if (block.isEmpty()) {
       return new Refused(
           RefusalCode.EXHAUSTED,
-          ("network '%s' has no free /%d left in %s: %s; 'weft node remove' takes the blocks of a"
-                  + " host that will not come back, and they are free after %d s; 'weft ipam check'"
-                  + " says more")
+          ("network '%s' has no free /%d left in %s: %s; 'weft node remove' releases the blocks of a"
+                  + " permanently lost host after %d s; 'weft ipam check'"
+                  + " has details")
               .formatted(
                   network.name(),
                   blockLength,
@@ -173,7 +173,7 @@ final class LeaseRules {
         .limit(MAX_NAMED)
         .forEach(e -> parts.add(nameOf(data, e.getKey()) + " holds " + e.getValue()));
     if (held.size() > MAX_NAMED) {
-      parts.add("%d further hosts hold the others".formatted(held.size() - MAX_NAMED));
+      parts.add("%d more hosts hold the rest".formatted(held.size() - MAX_NAMED));
     }
     if (resting > 0) {
       parts.add(resting + " in quarantine");
@@ -225,7 +225,7 @@ final class LeaseRules {
     }
     for (AddressBlock block : c.blocks()) {
       if (!network.mayLease(block)) {
-        return Refusals.invalid("%s is no host's block of %s".formatted(block, network.name()));
+        return Refusals.invalid("%s is not a host block of %s".formatted(block, network.name()));
       }
       Lease known = data.leases.at(network.id(), block.base()).orElse(null);
       if (known != null && !known.holder().equals(c.host()) && !wasOver(data, known, c.fence())) {

@@ -31,21 +31,22 @@ final class NetworkRules {
     if (same != null) {
       return new Refused(
           RefusalCode.EXISTS,
-          "a network '%s' is there already, with subnet %s".formatted(c.name(), same.subnet()));
+          "network '%s' already exists with subnet %s".formatted(c.name(), same.subnet()));
     }
     if (data.networks.size() >= RegistryLimits.MAX_NETWORKS) {
       return new Refused(
-          RefusalCode.LIMIT, "there are %d networks already".formatted(data.networks.size()));
+          RefusalCode.LIMIT, "the limit of %d networks is reached".formatted(data.networks.size()));
     }
     if (c.subnet() == null && data.isYoung()) {
       return Refusals.young(
-          data, "a subnet that seems free may be in use: name one with --subnet, or wait for %d s");
+          data,
+          "a subnet that seems free may be in use: specify one with --subnet, or wait for %d s");
     }
     AddressBlock subnet = c.subnet() != null ? c.subnet() : automaticSubnet(data, c).orElse(null);
     if (subnet == null) {
       return new Refused(
           RefusalCode.EXHAUSTED,
-          "no free /%d is left in %s; name one with --subnet"
+          "no free /%d is left in %s; specify one with --subnet"
               .formatted(RegistryLimits.AUTOMATIC_SUBNET_LENGTH, RegistryLimits.AUTOMATIC_SUBNETS));
     }
     bad = checkSubnet(data, c, subnet, false);
@@ -57,7 +58,7 @@ final class NetworkRules {
     }
     int vni = c.vni() != 0 ? c.vni() : data.networks.freeVni(NewEra.firstVni(data.era));
     if (vni == 0) {
-      return new Refused(RefusalCode.EXHAUSTED, "no automatic VNI is left; name one with --vni");
+      return new Refused(RefusalCode.EXHAUSTED, "no automatic VNI is left; specify one with --vni");
     }
     int blockLength = c.hostBlockLength() != 0 ? c.hostBlockLength() : defaultBlock(subnet);
     if (blockLength < subnet.length() || blockLength > RegistryLimits.MAX_HOST_BLOCK_LENGTH) {
@@ -108,13 +109,13 @@ final class NetworkRules {
   private static @Nullable Refused checkSubnet(
       RegistryData data, CreateNetwork c, AddressBlock subnet, boolean ipv6) {
     if (subnet.isIpv6() != ipv6) {
-      return Refusals.invalid("%s is no %s subnet".formatted(subnet, ipv6 ? "IPv6" : "IPv4"));
+      return Refusals.invalid("%s is not an %s subnet".formatted(subnet, ipv6 ? "IPv6" : "IPv4"));
     }
     int min = ipv6 ? MIN_SUBNET6_LENGTH : MIN_SUBNET_LENGTH;
     int max = ipv6 ? RegistryLimits.MAX_SUBNET6_LENGTH : RegistryLimits.MAX_SUBNET_LENGTH;
     if (subnet.length() < min || subnet.length() > max) {
       return Refusals.invalid(
-          "subnet %s: its prefix length is from %d to %d".formatted(subnet, min, max));
+          "subnet %s: the prefix length must be %d to %d".formatted(subnet, min, max));
     }
     if (Unusable.contains(subnet)) {
       return Refusals.invalid(
@@ -126,7 +127,7 @@ final class NetworkRules {
       if (hosts.overlaps(subnet)) {
         return new Refused(
             RefusalCode.CONFLICT,
-            "subnet %s holds %s, where the hosts reach each other: choose one without it"
+            "subnet %s overlaps the hosts' underlay address %s; choose another subnet"
                 .formatted(subnet, hosts));
       }
     }
@@ -147,19 +148,19 @@ final class NetworkRules {
 
   private static @Nullable Refused checkVni(RegistryData data, int vni) {
     if (vni < 0 || vni > RegistryLimits.MAX_VNI) {
-      return Refusals.invalid("a VNI is from 1 to %d".formatted(RegistryLimits.MAX_VNI));
+      return Refusals.invalid("the VNI must be 1 to %d".formatted(RegistryLimits.MAX_VNI));
     }
     Network user = data.networks.withVni(vni);
     if (user != null) {
       return new Refused(
           RefusalCode.CONFLICT,
-          "VNI %d is network '%s''s; choose another".formatted(vni, user.name()));
+          "VNI %d is used by network '%s'; choose another".formatted(vni, user.name()));
     }
     Retired former = data.networks.retiredWithVni(vni);
     if (former != null) {
       return new Refused(
           RefusalCode.CONFLICT,
-          "VNI %d was removed network '%s''s and rests for %d s more; choose another"
+          "VNI %d belonged to removed network '%s' and is quarantined for another %d s; choose another"
               .formatted(
                   vni,
                   former.network().name(),
@@ -182,7 +183,7 @@ final class NetworkRules {
     if (network == null) {
       return new Refused(
           RefusalCode.UNKNOWN,
-          "there is no network '%s'; 'weft network ls' shows those there are".formatted(c.name()));
+          "there is no network '%s'; 'weft network ls' lists them".formatted(c.name()));
     }
     PolicyRules.removeAllOf(data, network);
     data.networks.retire(network, data.timeMillis + data.quarantineMillis);

@@ -90,7 +90,7 @@ public record NewEra(
   public List<RegistryCommand> begin(byte[] state) throws MalformedRegistryException {
     RegistryData data = SnapshotCodec.decode(state);
     if (data.caCertificate == null) {
-      throw new MalformedRegistryException("a registry of no cluster");
+      throw new MalformedRegistryException("the registry is not initialized");
     }
     data.era = era;
     data.restoring.reset();

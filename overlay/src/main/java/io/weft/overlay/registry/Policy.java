@@ -31,7 +31,8 @@ public record Policy(String name, String network, LabelSelector select, List<Rul
     /** Checks the source, copies the list. */
     public Rule {
       if (from != null && cidr != null) {
-        throw new IllegalArgumentException("a rule has 'from' or 'cidr', not both: make it two");
+        throw new IllegalArgumentException(
+            "a rule has 'from' or 'cidr', not both: split it in two");
       }
       if (cidr != null && !IpAddress.of(cidr.base().toInetAddress()).equals(cidr.base())) {
         throw new IllegalArgumentException("'cidr' is IPv4 mapped into IPv6: write it as IPv4");

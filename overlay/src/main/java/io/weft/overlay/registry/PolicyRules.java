@@ -67,7 +67,7 @@ final class PolicyRules {
     return fits
         ? null
         : Refusals.invalid(
-            "a policy has at most %s rules of %s ports or ranges each, and %s bytes; make it two"
+            "a policy has at most %s rules of %s ports or ranges each, and %s bytes; split it in two"
                 .formatted(
                     RegistryLimits.MAX_POLICY_RULES,
                     RegistryLimits.MAX_RULE_PORTS,
@@ -82,7 +82,7 @@ final class PolicyRules {
     if (!data.policies.containsKey(name)) {
       return new Refused(
           RefusalCode.UNKNOWN,
-          "there is no policy '%s'; 'weft policy ls' shows those there are".formatted(name));
+          "there is no policy '%s'; 'weft policy ls' lists them".formatted(name));
     }
     drop(data, name);
     return new Done(new Nothing());

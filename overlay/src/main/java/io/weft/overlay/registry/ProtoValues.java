@@ -36,8 +36,7 @@ final class ProtoValues {
 
   static NodeId node(ByteString bytes) throws MalformedRegistryException {
     if (bytes.size() != NODE_ID_BYTES) {
-      throw new MalformedRegistryException(
-          "a node id of " + bytes.size() + " bytes in place of 32");
+      throw new MalformedRegistryException("a node id of " + bytes.size() + " bytes instead of 32");
     }
     return NodeId.ofBytes(bytes.toByteArray());
   }

@@ -42,7 +42,7 @@ final class Refusals {
     return blob.size() >= 1 && blob.size() <= RegistryLimits.MAX_BLOB_BYTES
         ? null
         : invalid(
-            "%s has %d bytes; 1 to %d are taken"
+            "%s has %d bytes; 1 to %d are allowed"
                 .formatted(what, blob.size(), RegistryLimits.MAX_BLOB_BYTES));
   }
 
@@ -65,7 +65,7 @@ final class Refusals {
     if (bad == null && host != null && host.state() != HostState.ACTIVE) {
       return new Refused(
           RefusalCode.WRONG_PHASE,
-          "host %s has left or was removed; it registers again before it leases"
+          "host %s has left or was removed; it must re-register before leasing addresses"
               .formatted(host.name()));
     }
     return bad;
@@ -82,13 +82,13 @@ final class Refusals {
   static Refused noNetwork(String name) {
     return new Refused(
         RefusalCode.UNKNOWN,
-        "there is no network '%s'; make it with 'weft network create %s'".formatted(name, name));
+        "there is no network '%s'; create it with 'weft network create %s'".formatted(name, name));
   }
 
   static Refused unknown(NodeId id) {
     return new Refused(
         RefusalCode.UNKNOWN,
-        "host %s is not registered; it joins with a token first".formatted(id.shortForm()));
+        "host %s is not registered; join it with a token first".formatted(id.shortForm()));
   }
 
   static Refused revoked(NodeId id) {

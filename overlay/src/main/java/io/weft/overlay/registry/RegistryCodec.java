@@ -219,19 +219,19 @@ public final class RegistryCodec {
   public static Envelope decode(byte[] bytes) throws MalformedRegistryException {
     if (bytes.length > RegistryLimits.MAX_COMMAND_BYTES) {
       throw new MalformedRegistryException(
-          "a command of %d bytes; at most %d are taken"
+          "a command of %d bytes; at most %d are allowed"
               .formatted(bytes.length, RegistryLimits.MAX_COMMAND_BYTES));
     }
     Command envelope;
     try {
       envelope = Command.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedRegistryException("no command: " + e.getMessage());
+      throw new MalformedRegistryException("malformed command: " + e.getMessage());
     }
     Blob key = ProtoValues.blob(envelope.getIdempotencyKey());
     if (key.size() != RegistryLimits.IDEMPOTENCY_KEY_BYTES) {
       throw new MalformedRegistryException(
-          "an idempotency key of %d bytes in place of %d"
+          "an idempotency key of %d bytes instead of %d"
               .formatted(key.size(), RegistryLimits.IDEMPOTENCY_KEY_BYTES));
     }
     ProtoValues.requireKnownFields("command", envelope, bytes);

@@ -100,8 +100,8 @@ public final class RegistryState implements RegistryView {
       return ResultCodec.encode(
           new Refused(
               RefusalCode.TOO_LATE,
-              "the outcome is unknown: so much was written since this was first sent that the"
-                  + " registry cannot tell whether it was done; look, and ask again if not"));
+              "the outcome is unknown: the request is too old for the"
+                  + " registry to deduplicate; check whether it took effect before retrying"));
     }
     byte[] result = ResultCodec.encode(apply(envelope.command()));
     data.remember(envelope.key(), Blob.of(result));
@@ -111,7 +111,7 @@ public final class RegistryState implements RegistryView {
   private CommandResult apply(RegistryCommand command) {
     if (!created() && !(command instanceof CreateGenesis || command instanceof RestoreState)) {
       return new Refused(
-          RefusalCode.WRONG_PHASE, "the cluster is not created yet; 'weft init' does it");
+          RefusalCode.WRONG_PHASE, "the cluster is not initialized; run 'weft init'");
     }
     return switch (command) {
       case Barrier c -> new Done(new Nothing());
@@ -150,14 +150,14 @@ public final class RegistryState implements RegistryView {
 
   private CommandResult restore(RestoreState part) {
     if (!NewEra.take(data, part)) {
-      return Refusals.invalid("this part of a state does not follow the one before");
+      return Refusals.invalid("the snapshot chunk is out of order");
     }
     if (data.restoring.size() == part.totalBytes()) {
       try {
         RegistryData begun = NewEra.begun(data);
         if (begun.era != NewEra.of(data.index)) {
           data.restoring.reset();
-          return Refusals.invalid("a state of another era than its entry");
+          return Refusals.invalid("the snapshot's recovery epoch does not match its log entry");
         }
         data = begun;
       } catch (MalformedRegistryException e) {

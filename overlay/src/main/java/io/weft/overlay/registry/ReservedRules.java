@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for a network's reserved addresses (decision 0031): each is leased by itself, to one
- * host at a time, and goes from one to the next without a rest when the first gives it back.
+ * The rules for a network's reserved addresses (docs/internals/registry.md): each is leased by
+ * itself, to one host at a time, and goes from one to the next without a rest when the first gives
+ * it back.
  */
 final class ReservedRules {
   private ReservedRules() {}
@@ -67,7 +68,7 @@ final class ReservedRules {
     return network.reserves(address) && !LocalAddresses.isNeverGiven(network.subnet(), address)
         ? null
         : Refusals.invalid(
-            "%s is no address that can be asked for: network '%s' reserves %s"
+            "%s is not a usable reserved address: network '%s' reserves %s"
                 .formatted(
                     address,
                     network.name(),
@@ -83,7 +84,7 @@ final class ReservedRules {
             ? ("%s is held by host %s: detach the endpoint that has it there; if that was just done,"
                     + " try again; if that host will not come back, 'weft node remove %s'")
                 .formatted(address, holder, holder)
-            : "%s was host %s's and rests: it is free in %d s"
+            : "%s was leased to host %s and is quarantined for another %d s"
                 .formatted(
                     address,
                     holder,

@@ -49,13 +49,13 @@ public final class ResultCodec {
     try {
       result = Result.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedRegistryException("no answer of the registry: " + e.getMessage());
+      throw new MalformedRegistryException("malformed registry response: " + e.getMessage());
     }
     return switch (result.getOutcomeCase()) {
       case DONE -> new Done(answer(result.getDone()));
       case REFUSED ->
           new Refused(code(result.getRefused().getCode()), result.getRefused().getMessage());
-      case OUTCOME_NOT_SET -> throw new MalformedRegistryException("an empty answer");
+      case OUTCOME_NOT_SET -> throw new MalformedRegistryException("empty registry response");
     };
   }
 

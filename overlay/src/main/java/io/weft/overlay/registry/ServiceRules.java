@@ -30,7 +30,7 @@ final class ServiceRules {
     AddressBlock reserved = network.reserved();
     if (reserved == null) {
       return Refusals.invalid(
-          "network '%s' reserves no addresses for services: make one with 'weft network create --reserve'"
+          "network '%s' reserves no addresses for services: create one with 'weft network create --reserve'"
               .formatted(network.name()));
     }
     TreeMap<IpAddress, String> named = new TreeMap<>(); // subnets do not overlap
@@ -38,7 +38,8 @@ final class ServiceRules {
     IpAddress address = c.address();
     if (address == null && data.isYoung()) {
       return Refusals.young(
-          data, "an address that seems free may be in use: name one with --ip, or wait for %d s");
+          data,
+          "an address that seems free may be in use: specify one with --ip, or wait for %d s");
     }
     address = address != null ? address : lowestFree(data, network, reserved, named.keySet());
     if (address == null) {
@@ -68,12 +69,13 @@ final class ServiceRules {
     if (same != null) {
       return new Refused(
           RefusalCode.EXISTS,
-          "a service '%s' is there already, with address %s".formatted(name, same.address()));
+          "service '%s' already exists with address %s".formatted(name, same.address()));
     }
     return data.services.size() < RegistryLimits.MAX_SERVICES
         ? Refusals.label("service", name)
         : new Refused(
-            RefusalCode.LIMIT, "there are %d services already".formatted(data.services.size()));
+            RefusalCode.LIMIT,
+            "the limit of %d services is reached".formatted(data.services.size()));
   }
 
   private static @Nullable IpAddress lowestFree(
@@ -92,7 +94,7 @@ final class ServiceRules {
     if (service == null) {
       return new Refused(
           RefusalCode.UNKNOWN,
-          "there is no service '%s'; 'weft service ls' shows those there are".formatted(c.name()));
+          "there is no service '%s'; 'weft service ls' lists them".formatted(c.name()));
     }
     Optional<NodeId> holder = holder(data, service);
     if (holder.isPresent()) {

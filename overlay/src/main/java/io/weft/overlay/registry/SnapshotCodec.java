@@ -121,7 +121,7 @@ final class SnapshotCodec {
     try {
       snapshot = Snapshot.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedRegistryException("no snapshot of the registry: " + e.getMessage());
+      throw new MalformedRegistryException("malformed registry snapshot: " + e.getMessage());
     }
     int format = snapshot.getFormatVersion();
     if (format < FIRST_FORMAT) {

@@ -32,7 +32,7 @@ final class TokenRules {
       return Refusals.invalid("a token cannot expire in the past");
     }
     if (data.tokens.containsKey(c.id())) {
-      return new Refused(RefusalCode.EXISTS, "a token %s is there already".formatted(c.id()));
+      return new Refused(RefusalCode.EXISTS, "token %s already exists".formatted(c.id()));
     }
     if (data.tokens.size() >= RegistryLimits.MAX_TOKENS) {
       // Only when room is needed: until then an expired token is still answered as expired.
@@ -56,17 +56,17 @@ final class TokenRules {
         || !MessageDigest.isEqual(token.secretHash().toByteArray(), c.secretHash().toByteArray())) {
       return new Refused(
           RefusalCode.UNKNOWN,
-          "this cluster knows no such token; make one with 'weft token create' on a member");
+          "this cluster knows no such token; create one with 'weft token create' on a member");
     }
     if (token.revoked()) {
       return new Refused(
           RefusalCode.TOKEN_REVOKED,
-          "the token was revoked; make another with 'weft token create' on a member");
+          "the token was revoked; create another with 'weft token create' on a member");
     }
     if (token.expiresAtMillis() <= data.timeMillis) {
       return new Refused(
           RefusalCode.TOKEN_EXPIRED,
-          "the token has expired; make another with 'weft token create' on a member");
+          "the token has expired; create another with 'weft token create' on a member");
     }
     Refused bad = HostRules.mayRegister(data, c.host(), c.hostName());
     if (bad != null) {
@@ -76,7 +76,7 @@ final class TokenRules {
       if (token.usesLeft() == 0) {
         return new Refused(
             RefusalCode.TOKEN_USED_UP,
-            "this token is used up; make another with 'weft token create' on a member, one for"
+            "this token is used up; create another with 'weft token create' on a member, one for"
                 + " several hosts with --uses N");
       }
       SortedSet<NodeId> usedBy = new TreeSet<>(token.usedBy());

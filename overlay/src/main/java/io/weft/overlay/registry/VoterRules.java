@@ -48,12 +48,12 @@ final class VoterRules {
     boolean chosen = policy.count() == 0 && policy.pinned().isEmpty();
     if (!chosen && (count < 1 || count > RegistryLimits.MAX_VOTERS || count % 2 == 0)) {
       return Refusals.invalid(
-          "there can be 1, 3, 5 or 7 voters, not %d: one more than an odd number makes nothing safer"
+          "there can be 1, 3, 5 or 7 voters, not %d: an even count adds no fault tolerance"
               .formatted(count));
     }
     if (policy.replaceAfterMillis() < RegistryLimits.MIN_REPLACE_AFTER_MILLIS
         || policy.replaceAfterMillis() > RegistryLimits.MAX_REPLACE_AFTER_MILLIS) {
-      return Refusals.invalid("a voter that has failed is replaced after 10 s to 30 days");
+      return Refusals.invalid("the delay before replacing a failed voter must be 10 s to 30 days");
     }
     Refused bad = allKnown(data, policy.pinned());
     if (bad != null) {
@@ -68,7 +68,7 @@ final class VoterRules {
     return List.copyOf(data.wantedVoters).equals(List.of(host.id()))
         ? new Refused(
             RefusalCode.WRONG_PHASE,
-            "host %s is the registry's only voter: have it leave, or join further hosts first"
+            "host %s is the registry's only voter: run 'weft leave' on it, or join more hosts first"
                 .formatted(host.name()))
         : null;
   }

@@ -200,7 +200,7 @@ class CommandsTest {
     loseNothing();
     world.until("it took effect", () -> world.get(2).registry().network("blue").isPresent());
     assertThat(world.await(world.begin(2, CreateNetwork.named("blue"))).refusal().message())
-        .contains("is there already");
+        .contains("already exists");
     assertThat(world.get(2).registry().networks()).hasSize(1);
   }
 

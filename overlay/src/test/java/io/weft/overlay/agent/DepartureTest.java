@@ -304,7 +304,7 @@ class DepartureTest {
     attachedThird();
     world.network.cut(3);
     assertThat(world.await(world.leaving(3)).refusal().message())
-        .contains("cannot leave", "no majority", "unreachable");
+        .contains("cannot leave", "no quorum", "unreachable");
     assertThat(world.get(3).saved.releaseAsked()).isFalse();
     assertThat(world.get(3).saved.endpoints()).hasSize(1);
     world.network.heal();

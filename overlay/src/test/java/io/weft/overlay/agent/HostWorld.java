@@ -11,6 +11,7 @@ import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.NodeId;
@@ -42,6 +43,9 @@ final class HostWorld {
   private final Path directory;
   private final long seed;
   private int endpointCount;
+
+  /** The feature level of hosts that are added from now on. */
+  int featureLevel = FeatureLevel.SUPPORTED;
 
   HostWorld(long seed, Path directory) {
     this.seed = seed;
@@ -169,6 +173,7 @@ final class HostWorld {
     return JoinRequest.newBuilder()
         .setTokenId(token.id())
         .setSecret(token.secret())
+        .setFeatureLevel(FeatureLevel.SUPPORTED)
         .setName("host-" + number)
         .setCertificateRequest(
             ByteString.copyFrom(

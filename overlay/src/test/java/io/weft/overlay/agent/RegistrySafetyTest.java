@@ -130,7 +130,7 @@ class RegistrySafetyTest {
     world.network.cut(1);
     IntStream.range(0, Registrar.MAX_REQUESTS).forEach(this::ignoredWrite);
     assertThat(world.await(world.begin(1, CreateNetwork.named("blue"))).refusal().message())
-        .contains("1024 requests to the registry are under way");
+        .contains("1024 requests to the registry are in flight");
   }
 
   private void ignoredWrite(int number) {

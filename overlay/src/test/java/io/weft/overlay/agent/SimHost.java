@@ -42,6 +42,7 @@ final class SimHost {
   final Path engineDirectory;
   PeerAddress address;
   boolean founds;
+  int featureLevel;
   boolean alwaysUdp;
 
   /** Where its datagrams seem to come from, to the hosts that have no such address. */
@@ -79,6 +80,7 @@ final class SimHost {
   @Nullable DesiredState applied;
 
   boolean hasLeft;
+  @Nullable String engineFailure;
 
   private @Nullable HostCore core;
   private @Nullable EraEngine engine;
@@ -90,6 +92,7 @@ final class SimHost {
   SimHost(HostWorld world, int number, NodeIdentity identity, Path engineDirectory) {
     this.world = world;
     this.number = number;
+    this.featureLevel = world.featureLevel;
     this.identity = identity;
     this.id = identity.id();
     this.engineDirectory = engineDirectory;
@@ -181,7 +184,8 @@ final class SimHost {
         peers,
         savedRegistry,
         saved,
-        "test");
+        "test",
+        featureLevel);
   }
 
   /** The process is gone from one moment to the next. */
@@ -307,6 +311,11 @@ final class SimHost {
     @Override
     public void restored(long index, byte[] snapshot) {
       putIn(life, new HostInput.Restored(index, snapshot));
+    }
+
+    @Override
+    public void failed(String cause) {
+      engineFailure = cause;
     }
 
     @Override

@@ -35,7 +35,7 @@ class FencingTest {
     assertThat(((LeaseAnswer) commands.done(new FenceHost(host(2)))).leases()).hasSize(3);
     assertThat(commands.state.leasesOf(before.networkId(), host(2))).isEmpty();
     assertThat(commands.refused(new LeaseBlock("a", host(2), List.of(), false)).message())
-        .contains("registers again");
+        .contains("must re-register");
 
     commands.done(new RegisterHost(host(2), "host2"));
     assertThat(commands.state.leases())

@@ -139,7 +139,7 @@ class RegistryStateTest {
         .extracting(Lease::state)
         .containsExactly(LeaseState.QUARANTINED);
     assertThat(commands.refused(new CreateNetwork("b", null, null, a.vni(), 0, 0)).message())
-        .contains("rests");
+        .contains("quarantined");
     Network again = commands.network(CreateNetwork.named("a"));
     assertThat(again.subnet()).isEqualTo(block("10.33.0.0/16"));
     assertThat(again.id()).isNotEqualTo(a.id());

@@ -77,7 +77,7 @@ class ReservedAddressTest {
     lease(2);
     commands.done(new FenceHost(host(2)));
     assertThat(commands.refused(new LeaseAddress("blue", host(1), WEB)).message())
-        .contains("was host host2's and rests: it is free in 10 s");
+        .contains("was leased to host host2 and is quarantined for another 10 s");
     commands.done(new RegistryCommand.RegisterHost(host(2), "host2"));
     assertThat(commands.state.leasesOf(blue.id(), host(2))).hasSize(1);
 

@@ -41,7 +41,7 @@ class ServiceTest {
     assertThat(refusal("more", "blue", null)).contains("no address of 10.32.0.60/30 is free");
     assertThat(refusal("more", "blue", "10.32.0.60")).contains("service 'web'");
     assertThat(refusal("more", "blue", "10.32.0.5")).contains("reserves 10.32.0.60/30");
-    assertThat(refusal("web", "blue", null)).contains("is there already");
+    assertThat(refusal("web", "blue", null)).contains("already exists");
     commands.done(CreateNetwork.named("red"));
     assertThat(refusal("more", "red", null)).contains("--reserve");
   }

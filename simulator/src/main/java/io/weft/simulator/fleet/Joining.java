@@ -135,6 +135,7 @@ final class Joining {
             .setTokenId(tokenId)
             .setSecret(secret)
             .setName(host.spec.name())
+            .setFeatureLevel(host.config().registry().maxFeatureLevel())
             .setCertificateRequest(ByteString.copyFrom(made.request()))
             .build();
     host.fleet

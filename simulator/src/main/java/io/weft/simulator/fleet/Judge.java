@@ -228,6 +228,8 @@ final class Judge {
         frames.removed(event.subject());
         rotations.removed(event.subject());
       }
+      case "feature-level-raised" -> mark("feature-level-raised");
+      case "registry-diverged" -> violated("INV-RAFT-1", host, event.cause());
       case "host-returns" -> mark("host-returned");
       case "endpoint-given-up" -> mark("endpoint-given-up");
       case "lease-granted" -> mark("block-leased");

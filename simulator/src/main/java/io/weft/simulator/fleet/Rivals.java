@@ -168,7 +168,7 @@ final class Rivals {
       // What users go by, too: the refusal's own words.
       boolean idle =
           f.equals(NetworkNames.CREATE)
-              ? refusal.message().contains("is there already")
+              ? refusal.message().contains("already exists")
               : refusal.kind() == Refusal.Kind.NOT_FOUND;
       if (idle) {
         end(() -> history.ok(user, f, value(null)), user);

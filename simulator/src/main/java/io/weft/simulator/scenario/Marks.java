@@ -12,6 +12,7 @@ public final class Marks {
           "delta-truncated",
           "endpoint-attached",
           "endpoint-given-up",
+          "feature-level-raised",
           "gossip-key-rotated",
           "host-failed",
           "host-left",

@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param driver "kernel", "user" or "clear"
  * @param driverWhy why that driver was taken
  * @param mtu the largest MTU an overlay network can have on this underlay, bytes
+ * @param featureLevel the cluster's feature level
+ * @param supportedFeatureLevel the highest level that this node advertises
+ * @param outdatedHosts active hosts that keep the cluster below this build's level
+ * @param unreachableHosts active hosts that keep it there because their level is unknown
+ * @param registryDiverged whether this replica's state hash differs from the leader's
  */
 public record StatusView(
     String node,
@@ -35,5 +41,64 @@ public record StatusView(
     int mtu,
     String version,
     boolean stale,
-    long ageSeconds)
-    implements RegistryRead {}
+    long ageSeconds,
+    int featureLevel,
+    int supportedFeatureLevel,
+    List<String> outdatedHosts,
+    List<String> unreachableHosts,
+    boolean registryDiverged)
+    implements RegistryRead {
+  /** Level 1 agents omit the keys about feature levels. */
+  public StatusView {
+    featureLevel = Math.max(1, featureLevel);
+    supportedFeatureLevel = Math.max(1, supportedFeatureLevel);
+    outdatedHosts = outdatedHosts == null ? List.of() : List.copyOf(outdatedHosts);
+    unreachableHosts = unreachableHosts == null ? List.of() : List.copyOf(unreachableHosts);
+  }
+
+  /** At feature level 1. */
+  public StatusView(
+      String node,
+      String name,
+      String cluster,
+      String address,
+      String state,
+      long generation,
+      long incarnation,
+      String raftRole,
+      @Nullable Long term,
+      long commitIndex,
+      int members,
+      int alive,
+      String driver,
+      String driverWhy,
+      int mtu,
+      String version,
+      boolean stale,
+      long ageSeconds) {
+    this(
+        node,
+        name,
+        cluster,
+        address,
+        state,
+        generation,
+        incarnation,
+        raftRole,
+        term,
+        commitIndex,
+        members,
+        alive,
+        driver,
+        driverWhy,
+        mtu,
+        version,
+        stale,
+        ageSeconds,
+        1,
+        1,
+        List.of(),
+        List.of(),
+        false);
+  }
+}

@@ -1,0 +1,207 @@
+package io.weft.node.acceptance;
+
+import static io.weft.node.acceptance.AcceptanceLab.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.acceptance.AcceptanceLab.Attached;
+import io.weft.node.acceptance.WeftProcess.Outcome;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.TokenRequest;
+import io.weft.node.lab.AgentProgram;
+import io.weft.node.lab.Families;
+import io.weft.node.lab.Lab;
+import io.weft.node.lab.PingLoop;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Upgrades a cluster of the released build, whose launcher WEFT_RELEASED names, host by host. */
+@Tag("netns")
+@Tag("ci")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ReleasedUpgradeTest {
+  private static final String LAUNCHER = System.getenv().getOrDefault("WEFT_RELEASED", "");
+  private static final List<Attached> ENDPOINTS = new ArrayList<>();
+
+  private static AcceptanceLab lab;
+  private static Lab releasedLab;
+
+  @BeforeAll
+  static void startReleasedCluster() throws Exception {
+    if (LAUNCHER.isEmpty()) {
+      String reason = "WEFT_RELEASED does not name the launcher of the released build";
+      assertThat(System.getenv().getOrDefault("WEFT_REQUIRE", ""))
+          .as(reason)
+          .doesNotContain("released");
+      Assumptions.abort(reason);
+    }
+    AgentProgram program = AgentProgram.ofLauncher(Path.of(LAUNCHER));
+    lab = AcceptanceLab.up(3, Families.DUAL, program);
+    releasedLab = lab.lab().running(program);
+    lab.untilVoters(3);
+    lab.createNetwork(1, "blue", "10.32.0.0/16");
+    for (int host = 1; host <= 3; host++) {
+      ENDPOINTS.add(lab.attach(host, "blue", "e" + host));
+    }
+    lab.untilAllPing(ENDPOINTS);
+    succeeds(released(3, "registry", "backup", backup(), "--socket=" + lab.lab().socket(3)));
+  }
+
+  @AfterAll
+  static void remove() throws Exception {
+    if (lab != null) {
+      lab.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void hostsUpgradeAndRollBackUnderTraffic() throws Exception {
+    try (NetworkNamespace from = NetworkNamespace.open(ENDPOINTS.get(0).netns());
+        PingLoop pings = new PingLoop(from, ENDPOINTS.get(1).address())) {
+      restart(1, lab.lab());
+      lab.createNetwork(1, "mixed", "10.33.0.0/16");
+      ENDPOINTS.add(lab.attach(1, "mixed", "m1"));
+      ENDPOINTS.add(lab.attach(2, "mixed", "m2"));
+      lab.untilAllPing(ENDPOINTS);
+
+      restart(1, releasedLab);
+      assertThat(log(1)).doesNotContain("registry-copy-damaged");
+      assertThat(networks(1)).containsExactly("blue", "mixed");
+
+      restart(1, lab.lab());
+      restart(2, lab.lab());
+      PingLoop.Tally tally = pings.end();
+      System.out.println("pings across four restarts: " + tally);
+      // The userspace encryptor drops packets while it hands over to another build.
+      assertThat(tally.lost()).isLessThan(tally.sent() / 2);
+    }
+  }
+
+  @Test
+  @Order(2)
+  void newFeaturesNameTheHostToUpgrade() throws Exception {
+    Outcome gated = lab.weft(1, "network", "create", "back", "--internal");
+    assertThat(gated.code()).isEqualTo(5);
+    assertThat(gated.err()).contains("requires feature level 2", "on host3");
+    assertThat(lab.weft(1, "status").out()).contains("1 (this host supports 2; to upgrade: host3)");
+  }
+
+  @Test
+  @Order(3)
+  void aReleasedHostThatReturnsIsRefusedUntilItIsUpgraded() throws Exception {
+    lab.lab().terminate(3);
+    lab.untilState(1, 3, "failed");
+    succeeds(lab.weft(1, "node", "remove", "host3"));
+    awaitLevel2(1, 2);
+    succeeds(lab.weft(1, "network", "create", "back", "--internal"));
+
+    releasedLab.start(3);
+    until(
+        "host 3 is refused",
+        () ->
+            lab.eventsAbout(1, 3).contains("host-outdated")
+                && lab.eventsAbout(2, 3).contains("host-outdated"));
+    assertThat(networks(3)).containsExactly("blue", "mixed");
+
+    restart(3, lab.lab());
+    awaitLevel2(3);
+    assertThat(lab.client(3).networks().networks())
+        .extracting(NetworkView::kind)
+        .containsExactly("internal", "overlay", "overlay");
+  }
+
+  @Test
+  @Order(4)
+  void theReleasedBuildCanNeitherJoinNorOpenAnUpgradedDataDirectory() throws Exception {
+    try (BareHost joiner = new BareHost(lab, 4)) {
+      String token = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
+      Outcome join =
+          WeftProcess.runCommand(
+              joiner.namespace(),
+              lab.folder(),
+              List.of(
+                  LAUNCHER,
+                  "join",
+                  lab.client(1).status().address(),
+                  "--token",
+                  token,
+                  "--config=" + joiner.config()));
+      assertThat(join.code()).isEqualTo(5);
+      assertThat(join.err()).contains("feature level 2", "upgrade Weft");
+    }
+
+    lab.lab().terminate(1);
+    byte[] registry = Files.readAllBytes(lab.data(1).resolve("registry"));
+    Outcome downgrade = released(1, "agent", "--config=" + lab.config(1));
+    assertThat(downgrade.code()).isEqualTo(5);
+    assertThat(downgrade.err()).contains("generation holds no number");
+    assertThat(lab.data(1).resolve("registry")).hasBinaryContent(registry);
+  }
+
+  @Test
+  @Order(5)
+  void aReleasedBackupIsRestoredAndTheLevelRisesAgain() throws Exception {
+    lab.lab().terminate(1);
+    succeeds(
+        WeftProcess.run(
+            null,
+            lab.folder(),
+            List.of("registry", "restore", backup(), "--yes", "--config=" + lab.config(1))));
+    lab.lab().start(1);
+    for (int host : List.of(1, 2, 3)) {
+      until("host " + host + " has the backup", () -> networks(host).equals(List.of("blue")));
+      awaitLevel2(host);
+      assertThat(log(host)).doesNotContain("registry-diverged");
+    }
+    lab.untilAllPing(ENDPOINTS.subList(0, 3));
+  }
+
+  private static void restart(int host, Lab build) throws Exception {
+    build.terminate(host);
+    build.start(host);
+    lab.untilAllAlive();
+    lab.untilVoters(3);
+    lab.untilAllPing(ENDPOINTS);
+  }
+
+  private static void awaitLevel2(int... hosts) throws Exception {
+    for (int host : hosts) {
+      until("host " + host + " is at level 2", () -> lab.client(host).status().featureLevel() == 2);
+    }
+  }
+
+  private static Outcome released(int host, String... args) throws Exception {
+    List<String> command = new ArrayList<>(List.of(args));
+    command.addFirst(LAUNCHER);
+    try (NetworkNamespace namespace = lab.hostNamespace(host)) {
+      return WeftProcess.runCommand(namespace, lab.folder(), command);
+    }
+  }
+
+  private static void succeeds(Outcome outcome) {
+    assertThat(outcome.code()).as(outcome.err()).isZero();
+  }
+
+  private static List<String> networks(int host) {
+    return lab.client(host).networks().networks().stream().map(NetworkView::name).toList();
+  }
+
+  private static String log(int host) {
+    return String.join("\n", lab.lab().lastLines(host, Integer.MAX_VALUE));
+  }
+
+  private static String backup() {
+    return lab.folder().resolve("released.backup").toString();
+  }
+}

@@ -1,0 +1,103 @@
+package io.weft.overlay.agent;
+
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.StateHash;
+import io.weft.overlay.agent.proto.StateHashes;
+import io.weft.overlay.registry.NewEra;
+import io.weft.security.identity.NodeId;
+
+/**
+ * Detects replicas that have diverged. The leader publishes its state hashes, and each host
+ * compares those for which it has a hash at the same index. Under constant writes the current
+ * indexes rarely match, so every replica also hashes a checkpoint: the first entry of each minute
+ * of log time.
+ *
+ * <p>A mismatch raises an alarm and stops nothing, because the leader may be the one that is wrong.
+ */
+final class StateHashCheck {
+  static final long PUBLISH_MILLIS = 30_000;
+  private static final long CHECKPOINT_MILLIS = 60_000;
+
+  /** Limits hashing while a replica catches up on many minutes of log. */
+  private static final long MIN_CHECKPOINT_GAP_MILLIS = 5_000;
+
+  private static final long NONE = -1;
+
+  private final HostContext context;
+  private final Links links;
+  private final Voters voters;
+  private final RegistryMirror mirror;
+  private StateHash checkpoint = StateHash.getDefaultInstance();
+  private StateHash latest = StateHash.getDefaultInstance();
+  private long checkpointNanos = Long.MIN_VALUE;
+  private long publishNanos = Long.MIN_VALUE;
+  private long divergedEra = NONE;
+
+  StateHashCheck(HostContext context, Links links, Voters voters, RegistryMirror mirror) {
+    this.context = context;
+    this.links = links;
+    this.voters = voters;
+    this.mirror = mirror;
+  }
+
+  /** Called after each entry, with the log time before it. */
+  void applied(long previousMillis) {
+    if (mirror.view().timeMillis() / CHECKPOINT_MILLIS != previousMillis / CHECKPOINT_MILLIS
+        && checkpointNanos <= context.now()
+        && isComparable()) {
+      checkpointNanos = context.inMillis(MIN_CHECKPOINT_GAP_MILLIS);
+      checkpoint = current();
+    }
+  }
+
+  void runDue() {
+    if (publishNanos <= context.now() && voters.leads() && isComparable()) {
+      publishNanos = context.inMillis(PUBLISH_MILLIS);
+      byte[] message =
+          RegistryMessage.newBuilder()
+              .setStateHashes(StateHashes.newBuilder().addHashes(checkpoint).addHashes(current()))
+              .build()
+              .toByteArray();
+      links.up().forEach(peer -> links.send(peer, Channel.REGISTRY, message));
+    }
+  }
+
+  void compare(NodeId from, StateHashes message) {
+    if (!isComparable() || !mirror.view().wantedVoters().contains(from)) {
+      return;
+    }
+    for (StateHash theirs : message.getHashesList().reversed()) {
+      StateHash own = theirs.getIndex() == mirror.index() ? current() : checkpoint;
+      if (own.getIndex() == theirs.getIndex() && own.getIndex() > mirror.view().era()) {
+        boolean differs = !own.getSha256().equals(theirs.getSha256());
+        if (differs && !diverged()) {
+          context.event(
+              "registry-diverged",
+              context.identity.name(),
+              "the state hash at index %d differs from the leader's; back up a healthy host and restore it ('weft registry restore --help')"
+                  .formatted(own.getIndex()));
+        }
+        divergedEra = differs ? mirror.view().era() : NONE;
+        return;
+      }
+    }
+  }
+
+  boolean diverged() {
+    return divergedEra == mirror.view().era();
+  }
+
+  /** Replicas legitimately differ until the last part of a restored state is applied. */
+  private boolean isComparable() {
+    return mirror.view().created() && mirror.view().era() == NewEra.of(mirror.index());
+  }
+
+  private StateHash current() {
+    if (latest.getIndex() != mirror.index()) {
+      latest =
+          StateHash.newBuilder().setIndex(mirror.index()).setSha256(mirror.stateHash()).build();
+    }
+    return latest;
+  }
+}

@@ -1,0 +1,59 @@
+package io.weft.overlay.agent;
+
+import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.RegistryView;
+
+/** Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. */
+final class UpgradeController {
+  private static final long CHECK_MILLIS = 500;
+
+  private final HostContext context;
+  private final Links links;
+  private final Voters voters;
+  private final RegistryMirror mirror;
+  private final Registrar registrar;
+  private int enforced = FeatureLevel.BASE;
+  private long checkNanos = Long.MIN_VALUE;
+  private boolean raising;
+
+  UpgradeController(
+      HostContext context, Links links, Voters voters, RegistryMirror mirror, Registrar registrar) {
+    this.context = context;
+    this.links = links;
+    this.voters = voters;
+    this.mirror = mirror;
+    this.registrar = registrar;
+  }
+
+  /** Needs no deadline: {@link EngineKeeper} wakes the core just as often. */
+  void runDue() {
+    RegistryView view = mirror.view();
+    int level = view.featureLevel();
+    int supported = context.options.maxFeatureLevel();
+    if (level > supported) {
+      throw new ReplicaHaltedException(LinkLevels.tooOld(supported, level));
+    }
+    if (level != enforced) {
+      enforced = level;
+      context.saveRegistry(); // the saved level is what blocks a downgrade
+      links.closeOutdated();
+    }
+    if (level < supported
+        && view.created()
+        && voters.leads()
+        && !raising
+        && checkNanos <= context.now()) {
+      checkNanos = context.inMillis(CHECK_MILLIS);
+      if (blockers(level + 1).isEmpty()) {
+        raising = true;
+        registrar.submit(
+            FeatureLevel.raiseTo(level + 1, view), new Ignored<>(() -> raising = false));
+      }
+    }
+  }
+
+  UpgradeBlockers blockers(int level) {
+    return UpgradeBlockers.of(level, context, mirror.view(), links);
+  }
+}
