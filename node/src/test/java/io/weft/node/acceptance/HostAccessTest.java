@@ -51,7 +51,7 @@ final class HostAccessTest {
     }
 
     boolean pings(String address) {
-      return host.succeeds(prefix + "timeout 0.5 busybox ping -c1 " + address);
+      return host.succeeds(prefix + "busybox ping -c1 -W1 " + address);
     }
 
     void awaitPing(String address) throws Exception {

@@ -14,6 +14,7 @@ import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ErrorView;
 import io.weft.node.api.view.EventsView;
+import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
 import io.weft.node.api.view.IpamCheckView;
@@ -139,6 +140,8 @@ final class OpenApiTest {
     get("/v1/endpoints", "List the endpoints of all hosts", EndpointsView.class);
     post("/v1/endpoints", "Attach an endpoint", AttachRequest.class, EndpointView.class);
     delete("/v1/endpoints/{endpoint}", "Detach an endpoint", EndpointView.class);
+    post("/v1/exposed", "Expose a network to this host", ExposeRequest.class, EndpointView.class);
+    delete("/v1/exposed/{network}", "Stop exposing a network", EndpointView.class);
     operation("/v1/ca/rotate", "post", "Rotate the CA", null, CaRotationView.class);
     read("/v1/services", "List services", ServicesView.class);
     post("/v1/services", "Assign an address to a service", ServiceRequest.class, ServiceView.class);
@@ -227,7 +230,7 @@ final class OpenApiTest {
       case Class<?> c when c == long.class || c == Long.class ->
           node.put("type", "integer").put("format", "int64");
       case Class<?> c when c == double.class -> node.put("type", "number");
-      case Class<?> c when c == boolean.class -> node.put("type", "boolean");
+      case Class<?> c when c == boolean.class || c == Boolean.class -> node.put("type", "boolean");
       case Class<?> c when c.isRecord() -> reference(c);
       case ParameterizedType p when p.getRawType() == SortedMap.class -> {
         node.put("type", "object").set("additionalProperties", schema(String.class));
