@@ -95,6 +95,7 @@ class GossipCoreTest {
 
   /** Uncorroborated, a suspicion among forty lasts at least 6.4 s. */
   @Test
+  @Tag("slow")
   void whoIsSuspectedRightlyIsSoonKnownFailedToAllAsSeveralLookForThemselves() {
     for (int seed = 1; seed <= 9; seed++) {
       Cluster cluster = new Cluster(seed);
@@ -152,6 +153,7 @@ class GossipCoreTest {
 
   /** Lifeguard, section IV-A: a node that does badly itself probes less often. */
   @Test
+  @Tag("slow")
   void whoGetsFewAnswersAccusesLess() {
     Detector without = new Detector(false, true, true, true, true, true);
     assertThat(2 * accusationsAmongHeavyLoss(Detector.WEFT))

@@ -49,6 +49,7 @@ class MassFailureTest {
   }
 
   @Test
+  @Tag("slow")
   void oneThatFallsIsMissedByAllWithinFiveSeconds() {
     assertThat(medianSecondsUntilAllKnow(1)).isLessThan(5);
   }

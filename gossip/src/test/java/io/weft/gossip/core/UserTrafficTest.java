@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ class UserTrafficTest {
   /** What is lost is asked for each ten seconds, and asked for again when that is lost. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @Tag("slow")
   void withAFifthOfDatagramsLostAndNoLinksAllHearAllAndNothingTwice(int seed) {
     Cluster cluster = new Cluster(seed);
     cluster.withLinks = false;

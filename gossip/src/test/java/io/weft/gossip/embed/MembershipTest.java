@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real sockets on loopback, several members in one process. */
@@ -386,6 +387,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("slow")
   void whoHasFailedCanBeDeclaredToHaveLeft() throws Exception {
     List<Membership> all = cluster(3);
     NodeId gone = all.get(2).self().id();

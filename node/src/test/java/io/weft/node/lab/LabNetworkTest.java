@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real namespaces, veths and nf_tables; they hang on descriptors only and go with this process. */
@@ -136,6 +137,7 @@ final class LabNetworkTest {
   }
 
   @Test
+  @Tag("slow")
   void lossTakesAboutItsShare() {
     TreeMap<Integer, Double> loss = new TreeMap<>();
     loss.put(2, 50.0);
@@ -199,6 +201,7 @@ final class LabNetworkTest {
   }
 
   @Test
+  @Tag("slow")
   void aPingThatIsNeverAnsweredIsLost() throws Exception {
     setCuts(Partition.parse("1/2", false, HOSTS).cuts(HOSTS));
     try (PingLoop loop = new PingLoop(hosts.getFirst(), LabNetwork.address(2))) {

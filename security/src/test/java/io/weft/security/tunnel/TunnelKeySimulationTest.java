@@ -12,6 +12,7 @@ import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TunnelKeySimulationTest {
@@ -128,6 +129,7 @@ class TunnelKeySimulationTest {
   }
 
   @PropertyTest(tries = 40)
+  @Tag("slow")
   void lossDoublesAndReorderingDelayAnExchangeAndBreakNothing(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
@@ -181,6 +183,7 @@ class TunnelKeySimulationTest {
   }
 
   @PropertyTest(tries = 40)
+  @Tag("slow")
   void aHostThatVanishesInMidExchangeAndReturnsGetsFreshKeys(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
@@ -223,6 +224,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void nothing_is_shrunk_when_nothing_is_violated() throws IOException {
     Answer answer = weft("sim", "shrink", file(SMALL), "--out", folder + "/smaller.yaml");
     assertThat(answer.code()).isEqualTo(1);

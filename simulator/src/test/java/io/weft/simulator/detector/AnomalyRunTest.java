@@ -2,6 +2,7 @@ package io.weft.simulator.detector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class AnomalyRunTest {
   }
 
   @Test
+  @Tag("slow")
   void membersThatStandStillMakeNoHealthyOneCallAnotherFailedAndSWIMsDo() {
     assertThat(standingStill(Preset.WEFT).falsePositivesAtHealthy()).isZero();
     assertThat(standingStill(Preset.SWIM).falsePositivesAtHealthy()).isPositive();
@@ -41,6 +43,7 @@ class AnomalyRunTest {
   }
 
   @Test
+  @Tag("slow")
   void membersWhoseMessagesWaitHardlyMakeAnybodyCallAHealthyOneFailed() {
     AnomalyResult weft = run(Preset.WEFT, AnomalyPlan.Kind.BLOCKED, 16, 60);
     AnomalyResult swim = run(Preset.SWIM, AnomalyPlan.Kind.BLOCKED, 16, 60);

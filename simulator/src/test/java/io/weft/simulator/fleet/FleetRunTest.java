@@ -101,6 +101,7 @@ class FleetRunTest {
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedTakesTheSameWayAndAnotherSeedAnother() {
     RunResult first = run(scenario(5, FAULTS), 11);
     RunResult again = run(scenario(5, FAULTS), 11);
@@ -170,6 +171,7 @@ class FleetRunTest {
   }
 
   @Test
+  @Tag("slow")
   void whatUsersWereToldOfEndpointsIsAHistoryForTheChaosSuitesCheckers() {
     RunResult result = run(scenario(3, List.of()), 1);
     for (Checker checker : List.of(new AddressChecker(), new SetFullChecker())) {
@@ -179,6 +181,7 @@ class FleetRunTest {
   }
 
   @Test
+  @Tag("slow")
   void whatEndpointsSentIsAHistoryForThemTooInWhichOnlyAFaultExplainsLoss() {
     List<Work> work =
         List.of(

@@ -29,6 +29,7 @@ class RegressionsTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @Tag("slow")
   void aHostThatWasInstalledAnewHasItsTunnelsAtOnce(int host) {
     holds(FleetRunTest.scenario(3, List.of(new FaultSpec.Wipe(20_000, List.of(host)))), 1);
   }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.simulator.network.NetworkProfile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class EndpointRunTest {
   private static final long SECOND = 1_000_000_000L;
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ class GossipRunTest {
 
   @ParameterizedTest
   @ValueSource(longs = {21, 22, 23})
+  @Tag("slow")
   void every_host_alone_for_an_hour_still_reconverges_unaided(long seed) {
     long hour = 3_600 * SECOND;
     GossipPlan plan =
@@ -97,6 +99,7 @@ class GossipRunTest {
 
   @ParameterizedTest
   @ValueSource(longs = {31, 32, 33, 34, 35, 36})
+  @Tag("slow")
   void eight_hosts_each_cut_off_alone_find_that_out_in_time(long seed) {
     List<ScheduledFault> faults =
         List.of(

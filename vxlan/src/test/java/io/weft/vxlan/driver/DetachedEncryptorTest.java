@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class DetachedEncryptorTest {
   }
 
   @Test
+  @Tag("slow")
   void anotherPortIsANewBeginning() throws Exception {
     leftAlone();
     DataPlaneConfig other =
@@ -115,6 +117,7 @@ class DetachedEncryptorTest {
   }
 
   @Test
+  @Tag("slow")
   void itEndsWithItsSocketAndTheDevicesWithIt_INV_SEC_1() throws Exception {
     leftAlone();
     Files.delete(folder.resolve("s"));
@@ -173,6 +176,7 @@ class DetachedEncryptorTest {
   }
 
   @Test
+  @Tag("slow")
   void aFrozenOneDoesNotStandInItsSuccessorsWay() throws Exception {
     int mtu = leftAlone();
     List<EncryptorProcess> former = hosts.one.encryptors();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,6 +28,7 @@ class HostilePacketsTest {
 
   @ParameterizedTest
   @CsvSource({"false, ALL", "true, ALL", "false, NONE", "true, UDP"})
+  @Tag("slow")
   void changedBytesAndLengthsStopNothing(boolean six, Offloads offloads) {
     List<byte[]> corpus = HostilePackets.corpus(six);
     Random random = new Random(7);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a kernel says is read, or refused as malformed. */
@@ -11,6 +12,7 @@ class HostileNetlinkTest {
   private static final int ROUNDS = 100_000;
 
   @Test
+  @Tag("slow")
   void changedBytesAndCutEndsAreReadOrRefused() {
     List<byte[]> corpus = HostileNetlink.corpus();
     Random random = new Random(7);

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NettyTransportTest extends TransportContract {
@@ -102,6 +103,7 @@ class NettyTransportTest extends TransportContract {
   }
 
   @Test
+  @Tag("slow")
   void aJoinerWhoWaitsLongerThanALinkMayBeSilentIsAnswered() throws IOException {
     Transport b = member(2);
     b.start(

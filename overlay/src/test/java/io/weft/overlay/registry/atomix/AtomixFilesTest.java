@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -79,6 +80,7 @@ class AtomixFilesTest {
 
   /** Each step may be the last before the process or the power fails. */
   @Test
+  @Tag("slow")
   void aCrashAtAnyStepLeavesTheOldDirectoryOrTheNewOne() throws IOException {
     MemoryDisk old = load(4);
     MemoryDisk whole = old.copy();

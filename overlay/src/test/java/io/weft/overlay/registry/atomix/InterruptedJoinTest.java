@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,7 @@ class InterruptedJoinTest {
   /** A leader asks ever more rarely who gives no answer, but at once who speaks again: seed 394. */
   @ParameterizedTest
   @ValueSource(ints = {10, 20, 30, 40})
+  @Tag("slow")
   void whoBeginsAnewAfterAWhileIsTakenInWithinSeconds(int secondsAway) {
     for (int messages = 1; messages <= MESSAGES_OF_A_JOIN; messages++) {
       VirtualCluster cluster = new VirtualCluster(messages);
