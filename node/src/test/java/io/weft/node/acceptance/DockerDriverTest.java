@@ -75,7 +75,8 @@ class DockerDriverTest {
     serve(one, "clerk", "--network inner");
     awaitOutput(one, fetch("clerk", "vault"), "vault");
     assertRefused(two, "docker exec vault ping -c1 -W1 192.0.2.254", "unreachable");
-    assertThat(one.run("docker exec clerk nslookup -type=a db.blue.weft").out()).contains("NXDOMAIN");
+    assertThat(one.run("docker exec clerk nslookup -type=a db.blue.weft").out())
+        .contains("NXDOMAIN");
   }
 
   @Test
@@ -119,7 +120,7 @@ class DockerDriverTest {
     one.sh("docker network disconnect blue renamed");
     eventually(() -> assertThat(names(two, "blue")).doesNotContain("late", "renamed"));
     assertThat(one.sh("docker exec renamed ip addr")).doesNotContain("10.32.");
-awaitOutput(one, fetch("renamed", "neighbour"), "neighbour");
+    awaitOutput(one, fetch("renamed", "neighbour"), "neighbour");
   }
 
   @Test
