@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
@@ -88,6 +89,12 @@ final class NetworkOrders {
           ErrorKind.REFUSED,
           "network %s has %d endpoints; detach them first ('weft endpoints')"
               .formatted(name, used.size()));
+    }
+    if (calls.look(HostCore::allocations).stream()
+        .anyMatch(e -> e.owner().isEngine() && e.networkName().equals(name))) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "containers on this host hold addresses of network %s; stop them first".formatted(name));
     }
     return calls.submit(new RegistryCommand.RemoveNetwork(name)).thenApply(this::networkOf);
   }

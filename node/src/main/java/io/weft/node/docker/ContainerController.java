@@ -34,6 +34,7 @@ final class ContainerController {
   private final Absences<Owner> unlisted = new Absences<>(Duration.ofSeconds(20));
 
   private final Set<Owner> failing = new HashSet<>();
+  private long policyRevision;
 
   ContainerController(
       ControlPlane control, Engine engine, Containers containers, Sandboxes sandboxes) {
@@ -41,6 +42,15 @@ final class ContainerController {
     this.engine = engine;
     this.containers = containers;
     this.sandboxes = sandboxes;
+  }
+
+  /** Publishes the labels that new policies match. Needs no engine, which may be down. */
+  void followPolicies() {
+    long revision = control.look(core -> core.registry().policyRevision());
+    if (revision != policyRevision) {
+      policyRevision = revision;
+      control.ownedBy(Owner.Kind.DOCKER).forEach(e -> advance(e.owner(), e.record().name()));
+    }
   }
 
   /** Runs one pass and returns whether everything has settled. */
@@ -98,13 +108,21 @@ final class ContainerController {
   private boolean refresh(Owner owner, String name) {
     try {
       Containers.Description described = containers.describe(owner, name);
+      return advance(owner, name) && described != null && described.complete();
+    } catch (IOException | ApiException _) {
+      return false; // one stuck container must not hold up the others
+    }
+  }
+
+  private boolean advance(Owner owner, String name) {
+    try {
       boolean joined = sandboxes.advance(owner, "").stage() == Stage.JOINED;
       failing.remove(owner);
-      return joined && described != null && described.complete();
-    } catch (IOException | ApiException | IllegalStateException e) {
+      return joined;
+    } catch (ApiException | IllegalStateException e) {
       boolean released =
           e instanceof ApiException refusal && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE;
-      if (!released && !(e instanceof IOException) && failing.add(owner)) {
+      if (!released && failing.add(owner)) {
         control.event("docker-endpoint-failed", name, String.valueOf(e.getMessage()));
       }
       return false;

@@ -81,7 +81,7 @@ public final class DockerService implements AutoCloseable {
 
   /** Asks for a pass without blocking. */
   public void changed() {
-    if (events != null && requests.isEmpty()) {
+    if (requests.isEmpty()) {
       requests.add(new CompletableFuture<>());
     }
   }
@@ -128,6 +128,7 @@ public final class DockerService implements AutoCloseable {
                 requests.poll(settled ? RESYNC_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS))
             .ifPresent(waiting::add);
         requests.drainTo(waiting);
+        containers.followPolicies();
         if (events != null) {
           networks.reconcile();
           waiting.forEach(request -> request.complete(true));

@@ -31,7 +31,12 @@ record EngineNetwork(JsonNode json) {
             .put("Driver", DRIVER)
             .put("EnableIPv6", network.subnet6() != null)
             .put("Internal", network.kind() == NetworkKind.INTERNAL);
-    spec.putObject("Labels").put(MIRROR_LABEL, "true");
+    ObjectNode labels = spec.putObject("Labels").put(MIRROR_LABEL, "true");
+    int separator = network.name().lastIndexOf('_');
+    if (separator > 0) {
+      // Compose names a network PROJECT_KEY, and refuses an existing one that lacks this label.
+      labels.put("com.docker.compose.network", network.name().substring(separator + 1));
+    }
     ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
     for (AddressBlock subnet : subnetsOf(network)) {
       // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +106,6 @@ final class IpamDriver {
         .toList();
   }
 
-  /** A new subnet is random, as it is not committed yet and another host may be choosing too. */
   private AddressBlock chooseSubnet(@Nullable String name, boolean ipv6) {
     control.confirm();
     Network named = name == null ? null : networks.named(name).orElse(null);
@@ -126,18 +125,7 @@ final class IpamDriver {
     control.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
     hostAddresses().forEach(ip -> taken.add(AddressBlock.around(ip, ip.bits())));
     unused.forEach(pool -> taken.add(pool.range()));
-    int length = RegistryLimits.AUTOMATIC_SUBNET_LENGTH;
-    AddressBlock all = RegistryLimits.AUTOMATIC_SUBNETS;
-    List<AddressBlock> free =
-        IntStream.range(0, all.blockCount(length).intValueExact())
-            .mapToObj(i -> all.block(length, BigInteger.valueOf(i)))
-            .filter(block -> taken.stream().noneMatch(block::overlaps))
-            .toList();
-    if (free.isEmpty()) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "no free /%d is left in %s; pass --subnet".formatted(length, all));
-    }
-    return free.get(random.nextInt(free.size()));
+    return AutomaticSubnets.choose(taken, random);
   }
 
   /** Whether a network that is being created on this subnet has an {@code --ip-range}. */
@@ -166,16 +154,16 @@ final class IpamDriver {
   private IpAddress assign(Pool pool, @Nullable IpAddress wanted) throws IOException {
     Network network = networks.withSubnet(pool.range()).orElse(null);
     if (network == null || bound(network).isEmpty() || unused.contains(pool)) {
-      List<EngineNetwork> users =
-          networks.reconcile().stream().filter(n -> n.ranges().contains(pool.range())).toList();
-      if (wanted != null && users.isEmpty()) {
+      NetworkController.Survey survey = networks.bindAll();
+      Predicate<EngineNetwork> users = n -> n.usesWeftIpam() && n.ranges().contains(pool.range());
+      if (wanted != null && survey.listed().stream().noneMatch(users)) {
         return wanted; // an --aux-address of a network that is being created
       }
       network =
           networks
               .withSubnet(pool.range())
               .filter(n -> !bound(n).isEmpty())
-              .orElseThrow(() -> networks.refusal(users));
+              .orElseThrow(() -> survey.refusal(users));
     }
     unused.remove(pool);
     List<IpAddress> excluded = bound(network).stream().flatMap(b -> b.excluded().stream()).toList();
@@ -183,6 +171,9 @@ final class IpamDriver {
       throw new ApiException(
           ErrorKind.REFUSED,
           wanted + " is the network's gateway or an auxiliary address; choose another");
+    }
+    if (wanted != null && !pool.range().contains(wanted)) {
+      return wanted; // outside --ip-range the user manages addresses
     }
     // Excluded addresses are held meanwhile, so that a block with no others left counts as full.
     List<Owner> skipped = new ArrayList<>();

@@ -9,6 +9,8 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -26,8 +29,9 @@ import java.util.stream.Collectors;
  * in the engine are created in Weft. The driver cannot do the latter, as Docker never tells it a
  * network's name.
  *
- * <p>A pass holds this object's lock while the engine calls the driver back, so those calls must
- * not take it.
+ * <p>The engine calls the driver back while this class creates or removes a network, and locks a
+ * network while it calls the driver. So only binding, which just reads the engine, holds this
+ * object's lock.
  */
 final class NetworkController {
   private final ControlPlane control;
@@ -40,51 +44,62 @@ final class NetworkController {
   /** What failed in the last pass, by network name. */
   private Map<String, String> problems = Map.of();
 
+  /** The engine's networks, those of them whose Weft network is gone, and failures by name. */
+  record Survey(
+      List<EngineNetwork> listed, List<EngineNetwork> stale, Map<String, String> problems) {
+    /** Why containers cannot join these networks. */
+    ApiException refusal(Predicate<EngineNetwork> which) {
+      return new ApiException(
+          ErrorKind.REFUSED,
+          listed.stream()
+              .filter(which)
+              .flatMap(n -> Optional.ofNullable(problems.get(n.name())).stream())
+              .findFirst()
+              .orElse(
+                  "this Docker network has no Weft network; check 'weft networks' and 'weft status'"));
+    }
+  }
+
   NetworkController(ControlPlane control, Engine engine, Bindings bindings) {
     this.control = control;
     this.engine = engine;
     this.bindings = bindings;
   }
 
-  /** Runs one pass and returns the engine's networks that use Weft's IPAM driver. */
-  synchronized List<EngineNetwork> reconcile() throws IOException {
-    List<EngineNetwork> listed = new ArrayList<>(engine.networks());
-    if (control.look(core -> core.registry().created())) {
-      Map<String, String> found = new TreeMap<>();
-      bindAll(listed, found);
-      if (mirrorAll(listed, found)) {
-        listed = new ArrayList<>(engine.networks());
-        bindAll(listed, found);
+  /** Runs one pass, on the controller's thread. */
+  void reconcile() throws IOException {
+    Survey survey = bindAll();
+    Map<String, String> found = survey.problems();
+    for (EngineNetwork docker : survey.stale()) {
+      try {
+        remove(docker);
+        survey.listed().remove(docker);
+      } catch (ApiException e) {
+        found.put(docker.name(), e.line());
       }
-      found.forEach(
-          (name, problem) -> {
-            if (!problem.equals(problems.get(name))) {
-              control.event("docker-network-failed", name, problem);
-            }
-          });
-      problems = found;
     }
-    return listed.stream().filter(EngineNetwork::usesWeftIpam).toList();
+    if (mirrorAll(survey.listed(), found)) {
+      found.putAll(bindAll().problems());
+    }
+    found.forEach(
+        (name, problem) -> {
+          if (!problem.equals(problems.get(name))) {
+            control.event("docker-network-failed", name, problem);
+          }
+        });
+    problems = found;
   }
 
-  /** Why containers cannot join these networks. */
-  synchronized ApiException refusal(List<EngineNetwork> networks) {
-    return new ApiException(
-        ErrorKind.REFUSED,
-        networks.stream()
-            .flatMap(n -> Optional.ofNullable(problems.get(n.name())).stream())
-            .findFirst()
-            .orElse(
-                "this Docker network has no Weft network; check 'weft networks' and 'weft status'"));
-  }
-
-  private void bindAll(List<EngineNetwork> listed, Map<String, String> found) throws IOException {
-    for (EngineNetwork docker : List.copyOf(listed)) {
+  /** Binds the engine's networks to Weft's, creating those that users asked for. */
+  synchronized Survey bindAll() throws IOException {
+    List<EngineNetwork> listed = new ArrayList<>(engine.networks());
+    List<EngineNetwork> stale = new ArrayList<>();
+    Map<String, String> found = new TreeMap<>();
+    for (EngineNetwork docker : listed) {
       try {
         // The replica may lag behind after a restart, so a removal needs a quorum's word.
         if (docker.usesWeftIpam() && !bind(docker) && control.confirm() && !bind(docker)) {
-          remove(docker);
-          listed.remove(docker);
+          stale.add(docker);
         }
       } catch (ApiException | IllegalArgumentException e) {
         found.put(docker.name(), String.valueOf(e.getMessage()));
@@ -95,6 +110,7 @@ final class NetworkController {
     for (String id : unlisted.overdue(List.copyOf(missing))) {
       bindings.set(id, null);
     }
+    return new Survey(listed, stale, found);
   }
 
   private void remove(EngineNetwork docker) throws IOException {
@@ -109,7 +125,8 @@ final class NetworkController {
 
   /** False if its Weft network is gone. */
   private boolean bind(EngineNetwork docker) throws IOException {
-    if (docker.isMirror()) {
+    Binding binding = bindings.all().get(docker.id());
+    if (binding == null && docker.isMirror()) {
       Optional<Network> network =
           named(docker.name())
               .filter(
@@ -121,8 +138,8 @@ final class NetworkController {
       }
       return network.isPresent();
     }
-    Binding binding = bindings.all().get(docker.id());
-    if (binding != null) {
+    if (binding != null) { // never rebound: its containers would share addresses with a new network
+
       return networkOf(binding).filter(n -> docker.ranges().contains(n.subnet())).isPresent();
     }
     // The list is stale if the network was deleted during this pass.
@@ -164,7 +181,9 @@ final class NetworkController {
                 ranges.size() > 1 ? ranges.getLast() : null,
                 options.vni(),
                 options.mtu(),
-                options.hostBlock())
+                options.hostBlock() != 0
+                    ? options.hostBlock()
+                    : AutomaticSubnets.hostBlock(ranges.getFirst()))
             .reserving(options.reserve())
             .ofKind(docker.kind());
     CommandResult.Answer created =
@@ -201,6 +220,9 @@ final class NetworkController {
         continue;
       }
       String name = network.name();
+      if (listed.stream().anyMatch(docker -> docker.isMirror() && docker.name().equals(name))) {
+        continue; // a stale one, which has been reported
+      }
       if (listed.stream().anyMatch(docker -> docker.name().equals(name))) {
         found.putIfAbsent(
             name,
@@ -223,16 +245,42 @@ final class NetworkController {
   void deleted(String dockerId) throws IOException {
     Binding binding = bindings.all().get(dockerId);
     if (binding != null && binding.creator()) {
-      try {
-        networkOf(binding).ifPresent(network -> control.removeNetwork(network.name()));
-      } catch (ApiException _) {
-        // Other hosts use it, or there is no quorum: it comes back as a mirror.
-      }
+      networkOf(binding).ifPresent(this::removeIfPrivate);
     }
     bindings.set(dockerId, null);
   }
 
-  Optional<Network> networkOf(Binding binding) {
+  /** One host's {@code docker system prune} must not take what the cluster relies on. */
+  private void removeIfPrivate(Network network) {
+    String kept = null;
+    if (!control.confirm()) {
+      kept = "there is no quorum";
+    } else if (control.look(core -> isShared(core.registry(), core.self().id(), network))) {
+      kept = "it has policies or services, or another host has used it";
+    } else {
+      try {
+        control.removeNetwork(network.name());
+      } catch (ApiException e) {
+        kept = e.line();
+      }
+    }
+    if (kept != null) {
+      control.event(
+          "docker-network-kept",
+          network.name(),
+          "%s; remove it with 'weft network rm %s'".formatted(kept, network.name()));
+    }
+  }
+
+  private static boolean isShared(RegistryView registry, NodeId self, Network network) {
+    return !registry.policiesOf(network).isEmpty()
+        || registry.services().stream().anyMatch(s -> network.reserves(s.address()))
+        || registry.leases().stream()
+            .anyMatch(
+                lease -> lease.networkId().equals(network.id()) && !lease.holder().equals(self));
+  }
+
+  private Optional<Network> networkOf(Binding binding) {
     return control.look(core -> core.registry().networkById(binding.networkId()));
   }
 

@@ -15,6 +15,7 @@ import io.weft.vxlan.desired.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Docker's remote network driver protocol. Join names no gateway, so Docker adds its own {@code
@@ -122,11 +123,12 @@ final class NetworkDriver {
   }
 
   private String networkId(String dockerId) throws IOException {
-    List<EngineNetwork> listed =
-        bindings.all().containsKey(dockerId) ? List.of() : networks.reconcile();
     Bindings.Binding binding = bindings.all().get(dockerId);
     if (binding == null) {
-      throw networks.refusal(listed.stream().filter(n -> n.id().equals(dockerId)).toList());
+      NetworkController.Survey survey = networks.bindAll();
+      binding =
+          Optional.ofNullable(bindings.all().get(dockerId))
+              .orElseThrow(() -> survey.refusal(n -> n.id().equals(dockerId)));
     }
     return binding.networkId();
   }

@@ -37,7 +37,7 @@ class DockerDriverTest {
     two = hosts.host(2);
     createNetwork(hosts, "blue", "");
     serve(two, "db", "--network blue --network-alias sql -p 8080:80");
-    eventually(() -> assertThat(names(one, "blue")).contains("db"));
+
     // The main job, with the first container that this agent sees.
     assertThat(one.sh("docker run --rm --network blue busybox timeout 20 wget -qO- http://db"))
         .isEqualTo("db");
@@ -159,7 +159,7 @@ class DockerDriverTest {
   }
 
   @Test
-  void aNetworkCreatedInDockerAppearsEverywhereAndGoesWithIt() {
+  void aNetworkCreatedInDockerAppearsEverywhereAndOutlivesItOnceShared() {
     two.sh("docker network create -d weft --ipam-driver weft -o mtu=1300 green");
     serve(two, "leaf", "--network green");
     awaitNetwork(hosts, "green");
@@ -170,6 +170,9 @@ class DockerDriverTest {
         .isEqualTo("leaf\n1300");
     eventually(() -> assertThat(names(two, "green")).containsExactly("leaf"));
     two.sh("docker rm -f leaf; docker network rm green");
+    assertThat(two.sh("weft events")).contains("docker-network-kept");
+    awaitNetwork(hosts, "green");
+    two.sh("weft network rm green");
     awaitOutput(one, "docker network ls -qf name=green", "");
 
     String create = "docker network create -d weft ";
@@ -210,6 +213,10 @@ class DockerDriverTest {
         .containsExactly("10.72.0.2", "10.72.1.0");
     awaitOutput(one, fetch("on-lan", "192.0.2.68"), "on-lan");
     assertThat(one.sh("docker network ls -qf name=pool")).isEmpty();
+    assertThat(one.sh("docker run --rm --network lan --ip 192.0.2.10 busybox ip addr"))
+        .contains("192.0.2.10/24");
+    assertRefused(two, "weft network rm pool-192-0-2-64-26", "stop them first");
+    assertRefused(two, "weft leave", "stop them first");
   }
 
   @Test
@@ -230,6 +237,9 @@ class DockerDriverTest {
         () ->
             assertThat(names(one, "shop_back"))
                 .containsExactlyInAnyOrder("shop-web-1", "shop-web-2"));
+    awaitNetwork(hosts, "shop_back");
+    Files.copy(two.path("/run/compose.yaml"), one.path("/run/compose.yaml"));
+    one.sh("docker compose -f /run/compose.yaml create --pull never");
     two.sh("docker compose -f /run/compose.yaml down");
     awaitOutput(one, "docker network ls -qf name=shop_back", "");
   }

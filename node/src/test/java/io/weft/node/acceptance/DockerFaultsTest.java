@@ -46,7 +46,7 @@ class DockerFaultsTest {
     two.sh(
         "echo '{name: db, network: blue, select: {app: db}, allow: [{from: {app: web}}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
     serve(two, "db", "--network blue --restart always -l app=db");
-    serve(one, "web", "--network blue -l app=web");
+    serve(one, "web", "--network blue -l app=web -l org.opencontainers.image.title=web");
     serve(one, "stranger", "--network blue");
     awaitOutput(one, fetch("web", "db"), "db");
   }
@@ -126,6 +126,13 @@ class DockerFaultsTest {
     assertLossless(
         () -> {
           one.killDocker();
+          one.sh(
+              "echo '{name: late, network: blue, select: {org.opencontainers.image.title: web}, allow: [{ports: [tcp/80]}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
+          eventually(
+              () ->
+                  assertThat(two.run("docker exec db ping -c1 -W1 web").out())
+                      .as("a policy on a dropped label, without the engine")
+                      .contains("100% packet loss"));
           one.startDocker(LIVE_RESTORE);
           assertThat(
                   one.sh("docker run --rm --network blue busybox timeout 20 wget -qO- http://web"))

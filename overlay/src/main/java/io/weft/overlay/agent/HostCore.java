@@ -15,6 +15,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
@@ -283,6 +284,13 @@ public final class HostCore {
               Refusal.Kind.NO_QUORUM,
               "this host was removed from the cluster and is just coming back; try again when a"
                   + " majority of the voters can be reached"));
+    } else if (endpoints.known().stream()
+        .anyMatch(e -> e.owner().runtime() == Owner.Kind.DOCKER_IPAM)) {
+      // Their interfaces are not Weft's to remove (INV-IPAM-1).
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              "macvlan or bridge containers use this host's addresses; stop them first"));
     } else {
       departure.begin(reply);
     }
