@@ -52,7 +52,7 @@ public final class CaptureChecker implements Checker {
                 "INV-SEC-1",
                 line.timeNanos(),
                 inClear
-                    + " underlay packets contained endpoint traffic in plaintext"
+                    + " packets on the underlay contained endpoint traffic in plaintext"
                     + kinds(capture)));
       }
     }
