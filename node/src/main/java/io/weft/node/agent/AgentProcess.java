@@ -77,7 +77,7 @@ final class AgentProcess implements AutoCloseable {
   private final Set<NodeId> revoked = ConcurrentHashMap.newKeySet();
   private final DockerSupport docker = new DockerSupport();
   private volatile End end = End.STOPPED;
-  private volatile String failure = "the cause is in its log above";
+  private volatile String failure = "see the log above for the cause";
   private volatile Runnable kernelCleaner = () -> {};
 
   private AgentProcess() {}
@@ -110,14 +110,15 @@ final class AgentProcess implements AutoCloseable {
     if (!files.initialised()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%s holds no identity: run 'weft init' on the first host, 'weft join' on any further one"
+          "%s holds no identity: run 'weft init' on the first host, or 'weft join' on other hosts"
               .formatted(settings.dataDir()));
     }
     NodeIdentity identity = files.loadIdentity();
     if (namedCluster != null && !namedCluster.equals(identity.cluster())) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the configuration says cluster '%s', but %s belongs to a host of cluster '%s': mend or leave out cluster, or set another dataDir"
+          ("the configuration specifies cluster '%s', but %s belongs to a host of cluster '%s':"
+                  + " correct or remove the 'cluster' key, or use a different dataDir")
               .formatted(namedCluster, settings.dataDir(), identity.cluster()));
     }
     opened(DirectoryLock.take(settings.dataDir()));
@@ -128,9 +129,8 @@ final class AgentProcess implements AutoCloseable {
                 () ->
                     new ApiException(
                         ErrorKind.REFUSED,
-                        "another agent runs in this network namespace, and its devices would be"
-                            + " taken apart: stop that one first, or start this one in a namespace"
-                            + " of its own")));
+                        "another agent is running in this network namespace: stop it first, or start this agent"
+                            + " in a separate namespace")));
     Seeds seeds = Seeds.of(settings, files);
     Underlay underlay = Underlay.of(settings, seeds.addresses());
     InetAddress local = underlay.local();
@@ -276,19 +276,19 @@ final class AgentProcess implements AutoCloseable {
       Thread.currentThread().interrupt();
       return Optional.of("the agent is stopping");
     } catch (ExecutionException | TimeoutException e) {
-      return Optional.of("the control loop does not answer");
+      return Optional.of("the control loop is not responding");
     }
   }
 
   private static Optional<String> notReady(HostCore core) {
     if (!core.registry().created()) {
-      return Optional.of("the registry is not known yet");
+      return Optional.of("the registry has not been synchronized yet");
     }
     return core.registryInReach()
         ? Optional.empty()
         : Optional.of(
-            "no majority of the registry's voters is in reach: tunnels and endpoints go on, networks"
-                + " and address blocks cannot change");
+            "no registry quorum: tunnels and endpoints keep working, but networks and address blocks"
+                + " cannot be changed");
   }
 
   /**
@@ -320,7 +320,7 @@ final class AgentProcess implements AutoCloseable {
   }
 
   private void failed(String cause) {
-    failure = cause + "; mend that and start the agent again";
+    failure = cause + "; fix the problem and restart the agent";
     finish(End.FAILED);
   }
 

@@ -203,7 +203,7 @@ class AgentStartTest {
       leavesOneInterface("aabbccddeeff0033");
       assertThatThrownBy(() -> started(second))
           .isInstanceOf(ApiException.class)
-          .hasMessageContaining("another agent runs in this network namespace");
+          .hasMessageContaining("another agent is running in this network namespace");
       assertThat(devices()).contains(DeviceNames.port("aabbccddeeff0033"));
       assertThat(process.purgeWanted()).isFalse();
     }

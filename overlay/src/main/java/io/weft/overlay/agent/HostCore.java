@@ -282,8 +282,8 @@ public final class HostCore {
       reply.refused(
           new Refusal(
               Refusal.Kind.NO_QUORUM,
-              "this host was removed from the cluster and is just coming back; try again when a"
-                  + " majority of the voters can be reached"));
+              "this host was removed from the cluster and is rejoining; try again when a quorum is"
+                  + " reachable"));
     } else if (endpoints.known().stream()
         .anyMatch(e -> e.owner().runtime() == Owner.Kind.DOCKER_IPAM)) {
       // Their interfaces are not Weft's to remove (INV-IPAM-1).
