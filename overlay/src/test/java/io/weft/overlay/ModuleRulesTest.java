@@ -24,6 +24,7 @@ class ModuleRulesTest {
     "io.weft.overlay.check..",
     "io.weft.overlay.endpoint..",
     "io.weft.overlay.path..",
+    "io.weft.overlay.dns..",
   };
 
   @ArchTest

@@ -6,6 +6,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.KnownPeer;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryState;
@@ -45,6 +46,7 @@ final class Convergence {
   private final Fleet fleet;
   private final SortedSet<Integer> gone;
   private final PacketWalk walk;
+  private final DnsChecker dns = new DnsChecker();
   private boolean toldOfNoQuorum;
 
   /** The registry's last entry at the latest looks, the oldest first. */
@@ -230,11 +232,13 @@ final class Convergence {
   /** INV-SYN-1: everybody has the same endpoints of everybody. */
   private void endpoints(List<FleetHost> core, Findings missing) {
     SortedMap<NodeId, SortedSet<String>> truth = new TreeMap<>();
+    List<EndpointRecord> live = new ArrayList<>();
     for (FleetHost host : core) {
       HostCore running = host.core();
       SortedSet<String> ids = new TreeSet<>();
       if (running != null) {
         running.localEndpoints().forEach(e -> ids.add(e.record().toString()));
+        running.localEndpoints().forEach(e -> live.add(e.record()));
       }
       truth.put(host.identity(), ids);
     }
@@ -257,6 +261,9 @@ final class Convergence {
               });
       if (!seen.equals(truth)) {
         missing.add("INV-SYN-1", host, "has an incorrect view of the endpoints");
+      } else {
+        dns.wrongName(host.number, running, live)
+            .ifPresent(name -> missing.add("INV-SYN-1", host, "has wrong DNS records for " + name));
       }
     }
   }

@@ -1,0 +1,57 @@
+package io.weft.simulator.fleet;
+
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.dns.Lookup;
+import io.weft.overlay.dns.QueryType;
+import io.weft.overlay.dns.Zone;
+import io.weft.overlay.dns.ZoneRecord;
+import io.weft.overlay.records.EndpointRecord;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Checks DNS zones that are maintained as an agent's are: rebuilt when the revision changes. */
+final class DnsChecker {
+  private final Map<Integer, Snapshot> snapshots = new TreeMap<>();
+
+  private record Snapshot(HostCore core, long revision, Zone zone) {}
+
+  /** Returns a name that the host does not resolve to exactly the live endpoints' addresses. */
+  Optional<String> wrongName(int host, HostCore core, List<EndpointRecord> live) {
+    Map<String, Set<ZoneRecord>> expected = new TreeMap<>();
+    for (EndpointRecord endpoint : live) {
+      core.registry()
+          .networkById(endpoint.networkId())
+          .ifPresent(
+              network ->
+                  expected
+                      .computeIfAbsent(
+                          endpoint.name() + "." + network.name(), _ -> new LinkedHashSet<>())
+                      .addAll(endpoint.ips().stream().map(ZoneRecord.Address::new).toList()));
+    }
+    Zone zone = zone(host, core);
+    return expected.keySet().stream()
+        .filter(name -> !resolve(zone, name).equals(expected.get(name)))
+        .findFirst();
+  }
+
+  private static Set<ZoneRecord> resolve(Zone zone, String name) {
+    return zone.lookup(name, QueryType.ANY) instanceof Lookup.Found found
+        ? new LinkedHashSet<>(found.records())
+        : Set.of();
+  }
+
+  private Zone zone(int host, HostCore core) {
+    Snapshot last = snapshots.get(host);
+    if (last != null && last.core().equals(core) && last.revision() == core.topologyRevision()) {
+      return last.zone();
+    }
+    Zone previous = last == null ? Zone.EMPTY : last.zone();
+    Zone zone = previous.rebuild(core.registry().networks(), core.endpoints().values());
+    snapshots.put(host, new Snapshot(core, core.topologyRevision(), zone));
+    return zone;
+  }
+}
