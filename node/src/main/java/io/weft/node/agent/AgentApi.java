@@ -41,6 +41,7 @@ import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
+import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
@@ -51,6 +52,7 @@ import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.TunnelStats;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -77,6 +79,7 @@ final class AgentApi implements AgentService {
   private final EventLog events;
   private final RegistryWatch watch;
   private final AgentViews views;
+  private final DnsService dns;
   private final DockerSupport docker;
 
   AgentApi(
@@ -88,8 +91,10 @@ final class AgentApi implements AgentService {
       EventLog events,
       RegistryWatch watch,
       DockerSupport docker,
+      DnsService dns,
       Runnable purge) {
     this.docker = docker;
+    this.dns = dns;
     this.calls = new CoreCalls(loop);
     this.orders = new HostOrders(options, calls, purge);
     this.plane = plane;
@@ -251,7 +256,17 @@ final class AgentApi implements AgentService {
 
   @Override
   public CompletableFuture<EndpointView> attach(AttachRequest request) {
-    return endpoints.attach(request);
+    CompletableFuture<EndpointView> attached = endpoints.attach(request);
+    if (!Objects.requireNonNullElse(request.dns(), false)) {
+      return attached;
+    }
+    // The caller may start a program that resolves names as soon as this returns.
+    return attached.thenApplyAsync(
+        view -> {
+          dns.serveNow(request.netns());
+          return view;
+        },
+        Thread::startVirtualThread);
   }
 
   @Override

@@ -208,6 +208,7 @@ final class AgentProcess implements AutoCloseable {
             events,
             watch,
             docker,
+            dns,
             () -> purge.set(true));
     AgentMetrics.bind(metrics, loop);
     tunnels.states(paths::statuses);

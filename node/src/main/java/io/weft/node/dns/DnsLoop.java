@@ -47,7 +47,7 @@ final class DnsLoop implements AutoCloseable {
    * Creates a socket in another namespace; call it on the event loop. {@link NetworkNamespace#call}
    * would start a thread for every forwarded query.
    */
-  <C extends Channel> C openIn(NetworkNamespace namespace, Supplier<C> factory) {
+  Channel openIn(NetworkNamespace namespace, Supplier<Channel> factory) {
     namespace.enterForGood();
     try {
       return factory.get();

@@ -5,20 +5,21 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.TableOwner;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.function.Supplier;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** The listening sockets in one namespace. They keep the namespace alive until closed. */
@@ -41,64 +42,75 @@ final class Resolver implements AutoCloseable {
     channels = new DefaultChannelGroup(loop.eventLoop(), true);
     responder = new Responder(new Forwarder(loop, channels, docker ? namespace : null), scope);
     try {
-      // Like Docker, leave port 53 free for a DNS server in the container.
-      InetSocketAddress local = docker ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
-      List<ChannelFuture> binds =
-          loop.eventLoop()
-              .submit(() -> List.of(bindUdp(local), bindTcp(local)))
-              .syncUninterruptibly()
-              .getNow();
-      InetSocketAddress udp = await(binds.getFirst());
-      InetSocketAddress tcp = await(binds.getLast());
-      if (docker) {
-        redirect = namespace.call(() -> DockerRedirect.install(ADDRESS, udp, tcp));
-      }
+      runInside(() -> listen(docker));
     } catch (RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  private ChannelFuture bindUdp(InetSocketAddress local) {
-    return bind(
-        new Bootstrap()
-            .group(loop.eventLoop())
-            .option(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new FixedRecvByteBufAllocator(Query.MAX_BYTES)
-                    .maxMessagesPerRead(DATAGRAMS_PER_READ))
-            .handler(new UdpHandler(responder)),
-        () -> new NioDatagramChannel(SocketProtocolFamily.INET),
-        local);
+  /** Avoids a thread handoff, which on a busy host can take longer than a container's start. */
+  private void runInside(Runnable work) {
+    if (Thread.currentThread().isVirtual()) {
+      namespace.run(work);
+      return;
+    }
+    try (NetworkNamespace origin = NetworkNamespace.current()) {
+      namespace.enterForGood();
+      try {
+        work.run();
+      } finally {
+        origin.enterForGood();
+      }
+    }
   }
 
-  private ChannelFuture bindTcp(InetSocketAddress local) {
-    return bind(
+  /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
+  private void listen(boolean docker) {
+    // Like Docker, leave port 53 free for a DNS server in the container.
+    InetSocketAddress local = docker ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
+    NioDatagramChannel udp =
+        new NioDatagramChannel(
+            bind(() -> DatagramChannel.open(StandardProtocolFamily.INET), local));
+    udp.config()
+        .setRecvByteBufAllocator(
+            new FixedRecvByteBufAllocator(Query.MAX_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ));
+    register(new Bootstrap().handler(new UdpHandler(responder)), udp);
+    NioServerSocketChannel tcp =
+        new NioServerSocketChannel(
+            bind(() -> ServerSocketChannel.open(StandardProtocolFamily.INET), local));
+    register(
         new ServerBootstrap()
-            .group(loop.eventLoop())
             .childHandler(TcpHandler.initializer(responder, loop.connectionQuota(), channels)),
-        NioServerSocketChannel::new,
-        local);
+        tcp);
+    if (docker) {
+      redirect = DockerRedirect.install(ADDRESS, udp.localAddress(), tcp.localAddress());
+    }
   }
 
-  private <C extends Channel> ChannelFuture bind(
-      AbstractBootstrap<?, C> bootstrap, Supplier<C> socket, InetSocketAddress local) {
-    C channel = loop.openIn(namespace, socket);
+  private <C extends Channel> void register(AbstractBootstrap<?, C> bootstrap, C channel) {
     ChannelFactory<C> factory = () -> channel;
-    ChannelFuture bound = bootstrap.channelFactory(factory).bind(local);
+    var _ = bootstrap.group(loop.eventLoop()).channelFactory(factory).register();
     channels.add(channel);
-    return bound;
   }
 
-  private static InetSocketAddress await(ChannelFuture bind) {
-    if (!bind.awaitUninterruptibly().isSuccess()) {
+  private static <S extends NetworkChannel> S bind(Callable<S> open, InetSocketAddress local) {
+    try {
+      S socket = open.call();
+      try {
+        socket.bind(local);
+        return socket;
+      } catch (IOException e) {
+        socket.close();
+        throw e;
+      }
+    } catch (Exception e) {
       throw new IllegalStateException(
           "cannot listen on 127.0.0.11 ("
-              + bind.cause().getMessage()
+              + e.getMessage()
               + "); check that lo is up and port 53 is free in the namespace",
-          bind.cause());
+          e);
     }
-    return (InetSocketAddress) bind.channel().localAddress();
   }
 
   void update(Responder.Scope scope) {
