@@ -189,6 +189,11 @@ final class AgentHost {
 
   private static final class NoPorts implements PortWirer {
     @Override
+    public ApplyReport reconcileHostAccess() {
+      return new ApplyReport(List.of(), List.of());
+    }
+
+    @Override
     public ApplyReport filter(DesiredState desired) {
       return new ApplyReport(List.of(), List.of());
     }

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("chaos")
 @Tag("netns")
-@Tag("slow")
 final class PlantedFaultsTest {
   private static final String OVERLAY = "io.weft.overlay.";
   private static final String PROPERTY = "weft.planted";
@@ -215,6 +214,7 @@ final class PlantedFaultsTest {
 
   @ParameterizedTest
   @MethodSource("chosen")
+  @Tag("slow")
   void aRunFindsIt(Plant plant, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
       throws IOException, InterruptedException {
     plant.mutant().writeTo(directory.resolve("planted"));
@@ -229,6 +229,7 @@ final class PlantedFaultsTest {
 
   @ParameterizedTest
   @MethodSource("chosen")
+  @Tag("slow")
   @EnabledIfSystemProperty(
       named = PROPERTY,
       matches = ".+",

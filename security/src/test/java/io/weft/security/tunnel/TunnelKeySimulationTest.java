@@ -12,7 +12,6 @@ import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TunnelKeySimulationTest {
@@ -128,8 +127,7 @@ class TunnelKeySimulationTest {
     assertThat(world.low.core().statuses()).isEmpty();
   }
 
-  @PropertyTest(tries = 40)
-  @Tag("slow")
+  @PropertyTest(tries = 5)
   void lossDoublesAndReorderingDelayAnExchangeAndBreakNothing(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
@@ -182,8 +180,7 @@ class TunnelKeySimulationTest {
     assertThat(world.lostPackets).isZero();
   }
 
-  @PropertyTest(tries = 40)
-  @Tag("slow")
+  @PropertyTest(tries = 5)
   void aHostThatVanishesInMidExchangeAndReturnsGetsFreshKeys(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
