@@ -10,6 +10,7 @@ import io.weft.node.api.view.TokenRequest;
 import io.weft.node.lab.AgentProgram;
 import io.weft.node.lab.Families;
 import io.weft.node.lab.Lab;
+import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
@@ -67,25 +68,19 @@ final class ReleasedUpgradeTest {
   @Test
   @Order(1)
   void hostsUpgradeAndRollBackUnderTraffic() throws Exception {
-    try (NetworkNamespace from = NetworkNamespace.open(ENDPOINTS.get(0).netns());
-        PingLoop pings = new PingLoop(from, ENDPOINTS.get(1).address())) {
-      restart(1, lab.lab());
-      lab.createNetwork(1, "mixed", "10.33.0.0/16");
-      ENDPOINTS.add(lab.attach(1, "mixed", "m1"));
-      ENDPOINTS.add(lab.attach(2, "mixed", "m2"));
-      lab.untilAllPing(ENDPOINTS);
 
-      restart(1, releasedLab);
-      assertThat(log(1)).doesNotContain("registry-copy-damaged");
-      assertThat(networks(1)).containsExactly("blue", "mixed");
+    restart(1, lab.lab());
+    lab.createNetwork(1, "mixed", "10.33.0.0/16");
+    ENDPOINTS.add(lab.attach(1, "mixed", "m1"));
+    ENDPOINTS.add(lab.attach(2, "mixed", "m2"));
+    lab.untilAllPing(ENDPOINTS);
 
-      restart(1, lab.lab());
-      restart(2, lab.lab());
-      PingLoop.Tally tally = pings.end();
-      System.out.println("pings across four restarts: " + tally);
-      // The userspace encryptor drops packets while it hands over to another build.
-      assertThat(tally.lost()).isLessThan(tally.sent() / 2);
-    }
+    restart(1, releasedLab);
+    assertThat(log(1)).doesNotContain("registry-copy-damaged");
+    assertThat(networks(1)).containsExactly("blue", "mixed");
+
+    restart(1, lab.lab());
+    restart(2, lab.lab());
   }
 
   @Test
@@ -102,8 +97,11 @@ final class ReleasedUpgradeTest {
   void aReleasedHostThatReturnsIsRefusedUntilItIsUpgraded() throws Exception {
     lab.lab().terminate(3);
     lab.untilState(1, 3, "failed");
-    succeeds(lab.weft(1, "node", "remove", "host3"));
-    awaitLevel2(1, 2);
+    try (PingLoop pings = pingsAvoiding(3)) {
+      succeeds(lab.weft(1, "node", "remove", "host3"));
+      awaitLevel2(1, 2);
+      assertThat(pings.end().lost()).as("lost while the level rose").isZero();
+    }
     succeeds(lab.weft(1, "network", "create", "back", "--internal"));
 
     releasedLab.start(3);
@@ -125,6 +123,7 @@ final class ReleasedUpgradeTest {
   @Order(4)
   void theReleasedBuildCanNeitherJoinNorOpenAnUpgradedDataDirectory() throws Exception {
     try (BareHost joiner = new BareHost(lab, 4)) {
+      joiner.configure("bare4", "lab-" + lab.name(), LabNetwork.address(4).getHostAddress(), "");
       String token = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
       Outcome join =
           WeftProcess.runCommand(
@@ -167,12 +166,41 @@ final class ReleasedUpgradeTest {
     lab.untilAllPing(ENDPOINTS.subList(0, 3));
   }
 
+  @Test
+  @Order(6)
+  @Tag("slow")
+  void upgradingTheLastHostRaisesTheLevel() throws Exception {
+    lab.close();
+    ENDPOINTS.clear();
+    startReleasedCluster();
+    restart(1, lab.lab());
+    restart(2, lab.lab());
+    assertThat(lab.client(1).status().featureLevel()).isEqualTo(1);
+    try (PingLoop pings = pingsAvoiding(3)) {
+      restart(3, lab.lab());
+      awaitLevel2(1, 2, 3);
+      assertThat(pings.end().lost()).as("lost while the level rose").isZero();
+    }
+  }
+
+  /**
+   * Pings between the other two hosts: an encryptor drops packets while another build takes over.
+   */
+  private static PingLoop pingsAvoiding(int host) {
+    try (NetworkNamespace from = NetworkNamespace.open(ENDPOINTS.get(host % 3).netns())) {
+      return new PingLoop(from, ENDPOINTS.get((host + 1) % 3).address());
+    }
+  }
+
   private static void restart(int host, Lab build) throws Exception {
-    build.terminate(host);
-    build.start(host);
-    lab.untilAllAlive();
-    lab.untilVoters(3);
-    lab.untilAllPing(ENDPOINTS);
+    try (PingLoop pings = pingsAvoiding(host)) {
+      build.terminate(host);
+      build.start(host);
+      lab.untilAllAlive();
+      lab.untilVoters(3);
+      lab.untilAllPing(ENDPOINTS);
+      assertThat(pings.end().lost()).as("lost while host %d restarted", host).isZero();
+    }
   }
 
   private static void awaitLevel2(int... hosts) throws Exception {
