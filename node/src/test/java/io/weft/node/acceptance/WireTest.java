@@ -206,7 +206,7 @@ final class WireTest {
 
   private static TunnelView tunnelToSecond() {
     return lab.client(1).tunnels().tunnels().stream()
-        .filter(tunnel -> tunnel.peer().equals("host2"))
+        .filter(tunnel -> tunnel.address().equals(LabNetwork.address(2).getHostAddress()))
         .findFirst()
         .orElseThrow();
   }
