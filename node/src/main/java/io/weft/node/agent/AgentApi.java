@@ -35,6 +35,7 @@ import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.api.view.TunnelsView;
@@ -287,6 +288,16 @@ final class AgentApi implements AgentService {
   @Override
   public CompletableFuture<TokenView> createToken(TokenRequest request) {
     return orders.createToken(request);
+  }
+
+  @Override
+  public List<TokenStatusView> tokens() {
+    return orders.tokens();
+  }
+
+  @Override
+  public CompletableFuture<TokenStatusView> revokeToken(String id) {
+    return orders.revokeToken(id);
   }
 
   @Override

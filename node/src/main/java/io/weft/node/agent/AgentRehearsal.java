@@ -12,6 +12,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostEffects;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
@@ -113,7 +114,7 @@ final class AgentRehearsal {
             new PeerAddress(InetAddress.getLoopbackAddress(), 1),
             new TreeMap<>(),
             files.nextGeneration(1),
-            Settings.load(null, new TreeMap<>()).gossip().tuning(),
+            ConfigLoader.defaults().gossip().tuning(),
             files.loadGossipKeys(),
             DriverKind.USER,
             false,

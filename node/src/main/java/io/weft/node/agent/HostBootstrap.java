@@ -91,6 +91,7 @@ public final class HostBootstrap implements Bootstrap {
       staged.saveGossipKeys(GossipKeys.newestSeals(secrets));
       SecretFiles.write(
           staged.wrappedCaKey(), CaCustody.wrap(ca, identity.certificate().getPublicKey()));
+      SavedSettings.write(staged, overrides);
       staging.keep();
     }
     return view(identity, settings);
@@ -127,6 +128,7 @@ public final class HostBootstrap implements Bootstrap {
       identity.save(staged.identity());
       staged.saveGossipKeys(keyring);
       staged.savePeers(peers(addresses, welcome));
+      SavedSettings.write(staged, overrides);
       staging.keep();
       return view(identity, settings);
     }

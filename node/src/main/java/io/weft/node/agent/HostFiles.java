@@ -59,6 +59,7 @@ public final class HostFiles {
           "peers.json",
           "endpoints.json",
           "docker.json",
+          SavedSettings.FILE,
           "registry",
           "raft",
           "audit.log",

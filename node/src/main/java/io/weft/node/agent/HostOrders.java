@@ -8,6 +8,7 @@ import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
@@ -19,6 +20,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -65,6 +67,38 @@ final class HostOrders {
             new RegistryCommand.CreateToken(
                 token.id(), Blob.of(token.secretHash()), expires.toEpochMilli(), request.uses()))
         .thenApply(answer -> new TokenView(token.format(), expires.toString(), request.uses()));
+  }
+
+  List<TokenStatusView> tokens() {
+    return calls.look(core -> core.registry().tokens()).stream().map(HostOrders::status).toList();
+  }
+
+  CompletableFuture<TokenStatusView> revokeToken(String id) {
+    // Checked here so that a pasted secret reaches neither the Raft log nor an error message.
+    if (!id.matches("[a-z0-9]{" + JoinToken.ID_CHARACTERS + "}")) {
+      throw new ApiException(ErrorKind.USAGE, "invalid token ID: use one from 'weft token ls'");
+    }
+    return calls
+        .submit(new RegistryCommand.RevokeToken(id))
+        .thenApply(answer -> status(((CommandResult.TokenAnswer) answer).token()));
+  }
+
+  private static TokenStatusView status(Token token) {
+    Instant expires = Instant.ofEpochMilli(token.expiresAtMillis());
+    String state = "valid";
+    if (token.revoked()) {
+      state = "revoked";
+    } else if (token.usesLeft() == 0) {
+      state = "used";
+    } else if (!expires.isAfter(Instant.now())) {
+      state = "expired";
+    }
+    return new TokenStatusView(
+        token.id(),
+        state,
+        expires.toString(),
+        token.usesAllowed(),
+        token.usedBy().stream().map(node -> node.hex()).toList());
   }
 
   /** Shuts a host out for good; asked of a voter. */

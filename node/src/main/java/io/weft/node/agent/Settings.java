@@ -14,7 +14,6 @@ import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +23,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration: the file, then the environment, then flags, each over the one before.
+ * Reads the configuration: saved settings, the file, then the environment, then flags, each over
+ * the one before.
  */
 public final class Settings {
+  /** SnakeYAML's own limit for a document. */
+  static final int MAX_FILE_KIB = 3 * 1_024;
+
   private static final String FALLBACK_NAME = "host";
   private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
@@ -39,9 +42,9 @@ public final class Settings {
    */
   public static EffectiveConfig effective(@Nullable Path file, SortedMap<String, String> flags)
       throws IOException {
-    String text = file == null ? null : text(file);
+    String text = file == null ? null : InputFiles.read(file, MAX_FILE_KIB);
     String name = file == null ? "" : file.toString();
-    return switch (ConfigLoader.load(name, text, System.getenv(), flags)) {
+    return switch (ConfigLoader.load(name, text, System.getenv(), flags, SavedSettings::read)) {
       case ConfigResult.Valid valid -> valid.config();
       case ConfigResult.Invalid invalid ->
           throw new ApiException(
@@ -50,15 +53,6 @@ public final class Settings {
                   .map(ConfigError::toString)
                   .collect(Collectors.joining("\n")));
     };
-  }
-
-  private static String text(Path file) throws IOException {
-    try {
-      return Files.readString(file, StandardCharsets.UTF_8);
-    } catch (CharacterCodingException e) {
-      // Its own message tells of bytes, and of no file.
-      throw new ApiException(ErrorKind.USAGE, file + " is not UTF-8 text");
-    }
   }
 
   static WeftConfig load(@Nullable Path file, SortedMap<String, String> flags) throws IOException {

@@ -32,6 +32,7 @@ import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.api.view.TunnelsView;
@@ -144,6 +145,12 @@ public interface AgentService {
 
   /** Makes a join token. */
   CompletableFuture<TokenView> createToken(TokenRequest request);
+
+  /** Lists the join tokens. */
+  List<TokenStatusView> tokens();
+
+  /** Revokes a join token by its ID. */
+  CompletableFuture<TokenStatusView> revokeToken(String id);
 
   /**
    * Shuts a host out for good and answers who it was.

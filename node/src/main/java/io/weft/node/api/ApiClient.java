@@ -38,7 +38,9 @@ import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
+import io.weft.node.api.view.TokensView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
@@ -237,6 +239,16 @@ public final class ApiClient {
   /** Makes a join token. */
   public TokenView createToken(TokenRequest request) {
     return call("POST", "/v1/tokens", request, TokenView.class);
+  }
+
+  /** Lists the join tokens, without their secrets. */
+  public TokensView tokens() {
+    return read("/v1/tokens", TokensView.class);
+  }
+
+  /** Revokes a join token by its ID. Hosts that joined with it stay. */
+  public TokenStatusView revokeToken(String id) {
+    return call("POST", "/v1/tokens/" + encoded(id) + "/revoke", null, TokenStatusView.class);
   }
 
   /** Shuts a host out, by identity, the beginning of that, or name. */

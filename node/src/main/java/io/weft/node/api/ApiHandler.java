@@ -73,7 +73,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         () -> {
           try {
             if (isStream(method, path, query, accept)) {
-              long from = EventStream.from(service, ApiRoutes.fromIndex(query), lastEventId);
+              EventStream.Position from =
+                  EventStream.from(service, ApiRoutes.fromIndex(query), lastEventId);
               new EventStream(ctx.channel()).start(service, from);
             } else {
               Object answer = routes.answer(method, path, query, body).join();

@@ -21,6 +21,7 @@ import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokensView;
 import io.weft.node.api.view.VotersRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,6 +148,11 @@ final class ApiRoutes {
     post("/v1/services", body -> service.createService(service(body)));
     add("DELETE", "/v1/services/", "", asked -> service.removeService(asked.name()));
     post("/v1/tokens", body -> service.createToken(Json.request(body, TokenRequest.class)));
+    read(
+        "/v1/tokens",
+        service,
+        now -> new TokensView(service.tokens(), now.stale(), now.ageSeconds()));
+    add("POST", "/v1/tokens/", "/revoke", asked -> service.revokeToken(asked.name()));
     post(
         "/v1/leave",
         body ->

@@ -11,6 +11,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.weft.node.api.view.EventView;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,12 @@ final class EventStream {
   /** What a follower that comes back says that it has seen. */
   static final String LAST_EVENT_ID = "Last-Event-ID";
 
+  /** Ends every event ID, because indexes restart from 1 with each agent process. */
+  private static final String RUN_SUFFIX = "@" + UUID.randomUUID();
+
+  /** Where a stream starts, and why it cannot resume without a gap, if so. */
+  record Position(long index, @Nullable String resetCause) {}
+
   private final Channel channel;
 
   EventStream(Channel channel) {
@@ -36,18 +45,23 @@ final class EventStream {
 
   /**
    * Where a stream begins: after the last event that the follower has seen, else where it asked to.
-   * An agent that was started again counts from one; then the follower gets all.
+   * A bare index is taken to be from this process.
    */
-  static long from(AgentService service, long asked, @Nullable String lastSeen) {
+  static Position from(AgentService service, long asked, @Nullable String lastSeen) {
     if (lastSeen == null || lastSeen.isEmpty()) {
-      return asked;
+      return new Position(asked, null);
     }
-    long seen = ApiRoutes.index(LAST_EVENT_ID, lastSeen);
-    boolean known = service.events(seen).stream().anyMatch(event -> event.index() == seen);
-    return known ? seen + 1 : asked;
+    long seen = ApiRoutes.index(LAST_EVENT_ID, lastSeen.split("@", 2)[0]);
+    List<EventView> retained = service.events(seen);
+    long newest = retained.isEmpty() ? 0 : retained.getLast().index();
+    if (seen > newest || (lastSeen.contains("@") && !lastSeen.endsWith(RUN_SUFFIX))) {
+      return new Position(0, "the agent has restarted");
+    }
+    long missed = newest - seen - retained.stream().filter(event -> event.index() > seen).count();
+    return new Position(seen + 1, missed == 0 ? null : "some events are no longer retained");
   }
 
-  void start(AgentService service, long fromIndex) {
+  void start(AgentService service, Position from) {
     DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     head.headers()
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
@@ -55,7 +69,14 @@ final class EventStream {
         .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     channel.write(head);
     write(": weft events\n\n");
-    AgentService.Subscription subscription = service.follow(fromIndex, this::event);
+    if (from.resetCause() != null) {
+      // No ID: a client that reconnects before the next event gets the reset again.
+      write(
+          fields(
+              new EventView(
+                  0, Instant.now().toString(), "stream-reset", "events", from.resetCause())));
+    }
+    AgentService.Subscription subscription = service.follow(from.index(), this::event);
     var heartbeat =
         channel
             .eventLoop()
@@ -74,14 +95,11 @@ final class EventStream {
   }
 
   private void event(EventView event) {
-    write(
-        "id: "
-            + event.index()
-            + "\nevent: "
-            + event.type()
-            + "\ndata: "
-            + Json.line(event)
-            + "\n\n");
+    write("id: " + event.index() + RUN_SUFFIX + "\n" + fields(event));
+  }
+
+  private static String fields(EventView event) {
+    return "event: " + event.type() + "\ndata: " + Json.line(event) + "\n\n";
   }
 
   private void write(String text) {

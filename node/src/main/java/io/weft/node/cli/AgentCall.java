@@ -29,6 +29,11 @@ abstract class AgentCall<T> implements Callable<Integer> {
     return known.of(id);
   }
 
+  /** Prints a warning on standard error. */
+  final void note(String text) {
+    output.note(text);
+  }
+
   /** The answer for people, with its line ends. */
   abstract String text(T answer);
 

@@ -3,8 +3,10 @@ package io.weft.node.cli;
 import io.weft.node.agent.Settings;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.config.EffectiveConfig;
+import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -55,7 +57,7 @@ final class ConfigCommand extends CommandGroup {
       } catch (ApiException e) {
         // Elsewhere an error is one line; who asks for all that is wrong gets a list.
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-        e.line().lines().forEach(line -> err.println("weft: " + line));
+        e.line().lines().forEach(line -> err.println("weft: " + InputText.escape(line)));
         return e.kind().exitCode();
       }
       output.print(new CheckView(true, file.toString()), () -> file + ": configuration is valid\n");
@@ -75,6 +77,10 @@ final class ConfigCommand extends CommandGroup {
     @Override
     public Integer call() throws IOException {
       EffectiveConfig effective = Settings.effective(config.file(), config.overrides());
+      Path dataDir = effective.config().dataDir();
+      if (Files.isDirectory(dataDir) && !Files.isExecutable(dataDir)) {
+        output.note("cannot read " + dataDir + ": run as its owner to include saved settings");
+      }
       List<KeyView> keys =
           effective.entries().stream()
               .map(e -> new KeyView(e.key(), e.value(), e.origin().toString()))

@@ -1,10 +1,15 @@
 package io.weft.node.cli;
 
+import io.weft.node.agent.Settings;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.config.EffectiveConfig;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -54,5 +59,34 @@ final class ConfigOption {
 
   SortedMap<String, String> overrides() {
     return new TreeMap<>(overrides);
+  }
+
+  /**
+   * After init or join, warns of {@code --set} values that a plain {@code weft agent} will not use.
+   */
+  void warnOfUnusedOverrides(OutputOption output) throws IOException {
+    if (overrides.isEmpty() || !output.isForPeople()) {
+      return;
+    }
+    SortedMap<String, String> location = overrides();
+    location.keySet().retainAll(Set.of("dataDir"));
+    if (!location.isEmpty()) {
+      output.note(
+          "dataDir is not saved: pass it to 'weft agent' too, or put it in the configuration file");
+    }
+    try {
+      List<EffectiveConfig.Entry> wanted = Settings.effective(file(), overrides()).entries();
+      List<EffectiveConfig.Entry> actual = Settings.effective(file(), location).entries();
+      for (int i = 0; i < actual.size(); i++) {
+        EffectiveConfig.Entry entry = actual.get(i);
+        if (!entry.value().equals(wanted.get(i).value())) {
+          output.note(
+              "%s overrides the saved %s: the agent will use '%s'"
+                  .formatted(entry.origin(), entry.key(), entry.value()));
+        }
+      }
+    } catch (ApiException e) {
+      output.note("the agent will need the same --set flags: " + e.line());
+    }
   }
 }

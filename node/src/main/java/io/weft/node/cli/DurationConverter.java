@@ -1,30 +1,25 @@
 package io.weft.node.cli;
 
+import io.weft.overlay.input.Durations;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations as in the configuration: "500ms", "10s", "5m", "24h", "7d". */
+/** Non-negative {@link Durations} in flags. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-  private static final Pattern SHAPE = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+  /** Leaves room to add a timestamp without overflow. */
+  private static final long MAX_MILLIS = Duration.ofDays(999_999_999).toMillis();
 
   @Override
   public Duration convert(String text) {
-    Matcher matcher = SHAPE.matcher(text.toLowerCase(Locale.ROOT));
-    if (!matcher.matches()) {
-      throw new TypeConversionException(
-          "'" + text + "' is not a duration: use a value such as 500ms, 10s, 5m, 24h or 7d");
-    }
-    long count = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofDays(count);
-    };
+    return Durations.millis(text)
+        .filter(millis -> millis >= 0 && millis <= MAX_MILLIS)
+        .map(Duration::ofMillis)
+        .orElseThrow(
+            () ->
+                new TypeConversionException(
+                    "'"
+                        + text
+                        + "' is not a duration: use a value such as 500ms, 1.5s, 1m30s, 24h or 7d"));
   }
 }

@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.input.InputText;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import java.io.PrintWriter;
@@ -70,7 +71,8 @@ final class ErrorLines {
   }
 
   private static String oneLine(@Nullable String message) {
-    return (message == null ? "unknown" : message).strip().replaceAll("\\s*\\R\\s*", "; ");
+    return InputText.escape(
+        (message == null ? "unknown" : message).strip().replaceAll("\\s*\\R\\s*", "; "));
   }
 
   private static void debug(Exception e, PrintWriter err) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
     name = "init",
     description = {
       "Create a new cluster with this host as its first node.",
-      "Initializes the data directory and exits. Then run 'weft agent'."
+      "Initializes the data directory, saves --set values there and exits. Then run 'weft agent'."
     },
     footer = {"", "Example:", "  weft init --config /etc/weft/weft.yaml"})
 final class InitCommand implements Callable<Integer> {
@@ -26,6 +26,7 @@ final class InitCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     MembershipView made = bootstrap.init(config.file(), config.overrides());
     output.print(made, () -> JoinCommand.text(made, "is the first node of"));
+    config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;
   }
 }

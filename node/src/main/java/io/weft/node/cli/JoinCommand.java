@@ -1,8 +1,13 @@
 package io.weft.node.cli;
 
+import io.weft.node.agent.InputFiles;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.MembershipView;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,10 +18,12 @@ import picocli.CommandLine.Parameters;
     name = "join",
     description = {
       "Join this host to an existing cluster.",
-      "Initializes the data directory and exits. Then run 'weft agent'."
+      "Initializes the data directory, saves --set values there and exits. Then run 'weft agent'."
     },
     footer = {"", "Example:", "  weft join 10.0.0.1:7940 --token TOKEN"})
 final class JoinCommand implements Callable<Integer> {
+  private static final int MAX_TOKEN_KIB = 4;
+
   @Mixin private final ConfigOption config = new ConfigOption();
   @Mixin private final OutputOption output = new OutputOption();
   private final Bootstrap bootstrap;
@@ -29,10 +36,15 @@ final class JoinCommand implements Callable<Integer> {
 
   @Option(
       names = "--token",
-      required = true,
       paramLabel = "T",
-      description = "Join token from 'weft token create'.")
-  private String token = "";
+      description = "Join token from 'weft token create'; can also be set with WEFT_TOKEN.")
+  private @Nullable String token;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "Read the token from a file or /dev/stdin, keeping it out of the process list.")
+  private @Nullable Path tokenFile;
 
   JoinCommand(Bootstrap bootstrap) {
     this.bootstrap = bootstrap;
@@ -40,9 +52,31 @@ final class JoinCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    MembershipView made = bootstrap.join(config.file(), config.overrides(), seeds, token);
+    MembershipView made = bootstrap.join(config.file(), config.overrides(), seeds, token());
     output.print(made, () -> text(made, "is a node of"));
+    config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;
+  }
+
+  private String token() {
+    if (tokenFile != null) {
+      if (token != null) {
+        throw new ApiException(ErrorKind.USAGE, "--token and --token-file are mutually exclusive");
+      }
+      return InputFiles.read(tokenFile, MAX_TOKEN_KIB);
+    }
+    if (token != null) {
+      // 0.1.0 accepted "--token @FILE", and no token starts with '@'.
+      return token.startsWith("@")
+          ? InputFiles.read(Path.of(token.substring(1)), MAX_TOKEN_KIB)
+          : token;
+    }
+    String variable = System.getenv("WEFT_TOKEN");
+    if (variable == null) {
+      throw new ApiException(
+          ErrorKind.USAGE, "a join token is required: use --token, --token-file or WEFT_TOKEN");
+    }
+    return variable;
   }
 
   static String text(MembershipView made, String verb) {

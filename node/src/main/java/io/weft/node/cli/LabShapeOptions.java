@@ -33,6 +33,7 @@ final class LabShapeOptions {
   @Option(
       names = "--underlay-mtu",
       paramLabel = "BYTES",
+      converter = NumberConverters.Bytes.class,
       defaultValue = "1500",
       description = "Underlay MTU (default: ${DEFAULT-VALUE}).")
   private int underlayMtu = 1500;

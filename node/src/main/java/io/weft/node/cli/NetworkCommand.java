@@ -6,6 +6,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.NetworksView;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,12 +41,17 @@ final class NetworkCommand extends CommandGroup {
     @Option(names = "--vni", paramLabel = "N", description = "VXLAN network identifier.")
     private @Nullable Integer vni;
 
-    @Option(names = "--mtu", paramLabel = "BYTES", description = "Endpoint MTU.")
+    @Option(
+        names = "--mtu",
+        paramLabel = "BYTES",
+        converter = NumberConverters.Bytes.class,
+        description = "Endpoint MTU.")
     private @Nullable Integer mtu;
 
     @Option(
         names = "--host-block",
         paramLabel = "LEN",
+        converter = NumberConverters.PrefixLength.class,
         description = "Prefix length of the address block that each host leases.")
     private @Nullable Integer hostBlock;
 
@@ -66,14 +72,23 @@ final class NetworkCommand extends CommandGroup {
             "Allocate addresses only, for Docker's macvlan and bridge networks (--ipam-driver weft).")
     private boolean pool;
 
+    @Option(
+        names = "--from-flannel",
+        paramLabel = "FILE",
+        description =
+            "Take the subnets, block size and VNI from Flannel's net-conf.json; flags override it.")
+    private @Nullable Path flannel;
+
     @Override
     NetworkView ask(ApiClient client) {
       if (internal && pool) {
         throw new ApiException(ErrorKind.USAGE, "--internal and --pool are mutually exclusive");
       }
       String kind = internal ? "internal" : pool ? "pool" : null;
+      CreateNetworkRequest request =
+          new CreateNetworkRequest(name, subnet, subnet6, vni, mtu, hostBlock, reserved, kind);
       return client.createNetwork(
-          new CreateNetworkRequest(name, subnet, subnet6, vni, mtu, hostBlock, reserved, kind));
+          flannel == null ? request : FlannelFile.read(flannel, request, this::note));
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.weft.node.api.Json;
+import io.weft.overlay.input.InputText;
 import java.io.PrintWriter;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ public final class OutputOption {
     return spec.commandLine().getErr();
   }
 
+  /** Prints a warning on standard error. */
+  void note(String text) {
+    err().println("weft: " + InputText.excerpt(text));
+  }
+
   /**
    * Prints an answer.
    *
@@ -70,6 +76,7 @@ public final class OutputOption {
         YAMLFactory.builder()
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+            .stringQuotingChecker(new YamlQuoting())
             .build();
     try {
       return new ObjectMapper(factory).writeValueAsString(answer);

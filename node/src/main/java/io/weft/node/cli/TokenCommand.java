@@ -2,16 +2,20 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
+import io.weft.node.api.view.TokensView;
 import java.time.Duration;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code weft token create}. */
+/** {@code weft token create|ls|revoke}. */
 @Command(
     name = "token",
     description = "Manage join tokens.",
-    subcommands = {TokenCommand.Create.class},
+    subcommands = {TokenCommand.Create.class, TokenCommand.Ls.class, TokenCommand.Revoke.class},
     footer = {"", "Example:", "  weft token create --ttl 1h --uses 3"})
 final class TokenCommand extends CommandGroup {
   @Command(
@@ -43,6 +47,46 @@ final class TokenCommand extends CommandGroup {
     @Override
     String text(TokenView token) {
       return token.token() + "\n";
+    }
+  }
+
+  @Command(
+      name = "ls",
+      description = "List join tokens, without their secrets.",
+      footer = {"", "Example:", "  weft token ls"})
+  static final class Ls extends RegistryCall<TokensView> {
+    @Override
+    TokensView read(ApiClient client) {
+      return client.tokens();
+    }
+
+    @Override
+    String text(TokensView answer) {
+      Table table = new Table("ID", "STATE", "USED", "EXPIRES");
+      answer
+          .tokens()
+          .forEach(
+              t -> table.row(t.id(), t.state(), t.usedBy().size() + "/" + t.uses(), t.expires()));
+      return table.format();
+    }
+  }
+
+  @Command(
+      name = "revoke",
+      description = "Revoke a join token. Hosts that joined with it stay in the cluster.",
+      footer = {"", "Example:", "  weft token revoke k5xw2mfqzd"})
+  static final class Revoke extends AgentCall<TokenStatusView> {
+    @Parameters(paramLabel = "ID", description = "ID from 'weft token ls', or the whole token.")
+    private String token = "";
+
+    @Override
+    TokenStatusView ask(ApiClient client) {
+      return client.revokeToken(token.strip().toLowerCase(Locale.ROOT).split("\\.", 2)[0]);
+    }
+
+    @Override
+    String text(TokenStatusView revoked) {
+      return "token " + revoked.id() + " is revoked\n";
     }
   }
 }

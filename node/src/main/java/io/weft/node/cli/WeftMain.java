@@ -1,5 +1,6 @@
 package io.weft.node.cli;
 
+import io.weft.node.api.ApiException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,7 +46,13 @@ public final class WeftMain extends CommandGroup {
     OldGeneration.tend();
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    int code = run(out, err, args);
+    int code;
+    try {
+      code = run(out, err, Arguments.decode(args));
+    } catch (ApiException e) {
+      err.println("weft: " + e.line());
+      code = e.kind().exitCode();
+    }
     out.flush();
     err.flush();
     System.exit(code);
@@ -115,6 +122,7 @@ public final class WeftMain extends CommandGroup {
     commands.forEach(root::addSubcommand);
     addHelp(root);
     return root.setCaseInsensitiveEnumValuesAllowed(true)
+        .setExpandAtFiles(false)
         .setUsageHelpWidth(100)
         .setParameterExceptionHandler(ErrorLines::usage)
         .setExecutionExceptionHandler(ErrorLines::failure);

@@ -66,7 +66,8 @@ class HostFilesTest {
   void initLeavesAWholeDataDirectoryOfTheOwnersAndNothingBesideIt() throws IOException {
     HostFiles files = initialised();
     assertThat(files.initialised()).isTrue();
-    assertThat(names(data())).containsExactly("ca-key.wrapped", "gossip-keys", "identity", "lock");
+    assertThat(names(data()))
+        .containsExactly("ca-key.wrapped", "gossip-keys", "identity", "lock", SavedSettings.FILE);
     assertThat(names(directory)).containsExactly("data");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data())))
         .isEqualTo("rwx------");

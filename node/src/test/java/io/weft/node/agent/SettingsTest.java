@@ -8,6 +8,7 @@ import io.weft.node.api.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,5 +36,29 @@ final class SettingsTest {
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.USAGE))
         .hasMessageContaining(file + " is not UTF-8 text");
+  }
+
+  @Test
+  void initSavesItsFlagsBelowTheConfigurationFile(@TempDir Path directory) throws Exception {
+    Path data = directory.resolve("data");
+    TreeMap<String, String> flags =
+        new TreeMap<>(
+            Map.of(
+                "dataDir",
+                data.toString(),
+                "advertise",
+                "fd00::7",
+                "labels",
+                "a=\"\\ #ü,b=1.10",
+                "gossip.probeInterval",
+                "5s"));
+    new HostBootstrap().init(null, flags);
+    Path file = Files.writeString(directory.resolve("weft.yaml"), "dataDir: " + data);
+    assertThat(Settings.load(file, new TreeMap<>())).isEqualTo(Settings.load(null, flags));
+    // This timeout is valid only with the saved interval.
+    Files.writeString(file, "advertise: ''\ngossip.probeTimeout: 2s\ndataDir: " + data);
+    assertThat(Settings.load(file, new TreeMap<>()).advertise()).isEmpty();
+    new HostFiles(data).purge();
+    assertThat(data).doesNotExist();
   }
 }

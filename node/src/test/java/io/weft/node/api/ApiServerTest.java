@@ -274,7 +274,7 @@ final class ApiServerTest {
         .startsWith("HTTP/1.1 405")
         .containsIgnoringCase("allow: GET, HEAD, POST\r\n")
         .contains("\"kind\":\"USAGE\"");
-    assertThat(raw("GET /v1/tokens", ""))
+    assertThat(raw("GET /v1/leave", ""))
         .startsWith("HTTP/1.1 405")
         .containsIgnoringCase("allow: POST\r\n");
     assertThat(raw("POST /v1/networks/blue", ""))

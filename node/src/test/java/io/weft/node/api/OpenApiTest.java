@@ -44,7 +44,9 @@ import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
+import io.weft.node.api.view.TokensView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
@@ -150,6 +152,12 @@ final class OpenApiTest {
     post("/v1/policies", "Create or replace a policy", PolicyView.class, PolicyView.class);
     delete("/v1/policies/{policy}", "Remove a policy", RemovedPolicyView.class);
     post("/v1/tokens", "Create a join token", TokenRequest.class, TokenView.class);
+    read("/v1/tokens", "List join tokens", TokensView.class);
+    onOne(
+        "/v1/tokens/{token}/revoke",
+        "post",
+        "Revoke a join token by its ID",
+        TokenStatusView.class);
     node("/v1/nodes/{node}/remove", "Remove a failed host", RemovedView.class);
     node("/v1/nodes/{node}/revoke", "Permanently revoke a host", RevokedView.class);
     post("/v1/leave", "Leave the cluster", LeaveRequest.class, LeftView.class);

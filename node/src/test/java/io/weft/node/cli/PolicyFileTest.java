@@ -50,8 +50,21 @@ class PolicyFileTest {
   void whatIsNotOneWholePolicyIsRefused() {
     assertRefused("", "f:1: a policy has the keys");
     assertRefused("name: db", "f:1: a key is missing: add a line like 'network: blue'");
-    assertRefused(HEAD + "select: {}", "f:4: invalid YAML: Duplicate");
+    assertRefused(HEAD + "select: {}", "f:4: 'select' is already set on line 3");
     assertRefused(HEAD + "allow: [", "f:4: invalid YAML");
     assertRefused(HEAD + "---\n" + HEAD, "f:5: found a second document");
+  }
+
+  @Test
+  void aliasesAndDockerPortsAreAccepted() {
+    assertThat(
+            PolicyFile.parse(
+                    "f",
+                    HEAD
+                        + "allow: [&r {from: {a: b}, ports: [80/tcp, 5-9/UDP, ICMP]}, {<<: *r, from: {}}]")
+                .allow())
+        .extracting(PolicyRuleView::ports)
+        .hasSize(2)
+        .containsOnly(List.of("tcp/80", "udp/5-9", "icmp"));
   }
 }

@@ -43,6 +43,7 @@ import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.SubnetUseView;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
@@ -402,6 +403,16 @@ public final class ListedAgent implements AgentService {
   public CompletableFuture<TokenView> createToken(TokenRequest request) {
     return CompletableFuture.completedFuture(
         new TokenView("id.secret." + request.ttlMillis(), "2026-01-02T00:00:00Z", request.uses()));
+  }
+
+  @Override
+  public List<TokenStatusView> tokens() {
+    return List.of();
+  }
+
+  @Override
+  public CompletableFuture<TokenStatusView> revokeToken(String id) {
+    throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "there is no token " + id);
   }
 
   @Override

@@ -15,7 +15,11 @@ public final class ConfigDocs {
           gossip:
             probeInterval: 2s
 
-      Write durations as `500ms`, `10s`, `5m`, `2h` or `1d`, and sizes as `1200B`. In variables and
+      `weft init` and `weft join` save their `--set` values, except `dataDir`, in `saved-flags.yaml` in
+      the data directory. These replace the defaults; every other source overrides them. Edit that
+      file to change them. `weft config show` prints the source of each value.
+
+      See [input syntax](input.md) for durations, sizes, booleans and YAML features. In variables and
       flags, separate list items and `key=value` labels with commas: `WEFT_SEEDS=10.0.0.1,10.0.0.2`.
       Unknown keys and invalid or conflicting values are all reported at startup, with file and line.
       A variable that matches no key or section, such as `WEFT_REQUIRE`, is ignored.

@@ -1,5 +1,7 @@
 package io.weft.overlay.config;
 
+import io.weft.overlay.input.InputText;
+
 /**
  * Something wrong in the configuration.
  *
@@ -10,6 +12,6 @@ public record ConfigError(Origin origin, String key, String message) {
   /** As one line: {@code weft.yaml:3: gossip.prot: ...}. */
   @Override
   public String toString() {
-    return key.isEmpty() ? origin + ": " + message : origin + ": " + key + ": " + message;
+    return InputText.excerpt(origin + ": " + (key.isEmpty() ? "" : key + ": ") + message);
   }
 }

@@ -1,7 +1,9 @@
 package io.weft.overlay.config;
 
+import io.weft.overlay.input.YamlNode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * One key of the configuration.
@@ -44,5 +46,26 @@ record ConfigKey(String path, ValueType type, List<String> defaultItems, String 
     return text.isBlank()
         ? List.of()
         : List.of(text.split(",", -1)).stream().map(String::strip).toList();
+  }
+
+  /** The items of a YAML value; empty if it has the wrong shape for this key. */
+  Optional<List<String>> itemsOf(YamlNode value) {
+    return switch (value) {
+      case YamlNode.Scalar scalar -> Optional.of(itemsOf(scalar.text()));
+      case YamlNode.Sequence list when type instanceof ValueType.Texts ->
+          all(list.items().stream().map(YamlNode::literal).toList());
+      case YamlNode.Mapping pairs when type instanceof ValueType.Pairs ->
+          all(
+              pairs.entries().stream()
+                  .map(pair -> pair.value().literal().map(text -> pair.key() + "=" + text))
+                  .toList());
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<List<String>> all(List<Optional<String>> items) {
+    return items.stream().allMatch(Optional::isPresent)
+        ? Optional.of(items.stream().map(Optional::orElseThrow).toList())
+        : Optional.empty();
   }
 }

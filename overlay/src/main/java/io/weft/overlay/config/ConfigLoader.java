@@ -4,26 +4,38 @@ import io.weft.overlay.config.ConfigResult.Invalid;
 import io.weft.overlay.config.ConfigResult.Valid;
 import io.weft.overlay.config.EffectiveConfig.Entry;
 import io.weft.overlay.config.ValueType.Read;
+import io.weft.overlay.input.InputException;
+import io.weft.overlay.input.YamlDocument;
+import io.weft.overlay.input.YamlNode;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the configuration together: defaults, then the file, then {@code WEFT_...} variables, then
- * flags; and says all that is wrong with it at once. Pure: the caller reads the file and the
- * environment.
+ * Puts the configuration together: defaults, then saved settings, then the file, then {@code
+ * WEFT_...} variables, then flags; and says all that is wrong with it at once. Pure: the caller
+ * reads the file and the environment.
  */
 public final class ConfigLoader {
+  /** A file with more errors is probably not a configuration. */
+  private static final int MAX_ERRORS = 100;
+
   private final List<ConfigError> errors = new ArrayList<>();
   private final SortedMap<String, Setting> settings = new TreeMap<>();
 
   /** A value that was read, with its text and origin. */
   record Setting(Object value, String text, Origin origin) {}
+
+  /** A file's name and content. */
+  public record Source(String file, String text) {}
 
   private ConfigLoader() {}
 
@@ -40,6 +52,20 @@ public final class ConfigLoader {
       @Nullable String text,
       Map<String, String> environment,
       Map<String, String> flags) {
+    return load(file, text, environment, flags, _ -> Optional.empty());
+  }
+
+  /**
+   * Reads a configuration on top of saved settings.
+   *
+   * @param saved finds the settings saved in a data directory
+   */
+  public static ConfigResult load(
+      String file,
+      @Nullable String text,
+      Map<String, String> environment,
+      Map<String, String> flags,
+      Function<Path, Optional<Source>> saved) {
     ConfigLoader loader = new ConfigLoader();
     for (ConfigKey key : Schema.KEYS) {
       loader.set(key, key.defaultItems(), new Origin.Default());
@@ -49,6 +75,9 @@ public final class ConfigLoader {
     }
     loader.environment(new TreeMap<>(environment));
     loader.flags(new TreeMap<>(flags));
+    saved
+        .apply(Path.of(Objects.requireNonNull(loader.settings.get("dataDir")).text()))
+        .ifPresent(loader::replaceDefaults);
     if (!loader.errors.isEmpty()) {
       return new Invalid(loader.errors);
     }
@@ -64,28 +93,66 @@ public final class ConfigLoader {
     };
   }
 
+  private void replaceDefaults(Source source) {
+    ConfigLoader saved = new ConfigLoader();
+    saved.file(source.file(), source.text());
+    errors.addAll(saved.errors);
+    settings.replaceAll(
+        (path, current) ->
+            current.origin() instanceof Origin.Default
+                ? saved.settings.getOrDefault(path, current)
+                : current);
+  }
+
   private void file(String file, String text) {
-    SortedMap<String, Integer> lines = new TreeMap<>();
-    List<YamlReader.Found> found = YamlReader.read(file, text, errors);
-    for (YamlReader.Found entry : found) {
-      Origin origin = new Origin.FileLine(file, entry.line());
-      Integer before = lines.putIfAbsent(entry.path(), entry.line());
-      Optional<ConfigKey> key = Schema.find(entry.path());
-      if (before != null) {
-        errors.add(
-            new ConfigError(origin, entry.path(), "is already set on line %d".formatted(before)));
-      } else if (key.isEmpty()) {
-        unknown(entry.path(), origin);
-      } else {
-        set(key.get(), entry.items(), origin);
+    try {
+      switch (YamlDocument.parse(text).root()) {
+        case YamlNode.Mapping root -> section(file, root, "", new TreeMap<>());
+        case YamlNode.Nothing _ -> {}
+        case YamlNode other ->
+            throw new InputException(
+                other.line(), "the configuration must consist of 'key: value' lines");
+      }
+    } catch (InputException e) {
+      errors.add(new ConfigError(new Origin.FileLine(file, e.line()), "", e.getMessage()));
+    }
+  }
+
+  private void section(
+      String file, YamlNode.Mapping section, String prefix, Map<String, Integer> lines) {
+    for (YamlNode.Entry entry : section.entries()) {
+      String path = prefix + entry.key();
+      if (errors.size() >= MAX_ERRORS) {
+        throw new InputException(entry.line(), "too many errors; the rest was not checked");
+      }
+      if (path.equals("Network") && entry.value() instanceof YamlNode.Scalar) {
+        throw new InputException(
+            entry.line(),
+            "this looks like a Flannel configuration: use 'weft network create NAME --from-flannel FILE'");
+      }
+      boolean isSection = Schema.sections().contains(path);
+      if (isSection && entry.value() instanceof YamlNode.Mapping inner) {
+        section(file, inner, path + ".", lines);
+      } else if (!isSection || !(entry.value() instanceof YamlNode.Nothing)) {
+        Origin origin = new Origin.FileLine(file, entry.line());
+        Integer before = lines.putIfAbsent(path, entry.line());
+        if (before != null) {
+          errors.add(new ConfigError(origin, path, "is already set on line " + before));
+        } else {
+          Schema.find(path)
+              .ifPresentOrElse(
+                  key -> value(key, entry.value(), origin), () -> unknown(path, origin));
+        }
       }
     }
-    // What has the wrong shape was found while reading, before what has the wrong value.
-    errors.sort(
-        (a, b) ->
-            a.origin() instanceof Origin.FileLine x && b.origin() instanceof Origin.FileLine y
-                ? Integer.compare(x.line(), y.line())
-                : 0);
+  }
+
+  private void value(ConfigKey key, YamlNode value, Origin origin) {
+    String problem = value instanceof YamlNode.Nothing ? "has no value; it must be " : "must be ";
+    key.itemsOf(value)
+        .ifPresentOrElse(
+            items -> set(key, items, origin),
+            () -> errors.add(new ConfigError(origin, key.path(), problem + key.type().allowed())));
   }
 
   private void environment(SortedMap<String, String> environment) {
@@ -94,7 +161,14 @@ public final class ConfigLoader {
     environment.forEach(
         (name, value) -> {
           ConfigKey key = byVariable.get(name);
-          if (key != null) {
+          if (key != null && value.contains("\uFFFD")) {
+            // The JVM substitutes this character for bytes that it cannot decode.
+            errors.add(
+                new ConfigError(
+                    new Origin.Variable(name),
+                    key.path(),
+                    "cannot be decoded; use UTF-8 text and a UTF-8 locale"));
+          } else if (key != null) {
             set(key, key.itemsOf(value), new Origin.Variable(name));
           } else if (inSection(name)) {
             errors.add(

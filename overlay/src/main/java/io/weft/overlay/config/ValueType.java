@@ -1,5 +1,7 @@
 package io.weft.overlay.config;
 
+import io.weft.overlay.input.Durations;
+import io.weft.overlay.input.Literals;
 import io.weft.overlay.ipam.InvalidAddressException;
 import io.weft.overlay.ipam.IpAddress;
 import java.net.InetAddress;
@@ -53,9 +55,10 @@ sealed interface ValueType {
     @Override
     public Read read(List<String> items) {
       String text = Scalars.one(items);
-      return words.contains(text)
-          ? new Read.Good(text)
-          : new Read.Bad("'" + text + "' is not allowed" + Nearest.hint(text, words));
+      return Literals.keyword(text, words)
+          .<Read>map(Read.Good::new)
+          .orElseGet(
+              () -> new Read.Bad("'" + text + "' is not allowed" + Nearest.hint(text, words)));
     }
 
     @Override
@@ -68,11 +71,10 @@ sealed interface ValueType {
   record Flag() implements ValueType {
     @Override
     public Read read(List<String> items) {
-      return switch (Scalars.one(items)) {
-        case "true" -> new Read.Good(true);
-        case "false" -> new Read.Good(false);
-        case String other -> new Read.Bad("'" + other + "' is not allowed");
-      };
+      String text = Scalars.one(items);
+      return Literals.bool(text)
+          .<Read>map(Read.Good::new)
+          .orElseGet(() -> new Read.Bad("'" + text + "' is not allowed"));
     }
 
     @Override
@@ -85,7 +87,8 @@ sealed interface ValueType {
   record Whole(int min, int max) implements ValueType {
     @Override
     public Read read(List<String> items) {
-      return Scalars.number(Scalars.one(items), "", min, max, false);
+      String text = Scalars.one(items);
+      return Scalars.number(text, Literals.integer(text), min, max);
     }
 
     @Override
@@ -104,13 +107,13 @@ sealed interface ValueType {
     public Read read(List<String> items) {
       String text = Scalars.one(items);
       boolean zero = !zeroMeans.isEmpty() && (text.equals("0") || text.equals("0B"));
-      return zero ? new Read.Good(0) : Scalars.number(text, "B", min, max, true);
+      return zero ? new Read.Good(0) : Scalars.number(text, Literals.bytes(text), min, max);
     }
 
     @Override
     public String allowed() {
-      return "a size from %dB to %dB, written as %dB%s"
-          .formatted(min, max, min, zeroMeans.isEmpty() ? "" : ", or 0B: " + zeroMeans);
+      return "a size from %dB to %dB%s"
+          .formatted(min, max, zeroMeans.isEmpty() ? "" : ", or 0B: " + zeroMeans);
     }
 
     @Override
@@ -123,7 +126,7 @@ sealed interface ValueType {
   record Duration(long minMillis, long maxMillis) implements ValueType {
     @Override
     public Read read(List<String> items) {
-      return Durations.read(Scalars.one(items), minMillis, maxMillis);
+      return Scalars.duration(Scalars.one(items), minMillis, maxMillis);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.weft.gossip.GossipConfig;
 import io.weft.overlay.config.ConfigResult.Invalid;
 import io.weft.overlay.config.ConfigResult.Valid;
 import io.weft.overlay.config.EffectiveConfig.Entry;
+import io.weft.overlay.input.Durations;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
@@ -98,7 +99,7 @@ class ConfigLoaderTest {
             driver: kernal
             advertise: 10.0.0.256
             log: info
-            underlayMtu: 1500
+            underlayMtu: 150
             cluster: Blue Team
             dataDir: relative
             cluster: blue
@@ -117,7 +118,7 @@ class ConfigLoaderTest {
             e -> assertThat(e).startsWith("weft.yaml:5: driver:").contains("did you mean 'kernel'"),
             e -> assertThat(e).startsWith("weft.yaml:6: advertise:"),
             e -> assertThat(e).startsWith("weft.yaml:7: log: is a section"),
-            e -> assertThat(e).startsWith("weft.yaml:8: underlayMtu:").contains("has no unit"),
+            e -> assertThat(e).startsWith("weft.yaml:8: underlayMtu:").contains("out of range"),
             e -> assertThat(e).startsWith("weft.yaml:9: cluster:"),
             e -> assertThat(e).startsWith("weft.yaml:10: dataDir:").contains("absolute"),
             e -> assertThat(e).startsWith("weft.yaml:11: cluster: is already set on line 9"),
@@ -168,7 +169,7 @@ class ConfigLoaderTest {
     assertThat(bad("cluster:")).singleElement().asString().contains("has no value");
     assertThat(bad("labels: {a: {b: c}}")).hasSize(1);
     assertThat(bad("a: 1\n---\nb: 2")).hasSizeGreaterThanOrEqualTo(1);
-    assertThat(bad("name: &x a\ncluster: *x")).singleElement().asString().contains("aliases");
+    assertThat(bad("cluster: *x")).singleElement().asString().contains("undefined");
   }
 
   @PropertyTest(tries = 1_000)
@@ -180,7 +181,58 @@ class ConfigLoaderTest {
   @PropertyTest
   void durations_survive_their_way_as_text(Inputs inputs) {
     long millis = inputs.get("millis", Gen.longs(0, 1L << 40));
-    assertThat(Durations.read(Durations.format(millis), 0, 1L << 40))
+    assertThat(Scalars.duration(Durations.format(millis), 0, 1L << 40))
         .isEqualTo(new ValueType.Read.Good(millis));
+  }
+
+  private static WeftConfig config(String text) {
+    return good(text, Map.of(), Map.of()).config();
+  }
+
+  @Test
+  void aliases_resolve_in_scalars_lists_and_labels() {
+    assertThat(config("name: &n a\ncluster: *n\nseeds: [*n]\nlabels: {*n : *n, <<: {a: x, b: y}}"))
+        .isEqualTo(config("name: a\ncluster: a\nseeds: [a]\nlabels: {a: a, b: y}"));
+  }
+
+  @Test
+  void common_spellings_mean_the_same_in_files_variables_and_flags() {
+    assertThat(
+            good(
+                    "underlayMtu: 9000\nesp: {alwaysUdp: True}\ndocker: {enabled: no}\ngossip: {tombstone: 2h15m}",
+                    Map.of("WEFT_LOG_LEVEL", "WARN"),
+                    Map.of("gossip.probeInterval", "2.5s"))
+                .config())
+        .isEqualTo(
+            config(
+                """
+   underlayMtu: 9000B
+   esp: {alwaysUdp: true}
+   docker: {enabled: false}
+   log: {level: warn}
+   gossip: {tombstone: 135m, probeInterval: 2500ms}
+   """));
+  }
+
+  @Test
+  void repeated_sections_and_untyped_labels_keep_their_released_meaning() {
+    WeftConfig config =
+        config(
+            "esp: {port: 010}\nesp: {queues: 2}\nlabels: {a: 1, a: 1.10, b: null, c: , d: NO, <<: x}");
+    assertThat(config.esp().port()).isEqualTo(10);
+    assertThat(config.esp().queues()).isEqualTo(2);
+    assertThat(config.labels())
+        .isEqualTo(Map.of("a", "1.10", "b", "null", "c", "", "d", "NO", "<<", "x"));
+  }
+
+  @Test
+  void errors_are_escaped_and_bounded() {
+    assertThat(bad("\"\\e[2J\\n\": 1"))
+        .containsExactly("weft.yaml:1: \\u001b[2J\\n: is not a known key");
+    assertThat(bad("name: " + "x".repeat(50_000)).getFirst())
+        .hasSizeLessThan(2_100)
+        .contains("it must be");
+    assertThat(bad("a: 1\n".repeat(500))).hasSize(101);
+    assertThat(bad("", Map.of("WEFT_LABELS", "a=\uFFFD"), Map.of()).getFirst()).contains("UTF-8");
   }
 }

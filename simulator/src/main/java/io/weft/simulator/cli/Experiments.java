@@ -23,7 +23,7 @@ final class Experiments {
   /** The one of this name. */
   static <E extends Enum<E>> E one(String option, String name, E[] all) {
     for (E e : all) {
-      if (title(e).equals(name)) {
+      if (title(e).equalsIgnoreCase(name)) {
         return e;
       }
     }

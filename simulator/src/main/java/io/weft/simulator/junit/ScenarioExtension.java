@@ -1,5 +1,7 @@
 package io.weft.simulator.junit;
 
+import io.weft.overlay.input.InputException;
+import io.weft.overlay.input.InputText;
 import io.weft.simulator.fleet.FleetRun;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
@@ -8,8 +10,6 @@ import io.weft.simulator.scenario.Scenarios;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -76,9 +76,11 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
   private static String text(String what, Class<?> test) {
     try (InputStream in = test.getResourceAsStream(what)) {
       if (in != null) {
-        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        return InputText.read(in, Scenarios.MAX_FILE_KIB);
       }
-      return Files.readString(Path.of(what));
+      return InputText.read(Path.of(what), Scenarios.MAX_FILE_KIB);
+    } catch (InputException e) {
+      throw new IllegalArgumentException(what + " " + e.getMessage(), e);
     } catch (IOException e) {
       throw new UncheckedIOException("not a built-in scenario or a readable file: " + what, e);
     }

@@ -1,5 +1,6 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ final class Fields {
 
   /** Collects what is wrong. */
   static final class Problems {
+    private static final int MAX_ERRORS = 100;
+
     private final String file;
     private final List<ScenarioError> errors = new ArrayList<>();
 
@@ -26,7 +29,9 @@ final class Fields {
     }
 
     void add(int line, String path, String message) {
-      errors.add(new ScenarioError(file, line, path, message));
+      if (errors.size() < MAX_ERRORS) {
+        errors.add(new ScenarioError(file, line, path, message));
+      }
     }
 
     List<ScenarioError> errors() {
@@ -50,17 +55,14 @@ final class Fields {
       }
       return new Fields(null, node.line(), path, problems);
     }
-    mapping
-        .entries()
-        .forEach(
-            (key, entry) -> {
-              if (!known.contains(key)) {
-                problems.add(
-                    entry.line(),
-                    at(path, key),
-                    "is not a known key here; allowed: " + String.join(", ", known));
-              }
-            });
+    for (YamlNode.Entry entry : mapping.entries()) {
+      if (!known.contains(entry.key())) {
+        problems.add(
+            entry.line(),
+            at(path, entry.key()),
+            "is not a known key here; allowed: " + String.join(", ", known));
+      }
+    }
     return new Fields(mapping, node.line(), path, problems);
   }
 
@@ -90,21 +92,21 @@ final class Fields {
   void wrong(String key, String message) {
     int where = line;
     if (mapping != null) {
-      YamlNode.Entry entry = mapping.entries().get(key);
+      YamlNode.Entry entry = mapping.get(key);
       where = entry == null ? line : entry.line();
     }
     problems.add(where, key.isEmpty() ? path : at(key), message);
   }
 
   boolean has(String key) {
-    return mapping != null && mapping.entries().containsKey(key);
+    return mapping != null && mapping.get(key) != null;
   }
 
   /** The value of a key, when there is one. */
   Optional<YamlNode> get(String key) {
     return mapping == null
         ? Optional.empty()
-        : Optional.ofNullable(mapping.entries().get(key)).map(YamlNode.Entry::value);
+        : Optional.ofNullable(mapping.get(key)).map(YamlNode.Entry::value);
   }
 
   /** A single value; the fallback when the key is missing or wrong. */
@@ -204,7 +206,8 @@ final class Fields {
           inner
               .entries()
               .forEach(
-                  (key, entry) -> {
+                  entry -> {
+                    String key = entry.key();
                     lines.put(at(prefix, key), entry.line());
                     flatten(entry.value(), at(prefix, key), at(where, key), into, lines);
                   });

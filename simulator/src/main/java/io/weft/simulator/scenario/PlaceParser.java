@@ -1,5 +1,7 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.Literals;
+import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -142,7 +144,7 @@ final class PlaceParser {
         fields.value("duplicate", Shape.share(1, false), base.duplicate()),
         fields.value("reorder", Shape.share(1, false), base.reorder()),
         fields.value("bandwidth", Shape.BITS, base.bandwidthBitsPerSecond()),
-        fields.value("mtu", Shape.whole(MIN_MTU, MAX_MTU), base.mtu()));
+        fields.value("mtu", Shape.whole(MIN_MTU, MAX_MTU, Literals::bytes), base.mtu()));
   }
 
   List<LinkSpec> links(NetworkSpec network, List<ScenarioHost> hosts) {
@@ -180,8 +182,8 @@ final class PlaceParser {
 
   private List<String> ends(YamlNode item, String path, List<String> places) {
     List<String> ends =
-        item instanceof YamlNode.Mapping mapping && mapping.entries().get("between") != null
-            ? Fields.inside(mapping, path, problems).values("between", Shape.choice(places))
+        item instanceof YamlNode.Mapping mapping && mapping.get("between") != null
+            ? Fields.inside(mapping, path, problems).values("between", Shape.reference(places))
             : List.of();
     if (ends.size() != 2) {
       problems.add(item.line(), path + ".between", "must be two regions or hosts, as [eu, us]");

@@ -1,5 +1,7 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.InputText;
+
 /**
  * Something wrong in a scenario file.
  *
@@ -11,6 +13,7 @@ public record ScenarioError(String file, int line, String path, String message) 
   /** As one line: {@code split.yaml:3: faults[0].for: ...}. */
   @Override
   public String toString() {
-    return file + ":" + line + ": " + (path.isEmpty() ? "" : path + ": ") + message;
+    return InputText.excerpt(
+        file + ":" + line + ": " + (path.isEmpty() ? "" : path + ": ") + message);
   }
 }

@@ -1,9 +1,11 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.InputException;
+import io.weft.overlay.input.YamlDocument;
+import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -48,10 +50,17 @@ final class ScenarioParser {
    */
   static ScenarioResult parse(String file, String text, String fallbackName) {
     Fields.Problems problems = new Fields.Problems(file);
-    Optional<YamlNode> node = YamlNode.read(file, text, problems.errors());
     ScenarioResult result = new ScenarioResult.Invalid(List.of());
-    if (node.isPresent()) {
-      result = new ScenarioParser(node.get(), problems, fallbackName).scenario();
+    try {
+      YamlDocument document = YamlDocument.parse(text);
+      document.duplicates().forEach(key -> problems.add(key.line(), "", key.message()));
+      if (document.root() instanceof YamlNode.Nothing) {
+        problems.add(1, "", "the file is empty; a scenario needs at least 'hosts'");
+      } else {
+        result = new ScenarioParser(document.root(), problems, fallbackName).scenario();
+      }
+    } catch (InputException e) {
+      problems.add(e.line(), "", e.getMessage());
     }
     List<ScenarioError> errors = new ArrayList<>(problems.errors());
     if (errors.isEmpty()) {
@@ -112,7 +121,7 @@ final class ScenarioParser {
     boolean all =
         fields
             .get("invariants")
-            .map(n -> n instanceof YamlNode.Scalar scalar && scalar.text().equals("all"))
+            .map(n -> n instanceof YamlNode.Scalar scalar && scalar.text().equalsIgnoreCase("all"))
             .orElse(true);
     if (!all) {
       invariants.addAll(fields.requiredValues("invariants", Shape.choice(Invariants.JUDGED)));

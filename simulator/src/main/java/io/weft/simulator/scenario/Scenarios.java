@@ -1,11 +1,11 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.InputException;
+import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class Scenarios {
   public static final String RANDOM = Swarm.NAME;
 
   /** A scenario file beyond this is not read. */
-  private static final long MAX_FILE_BYTES = 1L << 20;
+  public static final int MAX_FILE_KIB = 1_024;
 
   private static final String FOLDER = "/io/weft/simulator/scenarios/";
   private static final String SUFFIX = ".yaml";
@@ -37,17 +37,11 @@ public final class Scenarios {
    * @throws IOException when it cannot be read
    */
   public static ScenarioResult parse(Path file) throws IOException {
-    if (Files.size(file) > MAX_FILE_BYTES) {
-      return new ScenarioResult.Invalid(
-          List.of(
-              new ScenarioError(
-                  file.toString(), 1, "", "larger than " + MAX_FILE_BYTES + " bytes")));
-    }
     try {
-      return parse(file.toString(), Files.readString(file));
-    } catch (CharacterCodingException e) {
+      return parse(file.toString(), InputText.read(file, MAX_FILE_KIB));
+    } catch (InputException e) {
       return new ScenarioResult.Invalid(
-          List.of(new ScenarioError(file.toString(), 1, "", "the file is not UTF-8 text")));
+          List.of(new ScenarioError(file.toString(), 1, "", "the file " + e.getMessage())));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.weft.simulator.scenario;
 
-import io.weft.overlay.config.Durations;
+import io.weft.overlay.input.Durations;
+import io.weft.overlay.input.Literals;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.InvalidAddressException;
 import io.weft.overlay.ipam.IpAddress;
@@ -19,11 +20,9 @@ import java.util.regex.Pattern;
  * @param read empty when the text is none
  */
 record Shape<T>(String allowed, Function<String, Optional<T>> read) {
-  private static final Pattern DURATION = Pattern.compile("(-?)([0-9]{1,12})(ms|s|m|h|d)");
-  private static final Pattern MICROS = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,6})?)(us|ms|s)");
   private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,15}(\\.[0-9]{1,60})?");
-  private static final Pattern BANDWIDTH = Pattern.compile("([0-9]{1,12})(bit|kbit|Mbit|Gbit)");
-  private static final int MAX_DIGITS = 9;
+  private static final Pattern BANDWIDTH = Pattern.compile("([0-9]{1,12}) ?(bit|kbit|mbit|gbit)");
+
   private static final long MICROS_PER_MILLI = 1_000;
   private static final long MICROS_PER_SECOND = 1_000_000;
 
@@ -34,15 +33,7 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
           "1 to 63 letters, digits, '.', '_' or '-', beginning with a letter");
 
   /** true or false. */
-  static final Shape<Boolean> FLAG =
-      new Shape<>(
-          "true or false",
-          t ->
-              switch (t) {
-                case "true" -> Optional.of(true);
-                case "false" -> Optional.of(false);
-                default -> Optional.empty();
-              });
+  static final Shape<Boolean> FLAG = new Shape<>("true or false", Literals::bool);
 
   /** Any text of reasonable length in one line. */
   static final Shape<String> LINE =
@@ -84,19 +75,23 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
         allowed, t -> compiled.matcher(t).matches() ? Optional.of(t) : Optional.empty());
   }
 
+  /** A name that the scenario defines. Unlike keywords, names are case-sensitive. */
+  static Shape<String> reference(List<String> names) {
+    return new Shape<>(choice(names).allowed(), t -> Optional.of(t).filter(names::contains));
+  }
+
   static Shape<String> choice(List<String> words) {
-    return new Shape<>(
-        "one of " + String.join(", ", words),
-        t -> words.contains(t) ? Optional.of(t) : Optional.empty());
+    return new Shape<>("one of " + String.join(", ", words), t -> Literals.keyword(t, words));
   }
 
   static Shape<Integer> whole(int min, int max) {
+    return whole(min, max, Literals::integer);
+  }
+
+  static Shape<Integer> whole(int min, int max, Function<String, Optional<Long>> syntax) {
     return new Shape<>(
         "a whole number from %d to %d".formatted(min, max),
-        t ->
-            t.matches("[0-9]{1," + MAX_DIGITS + "}")
-                ? Optional.of(Integer.parseInt(t)).filter(n -> n >= min && n <= max)
-                : Optional.empty());
+        t -> syntax.apply(t).filter(n -> n >= min && n <= max).map(Long::intValue));
   }
 
   /** A number with a point or without one. */
@@ -135,27 +130,7 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
     return new Shape<>(
         "a duration from %s to %s, such as 500ms, 10s, 5m or 2h"
             .formatted(millis(min), millis(max)),
-        t -> {
-          Matcher matcher = DURATION.matcher(t);
-          if (!matcher.matches()) {
-            return Optional.empty();
-          }
-          long factor =
-              switch (matcher.group(3)) {
-                case "ms" -> 1;
-                case "s" -> 1_000;
-                case "m" -> 60_000;
-                case "h" -> 3_600_000;
-                default -> 86_400_000;
-              };
-          long count = Long.parseLong(matcher.group(2));
-          // Compared by division, so that no product overflows.
-          if (count > Long.MAX_VALUE / factor) {
-            return Optional.empty();
-          }
-          long value = matcher.group(1).isEmpty() ? count * factor : -count * factor;
-          return Optional.of(value).filter(v -> v >= min && v <= max);
-        });
+        t -> Durations.millis(t).filter(v -> v >= min && v <= max));
   }
 
   /** A length of time in microseconds. */
@@ -163,23 +138,7 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
     return new Shape<>(
         "a duration from %s to %s, such as 200us, 0.5ms or 80ms"
             .formatted(formatMicros(min), formatMicros(max)),
-        t -> {
-          Matcher matcher = MICROS.matcher(t);
-          if (!matcher.matches()) {
-            return Optional.empty();
-          }
-          int places =
-              switch (matcher.group(2)) {
-                case "us" -> 0;
-                case "ms" -> 3;
-                default -> 6;
-              };
-          BigDecimal value = new BigDecimal(matcher.group(1)).movePointRight(places);
-          if (value.stripTrailingZeros().scale() > 0) {
-            return Optional.empty();
-          }
-          return Optional.of(value.longValue()).filter(v -> v >= min && v <= max);
-        });
+        t -> Durations.micros(t).filter(v -> v >= min && v <= max));
   }
 
   private static boolean isAddress(String text) {
@@ -201,10 +160,10 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
   }
 
   private static Optional<Long> bits(String text) {
-    if (text.equals("unlimited")) {
+    if (text.equalsIgnoreCase("unlimited")) {
       return Optional.of(0L);
     }
-    Matcher matcher = BANDWIDTH.matcher(text);
+    Matcher matcher = BANDWIDTH.matcher(text.toLowerCase(Locale.ROOT));
     if (!matcher.matches()) {
       return Optional.empty();
     }
@@ -212,7 +171,7 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
         switch (matcher.group(2)) {
           case "bit" -> 1;
           case "kbit" -> 1_000;
-          case "Mbit" -> 1_000_000;
+          case "mbit" -> 1_000_000;
           default -> 1_000_000_000;
         };
     long count = Long.parseLong(matcher.group(1));

@@ -1,5 +1,6 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.VoterPolicy;
@@ -85,14 +86,14 @@ final class WorkParser {
 
   private void names(YamlNode.Sequence sequence) {
     for (YamlNode item : sequence.items()) {
-      contended |= item instanceof YamlNode.Mapping any && any.entries().containsKey("contend");
+      contended |= item instanceof YamlNode.Mapping any && any.get("contend") != null;
       if (item instanceof YamlNode.Mapping entry
-          && entry.entries().get("createNetwork") instanceof YamlNode.Entry(int _, YamlNode body)
+          && entry.get("createNetwork") instanceof YamlNode.Entry(int _, String _, YamlNode body)
           && body instanceof YamlNode.Mapping inner
-          && inner.entries().get("name") instanceof YamlNode.Entry(int _, YamlNode name)
+          && inner.get("name") instanceof YamlNode.Entry(int _, String _, YamlNode name)
           && name instanceof YamlNode.Scalar scalar) {
         created.add(scalar.text());
-        if (!inner.entries().containsKey("reserve")) {
+        if (inner.get("reserve") == null) {
           withoutReserve.add(scalar.text());
         }
       }
@@ -150,7 +151,7 @@ final class WorkParser {
   private Shape<String> known() {
     return created.isEmpty()
         ? new Shape<>("a network that the workload creates; it creates none", _ -> Optional.empty())
-        : Shape.choice(List.copyOf(created));
+        : Shape.reference(List.copyOf(created));
   }
 
   private Work create(Fields fields, YamlNode body) {

@@ -334,4 +334,17 @@ class ScenarioFormatTest {
     assertThat(scenario.endMillis()).isEqualTo(9_000 + 3 * FaultSpec.Upgrade.ROLLING_MILLIS);
     assertThat(valid("hosts: 3\nduration: 10s\n").endMillis()).isEqualTo(10_000);
   }
+
+  @Test
+  void aliasesAndCommonSpellingsAreAccepted() {
+    assertThat(
+            Scenarios.parse(
+                "s",
+                "hosts: [{name: a, region: &r eu}, {name: b, region: *r}]\nduration: 2m0.5s\nnetwork: {mtu: 1450B}"))
+        .isInstanceOf(ScenarioResult.Valid.class)
+        .isEqualTo(
+            Scenarios.parse(
+                "s",
+                "hosts: [{name: a, region: eu}, {name: b, region: eu}]\nduration: 120500ms\nnetwork: {mtu: 1450}"));
+  }
 }

@@ -14,6 +14,8 @@ public record PortRange(Protocol protocol, int first, int last) {
   private static final int MAX_PORT = 65_535;
   private static final Pattern TEXT = Pattern.compile("(tcp|udp)/([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
+  private static final Pattern PROTOCOL_LAST = Pattern.compile("^([0-9-]+)/(tcp|udp)$");
+
   /** What a filter can tell apart; ICMP is that of both IPv4 and IPv6. */
   public enum Protocol {
     TCP,
@@ -30,15 +32,17 @@ public record PortRange(Protocol protocol, int first, int last) {
   }
 
   /**
-   * Reads {@code tcp/5432}, {@code udp/8000-8100} or {@code icmp}.
+   * Reads {@code tcp/5432}, {@code udp/8000-8100} or {@code icmp}, or Docker's {@code 80/tcp}, in
+   * any case.
    *
    * @throws IllegalArgumentException one line that says what is wrong
    */
   public static PortRange parse(String text) {
-    if (text.equals("icmp")) {
+    if (text.equalsIgnoreCase("icmp")) {
       return new PortRange(Protocol.ICMP, 0, 0);
     }
-    Matcher parts = TEXT.matcher(text);
+    Matcher parts =
+        TEXT.matcher(PROTOCOL_LAST.matcher(text.toLowerCase(Locale.ROOT)).replaceFirst("$2/$1"));
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           "'"
@@ -48,7 +52,7 @@ public record PortRange(Protocol protocol, int first, int last) {
     int first = Integer.parseInt(parts.group(2));
     String last = parts.group(3);
     return new PortRange(
-        text.startsWith("tcp") ? Protocol.TCP : Protocol.UDP,
+        parts.group(1).equals("tcp") ? Protocol.TCP : Protocol.UDP,
         first,
         last == null ? first : Integer.parseInt(last));
   }

@@ -1,0 +1,15 @@
+package io.weft.node.api.view;
+
+import java.util.List;
+
+/**
+ * A join token without its secret.
+ *
+ * @param id the token's text up to the first dot
+ * @param state "valid", "used", "expired" or "revoked"
+ * @param expires ISO 8601
+ * @param uses how many nodes may join with it
+ * @param usedBy the nodes that joined with it
+ */
+public record TokenStatusView(
+    String id, String state, String expires, int uses, List<String> usedBy) {}

@@ -1,0 +1,45 @@
+package io.weft.overlay.input;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A YAML value with aliases resolved. Scalars stay text, so {@code 1.10} is never {@code 1.1}. */
+public sealed interface YamlNode {
+  /** The line, counted from 1. */
+  int line();
+
+  /** The text of a scalar or a null; empty for a collection. */
+  default Optional<String> literal() {
+    return switch (this) {
+      case Scalar scalar -> Optional.of(scalar.text());
+      case Nothing nothing -> Optional.of(nothing.text());
+      case Sequence _, Mapping _ -> Optional.empty();
+    };
+  }
+
+  /** A single value, as written. */
+  record Scalar(int line, String text) implements YamlNode {}
+
+  /** A null, with its spelling: empty, {@code ~} or {@code null}. */
+  record Nothing(int line, String text) implements YamlNode {
+    /** An omitted value. */
+    public Nothing(int line) {
+      this(line, "");
+    }
+  }
+
+  /** A list. */
+  record Sequence(int line, List<YamlNode> items) implements YamlNode {}
+
+  /** Entries in file order, including duplicates, followed by merged entries. */
+  record Mapping(int line, List<Entry> entries) implements YamlNode {
+    /** The first entry with this key. */
+    public @Nullable Entry get(String key) {
+      return entries.stream().filter(entry -> entry.key().equals(key)).findFirst().orElse(null);
+    }
+  }
+
+  /** A key, its line and its value. */
+  record Entry(int line, String key, YamlNode value) {}
+}
