@@ -170,7 +170,7 @@ class AgentStartTest {
     assertThat(options(overrides).alwaysUdp()).isTrue();
     overrides.put("advertise", "fd00::1");
     assertThatThrownBy(() -> started(overrides)).hasMessageContaining("both be IPv4");
-    overrides.remove("advertise");
+    overrides.put("advertise", "");
     assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set 'advertise'");
     overrides.remove("bind");
     overrides.put("advertise", "198.51.100.3");
