@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * peers.json      where the other members were, under a checksum
  * endpoints.json  the endpoints attached here, under a checksum
  * registry        the registry as this host last knew it
- * raft/           the registry's log, vote and snapshot (decision 0023); raft-N/ and raft.era
+ * raft/           the registry's log, vote and snapshot (docs/internals/registry.md); raft-N/ and raft.era
  *                 after a recovery; raft-clock, the log's time for the next process
  * audit.log       joins, refusals, changes, each line chained to the one before
  * </pre>
