@@ -9,8 +9,10 @@ import io.weft.node.lab.AgentProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,10 +49,31 @@ final class PackedProgram {
       jars.add((isCopied(entry) ? FOLDER.resolve(jars.size() + ".jar") : entry) + "");
     }
     String classPath = String.join(File.pathSeparator, jars);
+    if (!isCurrent(entries)) {
+      rebuild(entries, jars, classPath);
+    }
+    return AgentProgram.of(
+        List.of("-XX:SharedArchiveFile=" + ARCHIVE), classPath, WeftMain.class.getName());
+  }
+
+  private static boolean isCurrent(List<Path> entries) {
     try {
+      return Files.readString(STAMP).equals(stamp(entries));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static void rebuild(List<Path> entries, List<String> jars, String classPath) {
+    // Test JVMs run side by side.
+    try (FileChannel lock =
+            FileChannel.open(
+                Files.createDirectories(FOLDER).resolve("lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+        var _ = lock.lock()) {
       String stamp = stamp(entries);
-      if (!Files.exists(STAMP) || !Files.readString(STAMP).equals(stamp)) {
-        Files.createDirectories(FOLDER);
+      if (!isCurrent(entries)) {
         Files.deleteIfExists(STAMP);
         pack(entries, jars);
         train(classPath);
@@ -59,8 +82,6 @@ final class PackedProgram {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return AgentProgram.of(
-        List.of("-XX:SharedArchiveFile=" + ARCHIVE), classPath, WeftMain.class.getName());
   }
 
   private static boolean isCopied(Path entry) {
