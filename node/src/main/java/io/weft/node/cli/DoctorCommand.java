@@ -7,6 +7,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.doctor.Check;
 import io.weft.node.doctor.Diagnosis;
 import io.weft.node.doctor.Doctor;
+import io.weft.node.doctor.Level;
 import io.weft.overlay.config.WeftConfig;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -46,9 +47,9 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private static String text(Diagnosis found) {
-    Table table = new Table("CHECK", "OK", "FOUND");
+    Table table = new Table("CHECK", "LEVEL", "FOUND");
     for (Check check : found.checks()) {
-      table.row(check.name(), check.ok() ? "yes" : "NO", check.detail());
+      table.row(check.name(), check.level().label(), check.detail());
     }
     StringBuilder text = new StringBuilder(table.format());
     for (Check check : found.checks()) {
@@ -56,6 +57,11 @@ final class DoctorCommand implements Callable<Integer> {
         text.append(Table.printable(check.name() + ": " + check.hint())).append('\n');
       }
     }
-    return text.append(found.ok() ? "ok" : "not ok").append('\n').toString();
+    int warnings = found.at(Level.WARN).size();
+    text.append(found.ok() ? "ok" : "not ok: " + found.at(Level.FAIL).size() + " failed");
+    if (warnings > 0) {
+      text.append(", ").append(warnings).append(warnings == 1 ? " warning" : " warnings");
+    }
+    return text.append('\n').toString();
   }
 }

@@ -1,31 +1,37 @@
 package io.weft.node.doctor;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found of one thing.
+ * The result of one check.
  *
- * @param name what was looked at
- * @param ok whether Weft can do with it as it is
  * @param detail what was found
- * @param hint what to do; null where there is nothing to do
+ * @param hint the remedy; null if none is needed
  */
+@JsonPropertyOrder({"name", "ok", "level"})
 public record Check(
     String name,
-    boolean ok,
+    Level level,
     String detail,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String hint) {
-  static Check good(String name, String detail) {
-    return new Check(name, true, detail, null);
+  /** False only for a failure. */
+  @JsonProperty
+  public boolean ok() {
+    return level != Level.FAIL;
   }
 
-  /** Weft runs, and somebody may want to know all the same. */
-  static Check remark(String name, String detail, String hint) {
-    return new Check(name, true, detail, hint);
+  static Check ok(String name, String detail) {
+    return new Check(name, Level.OK, detail, null);
   }
 
-  static Check bad(String name, String detail, String hint) {
-    return new Check(name, false, detail, hint);
+  static Check warn(String name, String detail, String hint) {
+    return new Check(name, Level.WARN, detail, hint);
+  }
+
+  static Check fail(String name, String detail, String hint) {
+    return new Check(name, Level.FAIL, detail, hint);
   }
 }

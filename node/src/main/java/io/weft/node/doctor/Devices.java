@@ -50,7 +50,7 @@ final class Devices {
     try {
       return look.get();
     } catch (KernelException | LibcException | MissingCapabilityException e) {
-      return Check.bad(
+      return Check.fail(
           name,
           String.valueOf(e.getMessage()),
           "allow this operation in the kernel or container configuration");
@@ -64,9 +64,9 @@ final class Devices {
       kernel.change(
           new KernelChange.CreateVxlan(
               new VxlanSpec("probe", 1, local, config.vxlan().port(), MTU, false)));
-      return Check.good("vxlan", "the kernel supports VXLAN devices");
+      return Check.ok("vxlan", "the kernel supports VXLAN devices");
     } catch (KernelException e) {
-      return Check.bad(
+      return Check.fail(
           "vxlan",
           String.valueOf(e.getMessage()),
           "modprobe vxlan, or use a kernel with VXLAN support");
@@ -80,9 +80,9 @@ final class Devices {
       kind = Optional.of(found.kind());
       String crypto =
           found.kind() == DriverKind.USER ? "; AES-GCM by " + DriverProbe.crypto(plane).name() : "";
-      return Check.good("driver", found.kind().label() + ": " + found.why() + crypto);
+      return Check.ok("driver", found.kind().label() + ": " + found.why() + crypto);
     } catch (DriverUnavailableException e) {
-      return Check.bad(
+      return Check.fail(
           "driver",
           String.valueOf(e.getMessage()),
           kind.isEmpty() ? "set driver: auto" : "set esp.crypto: auto");
@@ -97,8 +97,8 @@ final class Devices {
               .filter(link -> DeviceNames.vniOfVxlan(link.name()).isPresent())
               .count();
       return agentRuns || own == 0
-          ? Check.good("devices", "Weft networks: " + own)
-          : Check.remark(
+          ? Check.ok("devices", "Weft networks: " + own)
+          : Check.warn(
               "devices",
               "networks left by a stopped agent: " + own,
               "start the agent to adopt them");

@@ -33,11 +33,11 @@ public final class Doctor {
       }
       checks.add(
           agentRuns
-              ? Check.good("ports", "in use by the agent")
+              ? Check.ok("ports", "in use by the agent")
               : new Ports(config, local).examine(kind));
     } catch (ApiException e) {
       checks.add(
-          Check.bad("underlay", e.line(), "connect this host to a network, or set advertise:"));
+          Check.fail("underlay", e.line(), "connect this host to a network, or set advertise:"));
     }
     if (kind.isEmpty() || kind.get() == DriverKind.USER) { // nobody else opens it
       checks.add(Permissions.tunnelDevice());

@@ -29,8 +29,8 @@ final class Kernel {
 
   private static Check forwarding() {
     return is("net/ipv4/ip_forward", ON)
-        ? Check.good("ip_forward", "on")
-        : Check.remark(
+        ? Check.ok("ip_forward", "on")
+        : Check.warn(
             "ip_forward",
             "off: endpoints cannot reach anything outside their network",
             "sysctl -w net.ipv4.ip_forward=1, if endpoints need external access through this host");
@@ -38,18 +38,18 @@ final class Kernel {
 
   private static Check bridgedFrames() {
     return BridgeFirewall.isOutOfReach()
-        ? Check.bad(
+        ? Check.fail(
             "br_netfilter",
             "bridged frames pass through the firewall, and Weft cannot add a rule to accept its"
                 + " traffic",
             "install iptables, or sysctl -w net.bridge.bridge-nf-call-iptables=0")
-        : Check.good("br_netfilter", "bridged traffic is allowed within Weft networks");
+        : Check.ok("br_netfilter", "bridged traffic is allowed within Weft networks");
   }
 
   private static Check clock() {
     return Clocks.isSynchronised()
-        ? Check.good("clock", "synchronized")
-        : Check.remark(
+        ? Check.ok("clock", "synchronized")
+        : Check.warn(
             "clock",
             "not synchronized (no NTP service)",
             "run chrony or systemd-timesyncd: certificate and token expiry depend on the clock");

@@ -46,8 +46,8 @@ final class Permissions {
       missing.add("CAP_SYS_ADMIN");
     }
     return missing.isEmpty()
-        ? Check.good("capabilities", "CAP_NET_ADMIN and CAP_SYS_ADMIN are available")
-        : Check.bad(
+        ? Check.ok("capabilities", "CAP_NET_ADMIN and CAP_SYS_ADMIN are available")
+        : Check.fail(
             "capabilities",
             String.join(" and ", missing) + " missing; skipped the checks that need them",
             "run this command and the agent as root or with these capabilities");
@@ -55,8 +55,8 @@ final class Permissions {
 
   static Check tunnelDevice() {
     return Files.isReadable(TUN) && Files.isWritable(TUN)
-        ? Check.good("tun", TUN + " can be opened")
-        : Check.bad(
+        ? Check.ok("tun", TUN + " can be opened")
+        : Check.fail(
             "tun",
             TUN + (Files.exists(TUN) ? " cannot be opened" : " is missing"),
             "modprobe tun; in a container, pass --device /dev/net/tun");

@@ -50,8 +50,8 @@ final class Ports {
       taken.add(e.getMessage());
     }
     return taken.isEmpty()
-        ? Check.good("ports", "all are free")
-        : Check.bad(
+        ? Check.ok("ports", "all are free")
+        : Check.fail(
             "ports",
             String.join("; ", taken),
             "find the process with 'ss -lntup' and stop it, or configure different ports");

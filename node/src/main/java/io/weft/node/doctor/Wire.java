@@ -42,14 +42,14 @@ final class Wire {
       outer = DataPlane.underlayMtu(local);
     } catch (IllegalArgumentException e) {
       return List.of(
-          Check.bad(
+          Check.fail(
               "underlay",
               String.valueOf(e.getMessage()),
               "set advertise: to the address that peers use to reach this host; behind NAT, also set"
                   + " bind: to the local address"));
     }
     return List.of(
-        Check.good("underlay", "peers reach this host at " + nat + IpText.of(local)),
+        Check.ok("underlay", "peers reach this host at " + nat + IpText.of(local)),
         mtu(config.underlayMtu() > 0 ? config.underlayMtu() : outer),
         reversePath());
   }
@@ -63,8 +63,8 @@ final class Wire {
     }
     String detail = "%d bytes, which leaves %d for networks".formatted(outer, Math.max(0, inner));
     return inner >= SMALLEST_INNER_MTU
-        ? Check.good("mtu", detail)
-        : Check.bad("mtu", detail, "raise the underlay's MTU: networks need at least 1280 bytes");
+        ? Check.ok("mtu", detail)
+        : Check.fail("mtu", detail, "raise the underlay's MTU: networks need at least 1280 bytes");
   }
 
   private Check reversePath() {
@@ -75,11 +75,11 @@ final class Wire {
         filters.stream().anyMatch(filter -> Kernel.is(filter, STRICT))
             && filters.stream().noneMatch(filter -> Kernel.is(filter, LOOSE));
     return strict
-        ? Check.remark(
+        ? Check.warn(
             "rp_filter",
             "strict on " + link,
             "asymmetrically routed packets are dropped: set it to 2 if this host has several uplinks")
-        : Check.good("rp_filter", "not strict on " + link);
+        : Check.ok("rp_filter", "not strict on " + link);
   }
 
   private String link() {

@@ -41,13 +41,14 @@ class DoctorTest {
   @Test
   void whatTheUnderlayLeavesForNetworksIsSaid() throws Exception {
     Check mtu = found("mtu", Map.of("advertise", "127.0.0.1", "underlayMtu", "1400B"));
-    assertThat(mtu).isEqualTo(Check.good("mtu", "1400 bytes, which leaves 1308 for networks"));
+    assertThat(mtu).isEqualTo(Check.ok("mtu", "1400 bytes, which leaves 1308 for networks"));
   }
 
   @Test
   void oneThingThatIsWrongMakesTheHostUnfit() {
-    Check good = Check.good("a", "");
-    assertThat(Diagnosis.of(List.of(good, Check.remark("b", "", ""))).ok()).isTrue();
-    assertThat(Diagnosis.of(List.of(good, Check.bad("b", "", ""))).ok()).isFalse();
+    Check good = Check.ok("a", "");
+    assertThat(Diagnosis.of(List.of(good, Check.warn("b", "", ""))).level()).isEqualTo(Level.WARN);
+    assertThat(Diagnosis.of(List.of(good, Check.warn("b", "", ""))).ok()).isTrue();
+    assertThat(Diagnosis.of(List.of(good, Check.fail("b", "", ""))).ok()).isFalse();
   }
 }
