@@ -3,7 +3,7 @@ package io.weft.node.agent;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.overlay.ipam.AddressBlock;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
@@ -22,7 +22,7 @@ import java.util.concurrent.Semaphore;
 final class Filling {
   private static final int HOSTS = 250;
   private static final int UNDER_WAY = 64;
-  private static final AddressBlock ALL = AddressBlock.parse("10.0.0.0/8");
+  private static final IpPrefix ALL = IpPrefix.parseSubnet("10.0.0.0/8");
 
   /** There are 16,384 of them, with 64 blocks each, or 1,024 with as many blocks. */
   private static final int SHORT_SUBNET = 22;

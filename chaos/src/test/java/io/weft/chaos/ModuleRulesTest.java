@@ -78,7 +78,8 @@ class ModuleRulesTest {
             in("vxlan")
                 .and(
                     DescribedPredicate.not(
-                        JavaClass.Predicates.resideInAPackage("io.weft.vxlan.desired.."))))
+                        JavaClass.Predicates.resideInAnyPackage(
+                            "io.weft.vxlan.desired..", "io.weft.vxlan.ip"))))
         .because("the planner is pure: it says what should be, never how it comes about")
         .check(classes);
   }

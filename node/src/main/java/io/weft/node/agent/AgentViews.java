@@ -25,8 +25,6 @@ import io.weft.overlay.agent.RegistryNews;
 import io.weft.overlay.agent.UpgradeBlockers;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Lease;
@@ -35,6 +33,8 @@ import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -223,8 +223,8 @@ final class AgentViews {
   }
 
   NetworkView view(Network n) {
-    AddressBlock subnet6 = n.subnet6();
-    AddressBlock reserved = n.reserved();
+    IpPrefix subnet6 = n.subnet6();
+    IpPrefix reserved = n.reserved();
     return new NetworkView(
         n.name(),
         n.id(),

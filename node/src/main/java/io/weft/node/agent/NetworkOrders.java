@@ -7,11 +7,11 @@ import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostOptions;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -61,12 +61,12 @@ final class NetworkOrders {
     return value == null ? 0 : value;
   }
 
-  private static @Nullable AddressBlock block(String what, @Nullable String text) {
+  private static @Nullable IpPrefix block(String what, @Nullable String text) {
     if (text == null) {
       return null;
     }
     try {
-      return AddressBlock.parse(text);
+      return IpPrefix.parseSubnet(text);
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, what + ": " + e.getMessage(), e);
     }

@@ -1,10 +1,10 @@
 package io.weft.node.agent;
 
 import io.weft.gossip.MemberState;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.driver.EspOverhead;
+import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -4,10 +4,10 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -62,7 +62,7 @@ final class PolicyViews {
     }
     return new Policy.Rule(
         rule.from() == null ? null : selector(rule.from()),
-        rule.cidr() == null ? null : AddressBlock.parse(rule.cidr()),
+        rule.cidr() == null ? null : IpPrefix.parseSubnet(rule.cidr()),
         ports == null
             ? List.of()
             : ports.stream().map(port -> PortRange.parse(given(port, "a port"))).toList());

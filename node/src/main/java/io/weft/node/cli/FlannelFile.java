@@ -10,7 +10,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.input.Literals;
-import io.weft.overlay.ipam.AddressBlock;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +71,7 @@ final class FlannelFile {
     if (!enabled("EnableIPv4", true)) {
       throw invalid("EnableIPv4 is false, but a Weft network needs an IPv4 subnet");
     }
-    AddressBlock subnet = subnet("Network");
+    IpPrefix subnet = subnet("Network");
     String subnet6 = enabled("EnableIPv6", false) ? subnet("IPv6Network").toString() : null;
     // Flannel's default leaves room for at least four blocks.
     int block =
@@ -110,13 +110,13 @@ final class FlannelFile {
         : Literals.bool(text).orElseThrow(() -> invalid(key + " must be true or false"));
   }
 
-  private AddressBlock subnet(String key) {
+  private IpPrefix subnet(String key) {
     String text = values.remove(key);
     if (text == null) {
       throw invalid(key + " is missing; expected Flannel's net-conf.json");
     }
     try {
-      return AddressBlock.parse(text);
+      return IpPrefix.parseSubnet(text);
     } catch (IllegalArgumentException e) {
       throw invalid(key + ": " + e.getMessage());
     }

@@ -11,8 +11,8 @@ import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.input.YamlNode.Mapping;
 import io.weft.overlay.input.YamlNode.Scalar;
 import io.weft.overlay.input.YamlNode.Sequence;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -87,7 +87,7 @@ final class PolicyFile {
     for (YamlNode.Entry entry : expect(node, Mapping.class, RULES).entries()) {
       switch (entry.key()) {
         case "from" -> from = labels(entry);
-        case "cidr" -> cidr = canonical(value(entry, "cidr: 10.32.9.0/24"), AddressBlock::parse);
+        case "cidr" -> cidr = canonical(value(entry, "cidr: 10.32.9.0/24"), IpPrefix::parseSubnet);
         case "ports" -> ports = ports(entry.value());
         default -> throw unknownKey(entry, "a rule has from or cidr, and ports");
       }

@@ -2,7 +2,7 @@ package io.weft.node.dns;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
 
 /**

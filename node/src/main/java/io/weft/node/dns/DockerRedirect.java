@@ -1,6 +1,6 @@
 package io.weft.node.dns;
 
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableOwner;

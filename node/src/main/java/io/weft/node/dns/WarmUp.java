@@ -1,9 +1,9 @@
 package io.weft.node.dns;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -54,7 +54,7 @@ final class WarmUp {
 
   private static DnsState state(String netns) {
     Network network =
-        new Network("b", "b", 1, AddressBlock.parse("192.0.2.0/24"), null, 1500, 24, 0, null);
+        new Network("b", "b", 1, IpPrefix.parseSubnet("192.0.2.0/24"), null, 1500, 24, 0, null);
     MacAddress mac = MacAddress.parse("02:00:00:00:00:01");
     List<InetAddress> ips = List.of(InetAddress.ofLiteral("192.0.2.1"));
     EndpointRecord endpoint =

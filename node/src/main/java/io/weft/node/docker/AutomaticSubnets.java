@@ -2,8 +2,8 @@ package io.weft.node.docker;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * range, while {@code weft network create} starts at the bottom.
  */
 final class AutomaticSubnets {
-  private static final AddressBlock RANGE = RegistryLimits.AUTOMATIC_SUBNETS;
+  private static final IpPrefix RANGE = RegistryLimits.AUTOMATIC_SUBNETS;
   private static final int LENGTH = 20;
   private static final int HOST_BLOCK_LENGTH = 26;
 
@@ -24,8 +24,8 @@ final class AutomaticSubnets {
 
   private AutomaticSubnets() {}
 
-  static AddressBlock choose(List<AddressBlock> taken, RandomGenerator random) {
-    List<AddressBlock> free =
+  static IpPrefix choose(List<IpPrefix> taken, RandomGenerator random) {
+    List<IpPrefix> free =
         IntStream.range(0, RANGE.blockCount(LENGTH).intValueExact())
             .mapToObj(i -> RANGE.block(LENGTH, BigInteger.valueOf(i)))
             .filter(block -> taken.stream().noneMatch(block::overlaps))
@@ -38,7 +38,7 @@ final class AutomaticSubnets {
   }
 
   /** The host block's prefix length for such a subnet; 0, the registry's default, for any other. */
-  static int hostBlock(AddressBlock subnet) {
+  static int hostBlock(IpPrefix subnet) {
     return subnet.length() == LENGTH && RANGE.contains(subnet) ? HOST_BLOCK_LENGTH : 0;
   }
 }

@@ -7,7 +7,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
-import io.weft.overlay.ipam.IpAddress;
+import io.weft.vxlan.ip.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.weft.node.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +38,7 @@ record EngineNetwork(JsonNode json) {
       labels.put("com.docker.compose.network", network.name().substring(separator + 1));
     }
     ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
-    for (AddressBlock subnet : subnetsOf(network)) {
+    for (IpPrefix subnet : subnetsOf(network)) {
       // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can
       // have.
       config.addObject().put("Subnet", subnet.toString()).put("Gateway", subnet.base().toString());
@@ -46,8 +46,8 @@ record EngineNetwork(JsonNode json) {
     return spec;
   }
 
-  static List<AddressBlock> subnetsOf(Network network) {
-    AddressBlock subnet6 = network.subnet6();
+  static List<IpPrefix> subnetsOf(Network network) {
+    IpPrefix subnet6 = network.subnet6();
     return subnet6 == null ? List.of(network.subnet()) : List.of(network.subnet(), subnet6);
   }
 
@@ -87,13 +87,13 @@ record EngineNetwork(JsonNode json) {
   }
 
   /** What it allocates from, IPv4 first. */
-  List<AddressBlock> ranges() {
+  List<IpPrefix> ranges() {
     return json.at("/IPAM/Config")
         .valueStream()
         .map(c -> c.path(c.path("IPRange").asText("").isEmpty() ? "Subnet" : "IPRange").asText())
         .map(Pool::cidr)
         .filter(range -> !range.isIpv6() || json.path("EnableIPv6").asBoolean())
-        .sorted(Comparator.comparing(AddressBlock::isIpv6))
+        .sorted(Comparator.comparing(IpPrefix::isIpv6))
         .toList();
   }
 

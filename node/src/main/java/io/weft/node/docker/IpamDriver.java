@@ -10,10 +10,10 @@ import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -54,7 +54,7 @@ final class IpamDriver {
     String name = NetworkOptions.parse(request.path("Options")).network();
     String given = request.path("Pool").asText("");
     String subPool = request.path("SubPool").asText("");
-    AddressBlock subnet =
+    IpPrefix subnet =
         given.isEmpty() ? chooseSubnet(name, request.path("V6").asBoolean()) : Pool.cidr(given);
     Pool pool = new Pool(subnet, subPool.isEmpty() ? subnet : Pool.cidr(subPool), randomId());
     if (given.isEmpty()
@@ -72,7 +72,7 @@ final class IpamDriver {
   }
 
   /** The registry decides later; this reports the usual mistakes while the user still waits. */
-  private void checkNew(AddressBlock range) {
+  private void checkNew(IpPrefix range) {
     if (!control.confirm()) {
       throw NetworkController.noQuorum();
     }
@@ -106,11 +106,11 @@ final class IpamDriver {
         .toList();
   }
 
-  private AddressBlock chooseSubnet(@Nullable String name, boolean ipv6) {
+  private IpPrefix chooseSubnet(@Nullable String name, boolean ipv6) {
     control.confirm();
     Network named = name == null ? null : networks.named(name).orElse(null);
     if (named != null) {
-      AddressBlock subnet = ipv6 ? named.subnet6() : named.subnet();
+      IpPrefix subnet = ipv6 ? named.subnet6() : named.subnet();
       if (subnet == null) {
         throw new ApiException(
             ErrorKind.USAGE, "Weft network '%s' has no IPv6 subnet; omit --ipv6".formatted(name));
@@ -118,18 +118,18 @@ final class IpamDriver {
       return subnet;
     }
     if (ipv6) {
-      return AddressBlock.parse("fd00::/8").block(64, new BigInteger(56, random));
+      return IpPrefix.parseSubnet("fd00::/8").block(64, new BigInteger(56, random));
     }
-    List<AddressBlock> taken = new ArrayList<>();
+    List<IpPrefix> taken = new ArrayList<>();
     control.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
     control.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
-    hostAddresses().forEach(ip -> taken.add(AddressBlock.around(ip, ip.bits())));
+    hostAddresses().forEach(ip -> taken.add(IpPrefix.around(ip, ip.bits())));
     unused.forEach(pool -> taken.add(pool.range()));
     return AutomaticSubnets.choose(taken, random);
   }
 
   /** Whether a network that is being created on this subnet has an {@code --ip-range}. */
-  boolean isNarrowed(AddressBlock subnet) {
+  boolean isNarrowed(IpPrefix subnet) {
     return unused.stream().anyMatch(p -> p.subnet().equals(subnet) && !p.range().equals(subnet));
   }
 

@@ -4,13 +4,13 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.docker.Bindings.Binding;
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,7 +150,7 @@ final class NetworkController {
   }
 
   private Binding adopt(EngineNetwork docker) {
-    List<AddressBlock> ranges = docker.ranges();
+    List<IpPrefix> ranges = docker.ranges();
     if (ranges.size() > 2 || ranges.stream().filter(r -> !r.isIpv6()).count() != 1) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -203,7 +203,7 @@ final class NetworkController {
     if (docker.kind() != NetworkKind.POOL) {
       return docker.name().toLowerCase(Locale.ROOT);
     }
-    AddressBlock range = docker.ranges().getFirst();
+    IpPrefix range = docker.ranges().getFirst();
     return withSubnet(range)
         .map(Network::name)
         .orElse("pool-" + range.toString().replaceAll("[./]", "-"));
@@ -288,7 +288,7 @@ final class NetworkController {
     return control.look(core -> core.registry().network(name));
   }
 
-  Optional<Network> withSubnet(AddressBlock subnet) {
+  Optional<Network> withSubnet(IpPrefix subnet) {
     return control.look(core -> core.registry().networks()).stream()
         .filter(n -> EngineNetwork.subnetsOf(n).contains(subnet))
         .findFirst();

@@ -11,7 +11,7 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.weft.node.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param network the Weft network's name
  */
 record NetworkOptions(
-    @Nullable String network, int vni, int mtu, int hostBlock, @Nullable AddressBlock reserve) {
+    @Nullable String network, int vni, int mtu, int hostBlock, @Nullable IpPrefix reserve) {
   private static final List<String> KEYS =
       List.of(EngineNetwork.NETWORK_OPTION, "vni", "mtu", "host-block", "reserve");
   private static final String DOCKERS = "com.docker.network.";
@@ -41,7 +41,7 @@ record NetworkOptions(
         number(all, "vni", 1, RegistryLimits.MAX_VNI),
         number(all, "mtu", RegistryLimits.MIN_MTU, RegistryLimits.MAX_MTU),
         number(all, "host-block", 8, RegistryLimits.MAX_HOST_BLOCK_LENGTH),
-        reserve == null ? null : AddressBlock.parse(reserve));
+        reserve == null ? null : IpPrefix.parseSubnet(reserve));
   }
 
   private static int number(Map<String, String> all, String key, int min, int max) {

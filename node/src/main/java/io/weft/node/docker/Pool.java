@@ -2,9 +2,8 @@ package io.weft.node.docker;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 
 /**
  * One address family of one Docker network. Docker stores the ID, which encodes all of this.
@@ -13,7 +12,7 @@ import io.weft.vxlan.desired.IpPrefix;
  * @param range the Weft subnet that addresses come from: {@code --ip-range}, or the whole subnet
  * @param nonce tells apart the Docker networks that share a range
  */
-record Pool(AddressBlock subnet, AddressBlock range, String nonce) {
+record Pool(IpPrefix subnet, IpPrefix range, String nonce) {
   static Pool parse(String id) {
     String[] parts = id.split(",", -1);
     if (parts.length != 3) {
@@ -26,7 +25,7 @@ record Pool(AddressBlock subnet, AddressBlock range, String nonce) {
     return subnet + "," + range + "," + nonce;
   }
 
-  static IpAddress defaultGateway(AddressBlock subnet) {
+  static IpAddress defaultGateway(IpPrefix subnet) {
     return subnet.base().plus(1);
   }
 
@@ -36,7 +35,7 @@ record Pool(AddressBlock subnet, AddressBlock range, String nonce) {
   }
 
   /** Reads a subnet; Docker passes host bits through. */
-  static AddressBlock cidr(String text) {
-    return AddressBlock.around(address(text), IpPrefix.parse(text).length());
+  static IpPrefix cidr(String text) {
+    return IpPrefix.around(address(text), IpPrefix.parse(text).length());
   }
 }

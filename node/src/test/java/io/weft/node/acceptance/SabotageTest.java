@@ -8,7 +8,7 @@ import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;

@@ -14,7 +14,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.security.files.SecretFiles;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -10,9 +10,9 @@ import io.weft.overlay.check.AddressFinding;
 import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.check.AddressReport;
 import io.weft.overlay.check.SubnetUse;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +21,8 @@ final class IpamViewsTest {
 
   @Test
   void aReportIsShownWhole() {
-    AddressBlock subnet = AddressBlock.parse("10.32.0.0/16");
-    AddressBlock block = AddressBlock.parse("10.32.1.0/24");
+    IpPrefix subnet = IpPrefix.parseSubnet("10.32.0.0/16");
+    IpPrefix block = IpPrefix.parseSubnet("10.32.1.0/24");
     IpAddress address = IpAddress.parse("10.32.1.7");
     AddressReport report =
         new AddressReport(

@@ -3,14 +3,14 @@ package io.weft.node.dns;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.testing.Dig;
 import io.weft.node.testing.Netns;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.attach.PortWiring;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -158,8 +158,8 @@ final class DnsRig {
         name,
         name,
         1,
-        AddressBlock.parse("10.1.0.0/16"),
-        AddressBlock.parse("fd01::/64"),
+        IpPrefix.parseSubnet("10.1.0.0/16"),
+        IpPrefix.parseSubnet("fd01::/64"),
         1400,
         24,
         112,

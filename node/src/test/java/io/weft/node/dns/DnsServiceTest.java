@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.vxlan.attach.PortWiring;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.nftables.TableChange;
 import java.io.IOException;
 import java.net.DatagramSocket;

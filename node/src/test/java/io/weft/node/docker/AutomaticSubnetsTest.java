@@ -2,7 +2,7 @@ package io.weft.node.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.AddressBlock;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 class AutomaticSubnetsTest {
   @Test
   void eightyComposeCyclesLeaveHalfOfTheRangeAlone() {
-    List<AddressBlock> taken = new ArrayList<>();
+    List<IpPrefix> taken = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 80; i++) {
       taken.add(AutomaticSubnets.choose(taken, random));
     }
     assertThat(taken)
         .doesNotHaveDuplicates()
-        .noneMatch(AddressBlock.parse("10.32.0.0/13")::overlaps);
+        .noneMatch(IpPrefix.parseSubnet("10.32.0.0/13")::overlaps);
   }
 }

@@ -2,8 +2,6 @@ package io.weft.overlay.agent;
 
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
@@ -13,6 +11,8 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -81,7 +81,7 @@ final class Holdings {
             // The rest is told at once: there is no more time for it than the registry rests.
             lookNanos = context.now();
             if (command instanceof RegistryCommand.ReclaimBlocks claim) {
-              List<AddressBlock> others = ofOthers(claim, answer);
+              List<IpPrefix> others = ofOthers(claim, answer);
               others.forEach(block -> refused.add(key(claim.networkId(), block)));
               others.removeIf(block -> mayComeFree(claim.networkId(), block));
               giveUp(claim, others);
@@ -96,14 +96,13 @@ final class Holdings {
         });
   }
 
-  private static String key(String networkId, AddressBlock block) {
+  private static String key(String networkId, IpPrefix block) {
     return networkId + " " + block;
   }
 
   /** What was claimed and not given: it is another's. */
-  static List<AddressBlock> ofOthers(
-      RegistryCommand.ReclaimBlocks claim, CommandResult.Answer answer) {
-    List<AddressBlock> refused = new ArrayList<>(claim.blocks());
+  static List<IpPrefix> ofOthers(RegistryCommand.ReclaimBlocks claim, CommandResult.Answer answer) {
+    List<IpPrefix> refused = new ArrayList<>(claim.blocks());
     if (answer instanceof CommandResult.LeaseAnswer held) {
       held.leases().forEach(lease -> refused.remove(lease.block()));
     }
@@ -115,7 +114,7 @@ final class Holdings {
    * went from host to host since: it gives back what it does not have, as soon as it is in this
    * era. Until the registry has rested nobody is given such an address (INV-IPAM-1).
    */
-  private boolean mayComeFree(String networkId, AddressBlock block) {
+  private boolean mayComeFree(String networkId, IpPrefix block) {
     RegistryView view = mirror.view();
     return view.isYoung()
         && view.networkById(networkId).filter(n -> n.reserves(block)).isPresent()
@@ -123,7 +122,7 @@ final class Holdings {
   }
 
   /** The holder gives the same addresses to others (INV-IPAM-1). */
-  private void giveUp(RegistryCommand.ReclaimBlocks claim, List<AddressBlock> lost) {
+  private void giveUp(RegistryCommand.ReclaimBlocks claim, List<IpPrefix> lost) {
     Network network = mirror.view().networkById(claim.networkId()).orElse(null);
     if (network == null || lost.isEmpty()) {
       return;
@@ -144,9 +143,9 @@ final class Holdings {
       return new RegistryCommand.RegisterHost(context.self, context.options.identity().name());
     }
     for (Network network : view.networks()) {
-      List<AddressBlock> own =
+      List<IpPrefix> own =
           view.leasesOf(network.id(), context.self).stream().map(Lease::block).toList();
-      TreeSet<AddressBlock> lost = new TreeSet<>();
+      TreeSet<IpPrefix> lost = new TreeSet<>();
       long fence = Long.MAX_VALUE;
       for (EndpointRecord endpoint : endpoints.inUse()) {
         if (endpoint.networkId().equals(network.id())) {
@@ -169,7 +168,7 @@ final class Holdings {
   }
 
   /** What the host leased to have the endpoint's addresses. */
-  private static List<AddressBlock> blocks(Network network, EndpointRecord endpoint) {
+  private static List<IpPrefix> blocks(Network network, EndpointRecord endpoint) {
     return endpoint.ips().stream()
         .map(IpAddress::of)
         .map(network::leasedWith)

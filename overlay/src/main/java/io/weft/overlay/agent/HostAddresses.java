@@ -1,10 +1,10 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +24,7 @@ final class HostAddresses {
     return networks.stream()
         .filter(
             network -> {
-              AddressBlock subnet6 = network.subnet6();
+              IpPrefix subnet6 = network.subnet6();
               return network.subnet().contains(address)
                   || (subnet6 != null && subnet6.contains(address));
             })
@@ -33,20 +33,20 @@ final class HostAddresses {
 
   /** The same request, with what it must not overlap of the hosts' own addresses. */
   static CreateNetwork avoid(CreateNetwork request, Collection<InetAddress> hosts) {
-    TreeSet<AddressBlock> avoided = new TreeSet<>();
+    TreeSet<IpPrefix> avoided = new TreeSet<>();
     for (InetAddress host : hosts) {
       IpAddress address = IpAddress.of(host);
-      AddressBlock subnet = request.subnet();
-      AddressBlock subnet6 = request.subnet6();
+      IpPrefix subnet = request.subnet();
+      IpPrefix subnet6 = request.subnet6();
       boolean named =
           (subnet != null && subnet.contains(address))
               || (subnet6 != null && subnet6.contains(address));
       if (named) {
         // One is enough to refuse it, and so the request stays small.
-        return request.avoiding(List.of(AddressBlock.around(address, address.bits())));
+        return request.avoiding(List.of(IpPrefix.around(address, address.bits())));
       }
       if (subnet == null && RegistryLimits.AUTOMATIC_SUBNETS.contains(address)) {
-        avoided.add(AddressBlock.around(address, RegistryLimits.AUTOMATIC_SUBNET_LENGTH));
+        avoided.add(IpPrefix.around(address, RegistryLimits.AUTOMATIC_SUBNET_LENGTH));
       }
     }
     return request.avoiding(List.copyOf(avoided));

@@ -1,11 +1,11 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -103,8 +103,8 @@ final class RegistryEvents {
 
   private static void reclaimed(
       HostContext context, RegistryCommand.ReclaimBlocks command, CommandResult.Done done) {
-    List<AddressBlock> refused = Holdings.ofOthers(command, done.answer());
-    List<AddressBlock> granted = new ArrayList<>(command.blocks());
+    List<IpPrefix> refused = Holdings.ofOthers(command, done.answer());
+    List<IpPrefix> granted = new ArrayList<>(command.blocks());
     granted.removeAll(refused);
     String host = command.host().shortForm();
     if (!granted.isEmpty()) {

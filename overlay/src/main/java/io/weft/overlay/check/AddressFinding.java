@@ -1,8 +1,8 @@
 package io.weft.overlay.check;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record AddressFinding(
     Kind kind,
     String network,
-    @Nullable AddressBlock block,
+    @Nullable IpPrefix block,
     @Nullable IpAddress address,
     List<NodeId> hosts,
     String wrong,

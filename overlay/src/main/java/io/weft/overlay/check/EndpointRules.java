@@ -2,12 +2,12 @@ package io.weft.overlay.check;
 
 import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.check.Subnet.Claim;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -105,7 +105,7 @@ final class EndpointRules {
   }
 
   private void stray(
-      String network, @Nullable AddressBlock block, IpAddress address, Claim claim, String where) {
+      String network, @Nullable IpPrefix block, IpAddress address, Claim claim, String where) {
     findings.add(
         new AddressFinding(
             Kind.STRAY,

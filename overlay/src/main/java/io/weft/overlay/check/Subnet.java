@@ -1,13 +1,13 @@
 package io.weft.overlay.check;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +21,14 @@ final class Subnet {
   record Claim(NodeId host, EndpointRecord endpoint) {}
 
   private final Network network;
-  private final AddressBlock range;
+  private final IpPrefix range;
   private final int blockLength;
   private final List<Lease> leases = new ArrayList<>();
   private final List<Lease> reserved = new ArrayList<>();
   private final TreeMap<IpAddress, List<Claim>> claims = new TreeMap<>();
   private long endpoints;
 
-  private Subnet(Network network, AddressBlock range, int blockLength) {
+  private Subnet(Network network, IpPrefix range, int blockLength) {
     this.network = network;
     this.range = range;
     this.blockLength = blockLength;
@@ -38,7 +38,7 @@ final class Subnet {
   static List<Subnet> of(Network network) {
     List<Subnet> subnets = new ArrayList<>();
     subnets.add(new Subnet(network, network.subnet(), network.hostBlockLength()));
-    AddressBlock subnet6 = network.subnet6();
+    IpPrefix subnet6 = network.subnet6();
     if (subnet6 != null) {
       subnets.add(new Subnet(network, subnet6, network.hostBlockLength6()));
     }
@@ -49,7 +49,7 @@ final class Subnet {
     return network;
   }
 
-  AddressBlock range() {
+  IpPrefix range() {
     return range;
   }
 
@@ -91,23 +91,23 @@ final class Subnet {
     return leases.stream().filter(l -> l.state() != LeaseState.LEASED).toList();
   }
 
-  boolean isUsed(AddressBlock block) {
+  boolean isUsed(IpPrefix block) {
     return !within(block).isEmpty();
   }
 
-  boolean hasRoom(AddressBlock block) {
+  boolean hasRoom(IpPrefix block) {
     BigInteger used = BigInteger.valueOf(within(block).size());
     return used.compareTo(LocalAddresses.capacity(range, block)) < 0;
   }
 
-  private SortedMap<IpAddress, List<Claim>> within(AddressBlock block) {
+  private SortedMap<IpAddress, List<Claim>> within(IpPrefix block) {
     return claims.subMap(block.base(), true, block.last(), true);
   }
 
   /** Those that hosts can have: none with a reserved address. */
   private long blocks() {
     long all = range.blockCount(blockLength).longValueExact();
-    AddressBlock kept = network.reserved();
+    IpPrefix kept = network.reserved();
     if (kept == null || !range.contains(kept)) {
       return all;
     }

@@ -1,6 +1,6 @@
 package io.weft.overlay.check;
 
-import io.weft.overlay.ipam.AddressBlock;
+import io.weft.vxlan.ip.IpPrefix;
 
 /**
  * How one subnet of a network is used. A block that has rested long enough counts as free.
@@ -12,7 +12,7 @@ import io.weft.overlay.ipam.AddressBlock;
  */
 public record SubnetUse(
     String network,
-    AddressBlock subnet,
+    IpPrefix subnet,
     long blocks,
     long leased,
     long quarantined,

@@ -2,8 +2,8 @@ package io.weft.overlay.config;
 
 import io.weft.overlay.input.Durations;
 import io.weft.overlay.input.Literals;
-import io.weft.overlay.ipam.InvalidAddressException;
-import io.weft.overlay.ipam.IpAddress;
+import io.weft.vxlan.ip.InvalidAddressException;
+import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.weft.overlay.dns;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ record NetworkZone(Network network, EndpointIndex index) {
 
   boolean contains(InetAddress address) {
     IpAddress ip = IpAddress.of(address);
-    AddressBlock subnet = ip.isIpv6() ? network.subnet6() : network.subnet();
+    IpPrefix subnet = ip.isIpv6() ? network.subnet6() : network.subnet();
     return subnet != null && subnet.contains(ip);
   }
 

@@ -1,10 +1,10 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,13 +44,13 @@ final class AddressRing {
    */
   List<InetAddress> give(
       Network network,
-      List<AddressBlock> subnets,
+      List<IpPrefix> subnets,
       List<Lease> leases,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress wanted)
       throws LocalAddresses.UnavailableException {
     List<IpAddress> chosen = new ArrayList<>();
-    for (AddressBlock subnet : subnets) {
+    for (IpPrefix subnet : subnets) {
       boolean ofFamily = wanted != null && wanted.isIpv6() == subnet.isIpv6();
       chosen.add(pick(network, subnet, leases, taken, ofFamily ? wanted : null));
     }
@@ -64,12 +64,12 @@ final class AddressRing {
 
   private IpAddress pick(
       Network network,
-      AddressBlock subnet,
+      IpPrefix subnet,
       List<Lease> leases,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress wanted)
       throws LocalAddresses.UnavailableException {
-    List<AddressBlock> blocks =
+    List<IpPrefix> blocks =
         leases.stream()
             .map(Lease::block)
             .filter(subnet::contains)
@@ -92,7 +92,7 @@ final class AddressRing {
     List<Lease> leases = host.registry().leasesOf(network.id(), host.self());
     for (InetAddress ip : ips) {
       IpAddress address = IpAddress.of(ip);
-      AddressBlock subnet = address.isIpv6() ? network.subnet6() : network.subnet();
+      IpPrefix subnet = address.isIpv6() ? network.subnet6() : network.subnet();
       try {
         if (subnet != null && pick(network, subnet, leases, taken, null).equals(address)) {
           lastGiven.put(new Ring(network.id(), address.isIpv6()), address);

@@ -2,8 +2,6 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.endpoint.EndpointRequest.Allocate;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
@@ -13,6 +11,8 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -125,13 +125,13 @@ final class Allocator {
   }
 
   private boolean holdsBlocks(Network network, Families families) {
-    List<AddressBlock> held =
+    List<IpPrefix> held =
         leases(network).stream().map(Lease::block).filter(b -> !network.reserves(b)).toList();
     return subnets(network, families).stream().allMatch(s -> held.stream().anyMatch(s::contains));
   }
 
-  private static List<AddressBlock> subnets(Network network, Families families) {
-    AddressBlock subnet6 = network.subnet6();
+  private static List<IpPrefix> subnets(Network network, Families families) {
+    IpPrefix subnet6 = network.subnet6();
     if (subnet6 == null || families == Families.IPV4) {
       return List.of(network.subnet());
     }

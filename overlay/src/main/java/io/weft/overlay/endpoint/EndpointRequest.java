@@ -1,8 +1,8 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;

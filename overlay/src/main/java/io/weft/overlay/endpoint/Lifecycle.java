@@ -2,14 +2,13 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.endpoint.EndpointRequest.Create;
 import io.weft.overlay.endpoint.EndpointRequest.Join;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.desired.IpPrefix;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -123,11 +122,10 @@ final class Lifecycle {
 
   private WireOrder wireOrder(LocalEndpoint endpoint, Network network) {
     EndpointRecord record = endpoint.record();
-    AddressBlock subnet6 = network.subnet6();
+    IpPrefix subnet6 = network.subnet6();
     List<IpPrefix> prefixes = new ArrayList<>();
     for (InetAddress ip : record.ips()) {
-      AddressBlock subnet =
-          IpAddress.of(ip).isIpv6() && subnet6 != null ? subnet6 : network.subnet();
+      IpPrefix subnet = IpAddress.of(ip).isIpv6() && subnet6 != null ? subnet6 : network.subnet();
       prefixes.add(new IpPrefix(ip, subnet.length()));
     }
     return new WireOrder(

@@ -1,13 +1,13 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.gossip.core.OwnerQuota;
-import io.weft.overlay.ipam.InvalidAddressException;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.request.Refusal;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.ip.InvalidAddressException;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -1,6 +1,5 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
@@ -10,6 +9,7 @@ import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.desired.IpPrefix;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
 
 /**

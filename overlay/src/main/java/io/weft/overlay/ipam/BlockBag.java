@@ -1,21 +1,22 @@
 package io.weft.overlay.ipam;
 
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Blocks of any lengths, some perhaps several times; says at once whether one overlaps any. */
 public final class BlockBag {
   /** How often each block is in it, by the lengths that there are: most often one or two. */
-  private final TreeMap<Integer, TreeMap<AddressBlock, Integer>> byLength = new TreeMap<>();
+  private final TreeMap<Integer, TreeMap<IpPrefix, Integer>> byLength = new TreeMap<>();
 
   /** Puts a block in once more. */
-  public void add(AddressBlock block) {
+  public void add(IpPrefix block) {
     byLength.computeIfAbsent(block.length(), n -> new TreeMap<>()).merge(block, 1, Integer::sum);
   }
 
   /** Takes a block out once. */
-  public void remove(AddressBlock block) {
-    TreeMap<AddressBlock, Integer> same = byLength.get(block.length());
+  public void remove(IpPrefix block) {
+    TreeMap<IpPrefix, Integer> same = byLength.get(block.length());
     if (same == null || !same.containsKey(block)) {
       throw new IllegalArgumentException(block + " is not in it");
     }
@@ -26,14 +27,14 @@ public final class BlockBag {
   }
 
   /** Whether any address of the block lies in a block that is in it. */
-  public boolean overlaps(AddressBlock block) {
-    for (Map.Entry<Integer, TreeMap<AddressBlock, Integer>> entry : byLength.entrySet()) {
+  public boolean overlaps(IpPrefix block) {
+    for (Map.Entry<Integer, TreeMap<IpPrefix, Integer>> entry : byLength.entrySet()) {
       int length = entry.getKey();
       if (length > block.base().bits()) {
         return false; // IPv6 from here on, and the block is IPv4
       }
       // Of blocks of one length the first at or after its own base decides, or the one around it.
-      AddressBlock first = entry.getValue().ceilingKey(AddressBlock.around(block.base(), length));
+      IpPrefix first = entry.getValue().ceilingKey(IpPrefix.around(block.base(), length));
       if (first != null && first.overlaps(block)) {
         return true;
       }

@@ -1,5 +1,7 @@
 package io.weft.overlay.ipam;
 
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
@@ -21,12 +23,12 @@ public final class BlockPool {
    * @param blockLength prefix length of the blocks, at least the pool's
    * @param taken whether a block may not be used; asked in ascending order
    */
-  public static Optional<AddressBlock> lowestFree(
-      AddressBlock pool, int blockLength, Predicate<AddressBlock> taken) {
+  public static Optional<IpPrefix> lowestFree(
+      IpPrefix pool, int blockLength, Predicate<IpPrefix> taken) {
     int limit =
         pool.blockCount(blockLength).min(BigInteger.valueOf(MAX_SCANNED_BLOCKS)).intValueExact();
     for (int number = 0; number < limit; number++) {
-      AddressBlock block = pool.block(blockLength, BigInteger.valueOf(number));
+      IpPrefix block = pool.block(blockLength, BigInteger.valueOf(number));
       if (!taken.test(block)) {
         return Optional.of(block);
       }
@@ -42,12 +44,12 @@ public final class BlockPool {
    * @param blockLength prefix length of the blocks, at least the pool's
    * @param taken what may not be used, by several reasons
    */
-  public static Optional<AddressBlock> lowestFree(
-      AddressBlock pool, int blockLength, List<TakenRanges> taken) {
+  public static Optional<IpPrefix> lowestFree(
+      IpPrefix pool, int blockLength, List<TakenRanges> taken) {
     BigInteger limit = pool.blockCount(blockLength).min(BigInteger.valueOf(MAX_SCANNED_BLOCKS));
     BigInteger number = BigInteger.ZERO;
     while (number.compareTo(limit) < 0) {
-      AddressBlock block = pool.block(blockLength, number);
+      IpPrefix block = pool.block(blockLength, number);
       Optional<IpAddress> end =
           taken.stream()
               .map(ranges -> ranges.endWithin(block))

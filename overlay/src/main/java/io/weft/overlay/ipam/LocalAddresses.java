@@ -1,5 +1,7 @@
 package io.weft.overlay.ipam;
 
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.io.Serial;
 import java.math.BigInteger;
 import java.util.List;
@@ -30,12 +32,12 @@ public final class LocalAddresses {
   private LocalAddresses() {}
 
   /**
-   * As {@link #pick(AddressBlock, List, SortedSet, IpAddress, IpAddress)}, on from the highest
-   * address that is taken.
+   * As {@link #pick(IpPrefix, List, SortedSet, IpAddress, IpAddress)}, on from the highest address
+   * that is taken.
    */
   public static IpAddress pick(
-      AddressBlock subnet,
-      List<AddressBlock> blocks,
+      IpPrefix subnet,
+      List<IpPrefix> blocks,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress wanted)
       throws UnavailableException {
@@ -54,8 +56,8 @@ public final class LocalAddresses {
    * @param lastGiven where the ring begins, just behind it; null for the lowest address
    */
   public static IpAddress pick(
-      AddressBlock subnet,
-      List<AddressBlock> blocks,
+      IpPrefix subnet,
+      List<IpPrefix> blocks,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress wanted,
       @Nullable IpAddress lastGiven)
@@ -75,11 +77,11 @@ public final class LocalAddresses {
   }
 
   private static @Nullable IpAddress free(
-      AddressBlock subnet,
-      List<AddressBlock> blocks,
+      IpPrefix subnet,
+      List<IpPrefix> blocks,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress lastGiven) {
-    for (AddressBlock block : blocks) {
+    for (IpPrefix block : blocks) {
       if (lastGiven == null || block.last().compareTo(lastGiven) > 0) {
         IpAddress start =
             lastGiven != null && block.contains(lastGiven) ? lastGiven.plus(1) : block.base();
@@ -89,7 +91,7 @@ public final class LocalAddresses {
         }
       }
     }
-    for (AddressBlock block : blocks) {
+    for (IpPrefix block : blocks) {
       if (lastGiven != null && block.base().compareTo(lastGiven) <= 0) {
         IpAddress end = block.contains(lastGiven) ? lastGiven : block.last();
         IpAddress found = scan(subnet, block, taken, block.base(), end);
@@ -102,11 +104,7 @@ public final class LocalAddresses {
   }
 
   private static @Nullable IpAddress scan(
-      AddressBlock subnet,
-      AddressBlock block,
-      SortedSet<IpAddress> taken,
-      IpAddress from,
-      IpAddress to) {
+      IpPrefix subnet, IpPrefix block, SortedSet<IpAddress> taken, IpAddress from, IpAddress to) {
     for (IpAddress next = from; next.compareTo(to) <= 0; next = next.plus(1)) {
       if (block.contains(next) && !taken.contains(next) && !isNeverGiven(subnet, next)) {
         return next;
@@ -119,7 +117,7 @@ public final class LocalAddresses {
   }
 
   /** How many addresses of one of the subnet's blocks can be given. */
-  public static BigInteger capacity(AddressBlock subnet, AddressBlock block) {
+  public static BigInteger capacity(IpPrefix subnet, IpPrefix block) {
     long never =
         Stream.of(subnet.base(), subnet.last())
             .filter(address -> block.contains(address) && isNeverGiven(subnet, address))
@@ -128,12 +126,12 @@ public final class LocalAddresses {
   }
 
   /** Whether it is the subnet's first address or, for IPv4, its last. */
-  public static boolean isNeverGiven(AddressBlock subnet, IpAddress address) {
+  public static boolean isNeverGiven(IpPrefix subnet, IpAddress address) {
     return address.equals(subnet.base()) || (!subnet.isIpv6() && address.equals(subnet.last()));
   }
 
   private static IpAddress check(
-      AddressBlock subnet, List<AddressBlock> blocks, SortedSet<IpAddress> taken, IpAddress wanted)
+      IpPrefix subnet, List<IpPrefix> blocks, SortedSet<IpAddress> taken, IpAddress wanted)
       throws UnavailableException {
     if (!subnet.contains(wanted)) {
       throw new UnavailableException(

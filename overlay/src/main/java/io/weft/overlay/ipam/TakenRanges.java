@@ -1,5 +1,7 @@
 package io.weft.overlay.ipam;
 
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +16,7 @@ public final class TakenRanges {
   private final TreeMap<IpAddress, IpAddress> ranges = new TreeMap<>();
 
   /** Takes a block; what is taken already stays so. */
-  public void take(AddressBlock block) {
+  public void take(IpPrefix block) {
     IpAddress first = block.base();
     IpAddress last = block.last();
     Map.Entry<IpAddress, IpAddress> below = ranges.floorEntry(first);
@@ -32,7 +34,7 @@ public final class TakenRanges {
   }
 
   /** Frees a block, all of which is taken. */
-  public void free(AddressBlock block) {
+  public void free(IpPrefix block) {
     IpAddress first = block.base();
     IpAddress last = block.last();
     Map.Entry<IpAddress, IpAddress> around = ranges.floorEntry(first);
@@ -54,7 +56,7 @@ public final class TakenRanges {
   }
 
   /** The end of the last range that has an address in the block, or null when all of it is free. */
-  @Nullable IpAddress endWithin(AddressBlock block) {
+  @Nullable IpAddress endWithin(IpPrefix block) {
     Map.Entry<IpAddress, IpAddress> range = ranges.floorEntry(block.last());
     return range != null && range.getValue().compareTo(block.base()) >= 0 ? range.getValue() : null;
   }

@@ -1,6 +1,5 @@
 package io.weft.overlay.planner;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.planner.Planner.Claimant;
 import io.weft.overlay.planner.Planner.LocalNetwork;
 import io.weft.overlay.records.EndpointRecord;
@@ -9,12 +8,13 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.LocalPort;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.RemoteEndpoint;
+import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

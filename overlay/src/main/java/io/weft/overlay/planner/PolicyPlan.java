@@ -1,12 +1,11 @@
 package io.weft.overlay.planner;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.planner.Planner.Claimant;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.Allowance;
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,9 +49,9 @@ final class PolicyPlan {
   }
 
   private List<IpPrefix> sources(Policy.Rule rule) {
-    AddressBlock cidr = rule.cidr();
+    IpPrefix cidr = rule.cidr();
     if (cidr != null) {
-      return List.of(new IpPrefix(cidr.base().toInetAddress(), cidr.length()));
+      return List.of(cidr);
     }
     LabelSelector from = rule.from();
     if (from == null) {

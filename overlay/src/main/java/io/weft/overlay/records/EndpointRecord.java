@@ -1,7 +1,7 @@
 package io.weft.overlay.records;
 
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 
 /**
  * A block of one network in the hand of one host, or resting after it.
@@ -13,7 +13,7 @@ import io.weft.security.identity.NodeId;
 public record Lease(
     String networkId,
     String networkName,
-    AddressBlock block,
+    IpPrefix block,
     NodeId holder,
     long fence,
     LeaseState state,

@@ -1,6 +1,5 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
@@ -8,6 +7,7 @@ import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
 import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +38,7 @@ final class LeaseRules {
     }
     List<Lease> granted = new ArrayList<>();
     Refused none = grant(data, c, network, network.subnet(), network.hostBlockLength(), granted);
-    AddressBlock subnet6 = network.subnet6();
+    IpPrefix subnet6 = network.subnet6();
     if (none == null && subnet6 != null) {
       none = grant(data, c, network, subnet6, network.hostBlockLength6(), granted);
     }
@@ -59,13 +59,13 @@ final class LeaseRules {
     if (network == null) {
       return Refusals.noNetwork(c.network());
     }
-    AddressBlock subnet = c.address().isIpv6() ? network.subnet6() : network.subnet();
+    IpPrefix subnet = c.address().isIpv6() ? network.subnet6() : network.subnet();
     if (subnet == null || !subnet.contains(c.address())) {
       return Refusals.invalid(
           "%s is outside network '%s'; 'weft network ls' shows its subnets"
               .formatted(c.address(), network.name()));
     }
-    AddressBlock block = network.leasedWith(c.address());
+    IpPrefix block = network.leasedWith(c.address());
     if (network.reserves(block) || !network.mayLease(block)) {
       return Refusals.invalid(
           "%s is in a host block that overlaps the reserved range %s; use a reserved address or another block"
@@ -104,7 +104,7 @@ final class LeaseRules {
             .formatted(c.address(), lease.block(), cause, alternative));
   }
 
-  static Lease newLease(RegistryData data, Network network, AddressBlock block, NodeId host) {
+  static Lease newLease(RegistryData data, Network network, IpPrefix block, NodeId host) {
     return new Lease(
         network.id(), network.name(), block, host, data.sequence, LeaseState.LEASED, 0);
   }
@@ -114,7 +114,7 @@ final class LeaseRules {
       RegistryData data,
       LeaseBlock c,
       Network network,
-      AddressBlock subnet,
+      IpPrefix subnet,
       int blockLength,
       List<Lease> granted) {
     boolean held =
@@ -127,12 +127,12 @@ final class LeaseRules {
     if (data.isYoung()) {
       return Refusals.young(data, BLOCKS_ON_HOLD);
     }
-    List<AddressBlock> avoid = new ArrayList<>(c.avoid());
-    AddressBlock reserved = network.reserved();
+    List<IpPrefix> avoid = new ArrayList<>(c.avoid());
+    IpPrefix reserved = network.reserved();
     if (reserved != null) {
       avoid.add(reserved);
     }
-    Optional<AddressBlock> block = data.leases.lowestFree(network.id(), subnet, blockLength, avoid);
+    Optional<IpPrefix> block = data.leases.lowestFree(network.id(), subnet, blockLength, avoid);
     if (block.isEmpty()) {
       return new Refused(
           RefusalCode.EXHAUSTED,
@@ -154,7 +154,7 @@ final class LeaseRules {
   }
 
   /** Who has a subnet's blocks, those with the most first. */
-  private static String holders(RegistryData data, Network network, AddressBlock subnet) {
+  private static String holders(RegistryData data, Network network, IpPrefix subnet) {
     TreeMap<NodeId, Integer> held = new TreeMap<>();
     int resting = 0;
     for (Lease lease : data.leases.of(network.id()).values()) {
@@ -223,7 +223,7 @@ final class LeaseRules {
     if (c.blocks().size() > RegistryLimits.MAX_RECLAIMED) {
       return Refusals.invalid("at most %d blocks at once".formatted(RegistryLimits.MAX_RECLAIMED));
     }
-    for (AddressBlock block : c.blocks()) {
+    for (IpPrefix block : c.blocks()) {
       if (!network.mayLease(block)) {
         return Refusals.invalid("%s is not a host block of %s".formatted(block, network.name()));
       }

@@ -1,10 +1,10 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.BlockPool;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.ipam.TakenRanges;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,9 +25,9 @@ final class LeaseTable {
   private static final String AFTER_ALL_IDS = "\u007f";
 
   /** Where a lease is found: blocks of one network follow one another. */
-  private record Key(String networkId, AddressBlock block) implements Comparable<Key> {
+  private record Key(String networkId, IpPrefix block) implements Comparable<Key> {
     /** No block sorts before it. */
-    private static final AddressBlock FIRST = AddressBlock.parse("0.0.0.0/0");
+    private static final IpPrefix FIRST = IpPrefix.parseSubnet("0.0.0.0/0");
 
     static Key of(Lease lease) {
       return new Key(lease.networkId(), lease.block());
@@ -165,7 +165,7 @@ final class LeaseTable {
   Optional<Lease> at(String networkId, IpAddress address) {
     // A network's blocks are disjoint: only the last that begins at or below can hold the address.
     Map.Entry<Key, Lease> below =
-        leases.floorEntry(new Key(networkId, new AddressBlock(address, address.bits())));
+        leases.floorEntry(new Key(networkId, IpPrefix.subnet(address, address.bits())));
     return below != null
             && below.getKey().networkId().equals(networkId)
             && below.getKey().block().contains(address)
@@ -174,8 +174,8 @@ final class LeaseTable {
   }
 
   /** The lowest block of the subnet that nobody has and that overlaps none of those to avoid. */
-  Optional<AddressBlock> lowestFree(
-      String networkId, AddressBlock subnet, int blockLength, List<AddressBlock> avoid) {
+  Optional<IpPrefix> lowestFree(
+      String networkId, IpPrefix subnet, int blockLength, List<IpPrefix> avoid) {
     TakenRanges avoided = new TakenRanges();
     avoid.forEach(avoided::take);
     return BlockPool.lowestFree(

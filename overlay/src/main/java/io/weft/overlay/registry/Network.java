@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +21,12 @@ public record Network(
     String name,
     String id,
     int vni,
-    AddressBlock subnet,
-    @Nullable AddressBlock subnet6,
+    IpPrefix subnet,
+    @Nullable IpPrefix subnet6,
     int mtu,
     int hostBlockLength,
     int hostBlockLength6,
-    @Nullable AddressBlock reserved,
+    @Nullable IpPrefix reserved,
     NetworkKind kind) {
 
   /** An overlay network. */
@@ -34,12 +34,12 @@ public record Network(
       String name,
       String id,
       int vni,
-      AddressBlock subnet,
-      @Nullable AddressBlock subnet6,
+      IpPrefix subnet,
+      @Nullable IpPrefix subnet6,
       int mtu,
       int hostBlockLength,
       int hostBlockLength6,
-      @Nullable AddressBlock reserved) {
+      @Nullable IpPrefix reserved) {
     this(
         name,
         id,
@@ -54,7 +54,7 @@ public record Network(
   }
 
   /** Whether all of the block lies in the reserved part. */
-  public boolean reserves(AddressBlock block) {
+  public boolean reserves(IpPrefix block) {
     return reserved != null && reserved.contains(block);
   }
 
@@ -64,14 +64,14 @@ public record Network(
   }
 
   /** What a host leases to have this address of the network: a block, or the address alone. */
-  public AddressBlock leasedWith(IpAddress address) {
+  public IpPrefix leasedWith(IpAddress address) {
     int length = address.isIpv6() ? hostBlockLength6 : hostBlockLength;
-    return AddressBlock.around(address, reserves(address) ? address.bits() : length);
+    return IpPrefix.around(address, reserves(address) ? address.bits() : length);
   }
 
   /** Whether a host can have a lease of just this block. */
-  public boolean mayLease(AddressBlock block) {
-    AddressBlock range = block.isIpv6() ? subnet6 : subnet;
+  public boolean mayLease(IpPrefix block) {
+    IpPrefix range = block.isIpv6() ? subnet6 : subnet;
     return range != null
         && range.contains(block)
         && leasedWith(block.base()).equals(block)

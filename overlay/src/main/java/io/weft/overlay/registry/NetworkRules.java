@@ -1,6 +1,5 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.BlockPool;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.NetworkAnswer;
@@ -8,6 +7,7 @@ import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.NetworkTable.Retired;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ final class NetworkRules {
           data,
           "a subnet that seems free may be in use: specify one with --subnet, or wait for %d s");
     }
-    AddressBlock subnet = c.subnet() != null ? c.subnet() : automaticSubnet(data, c).orElse(null);
+    IpPrefix subnet = c.subnet() != null ? c.subnet() : automaticSubnet(data, c).orElse(null);
     if (subnet == null) {
       return new Refused(
           RefusalCode.EXHAUSTED,
@@ -67,12 +67,12 @@ final class NetworkRules {
               .formatted(
                   blockLength, subnet, subnet.length(), RegistryLimits.MAX_HOST_BLOCK_LENGTH));
     }
-    AddressBlock reserved = c.reserved();
+    IpPrefix reserved = c.reserved();
     bad = reserved == null ? null : ReservedRules.check(subnet, blockLength, reserved);
     if (bad != null) {
       return bad;
     }
-    AddressBlock subnet6 = c.subnet6();
+    IpPrefix subnet6 = c.subnet6();
     Network network =
         new Network(
             c.name(),
@@ -89,14 +89,14 @@ final class NetworkRules {
     return new Done(new NetworkAnswer(network));
   }
 
-  private static int defaultBlock(AddressBlock subnet) {
+  private static int defaultBlock(IpPrefix subnet) {
     return Math.min(
         RegistryLimits.MAX_HOST_BLOCK_LENGTH,
         Math.max(RegistryLimits.HOST_BLOCK_LENGTH, subnet.length() + SPARE_HOST_BITS));
   }
 
   /** The first of the reserved range that nobody uses, nor used within the quarantine. */
-  private static Optional<AddressBlock> automaticSubnet(RegistryData data, CreateNetwork c) {
+  private static Optional<IpPrefix> automaticSubnet(RegistryData data, CreateNetwork c) {
     return BlockPool.lowestFree(
         RegistryLimits.AUTOMATIC_SUBNETS,
         RegistryLimits.AUTOMATIC_SUBNET_LENGTH,
@@ -107,7 +107,7 @@ final class NetworkRules {
   }
 
   private static @Nullable Refused checkSubnet(
-      RegistryData data, CreateNetwork c, AddressBlock subnet, boolean ipv6) {
+      RegistryData data, CreateNetwork c, IpPrefix subnet, boolean ipv6) {
     if (subnet.isIpv6() != ipv6) {
       return Refusals.invalid("%s is not an %s subnet".formatted(subnet, ipv6 ? "IPv6" : "IPv4"));
     }
@@ -123,7 +123,7 @@ final class NetworkRules {
                   .formatted(subnet)
               + " unspecified); choose one such as 10.32.0.0/16 or fd00:32::/64");
     }
-    for (AddressBlock hosts : c.avoid()) {
+    for (IpPrefix hosts : c.avoid()) {
       if (hosts.overlaps(subnet)) {
         return new Refused(
             RefusalCode.CONFLICT,
@@ -136,7 +136,7 @@ final class NetworkRules {
     }
     // To be refused: the first by name is told.
     for (Network other : data.networks.all()) {
-      AddressBlock theirs = ipv6 ? other.subnet6() : other.subnet();
+      IpPrefix theirs = ipv6 ? other.subnet6() : other.subnet();
       if (theirs != null && theirs.overlaps(subnet)) {
         return new Refused(
             RefusalCode.CONFLICT,

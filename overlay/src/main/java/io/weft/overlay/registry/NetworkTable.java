@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.BlockBag;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -88,7 +88,7 @@ final class NetworkTable {
     byVni.put(network.vni(), network);
     mark(network.vni(), true);
     subnets.add(network.subnet());
-    AddressBlock subnet6 = network.subnet6();
+    IpPrefix subnet6 = network.subnet6();
     if (subnet6 != null) {
       subnets.add(subnet6);
     }
@@ -101,7 +101,7 @@ final class NetworkTable {
     byId.remove(network.id());
     byVni.remove(network.vni());
     subnets.remove(network.subnet());
-    AddressBlock subnet6 = network.subnet6();
+    IpPrefix subnet6 = network.subnet6();
     if (subnet6 != null) {
       subnets.remove(subnet6);
     }
@@ -147,12 +147,12 @@ final class NetworkTable {
   }
 
   /** Whether the block has an address of a network that is there. */
-  boolean overlaps(AddressBlock block) {
+  boolean overlaps(IpPrefix block) {
     return subnets.overlaps(block);
   }
 
   /** Whether the block has an address of a removed network's IPv4 subnet that rests. */
-  boolean overlapsRetired(AddressBlock block) {
+  boolean overlapsRetired(IpPrefix block) {
     return retiredSubnets.overlaps(block);
   }
 }

@@ -1,8 +1,8 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +26,7 @@ public record Policy(String name, String network, LabelSelector select, List<Rul
    * @param cidr source addresses
    * @param ports none: every port of every protocol
    */
-  public record Rule(
-      @Nullable LabelSelector from, @Nullable AddressBlock cidr, List<PortRange> ports) {
+  public record Rule(@Nullable LabelSelector from, @Nullable IpPrefix cidr, List<PortRange> ports) {
     /** Checks the source, copies the list. */
     public Rule {
       if (from != null && cidr != null) {

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.InvalidAddressException;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.proto.Block;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.InvalidAddressException;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -61,13 +61,13 @@ final class ProtoValues {
     }
   }
 
-  static Block block(AddressBlock block) {
+  static Block block(IpPrefix block) {
     return Block.newBuilder().setIp(ip(block.base())).setLength(block.length()).build();
   }
 
-  static AddressBlock block(Block block) throws MalformedRegistryException {
+  static IpPrefix block(Block block) throws MalformedRegistryException {
     try {
-      return new AddressBlock(ip(block.getIp()), block.getLength());
+      return IpPrefix.subnet(ip(block.getIp()), block.getLength());
     } catch (InvalidAddressException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
     }

@@ -1,6 +1,6 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,7 +39,7 @@ public sealed interface RegistryChange {
   }
 
   /** A block is free again. */
-  record LeaseGone(String networkId, AddressBlock block) implements RegistryChange {
+  record LeaseGone(String networkId, IpPrefix block) implements RegistryChange {
     @Override
     public String key() {
       return networkId + "/" + block;

@@ -2,7 +2,6 @@ package io.weft.overlay.registry;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.Barrier;
 import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
@@ -35,6 +34,7 @@ import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
 import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
 import io.weft.overlay.registry.RegistryCommand.UseToken;
 import io.weft.overlay.registry.proto.Command;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -373,9 +373,9 @@ public final class RegistryCodec {
         c.getNetwork(), ProtoValues.node(c.getHost()), blocks(c.getAvoidList()), c.getAdditional());
   }
 
-  private static List<AddressBlock> blocks(List<io.weft.overlay.registry.proto.Block> encoded)
+  private static List<IpPrefix> blocks(List<io.weft.overlay.registry.proto.Block> encoded)
       throws MalformedRegistryException {
-    List<AddressBlock> blocks = new ArrayList<>();
+    List<IpPrefix> blocks = new ArrayList<>();
     for (io.weft.overlay.registry.proto.Block block : encoded) {
       blocks.add(ProtoValues.block(block));
     }

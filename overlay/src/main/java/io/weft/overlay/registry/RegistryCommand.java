@@ -1,8 +1,8 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -73,13 +73,13 @@ public sealed interface RegistryCommand {
    */
   record CreateNetwork(
       String name,
-      @Nullable AddressBlock subnet,
-      @Nullable AddressBlock subnet6,
+      @Nullable IpPrefix subnet,
+      @Nullable IpPrefix subnet6,
       int vni,
       int mtu,
       int hostBlockLength,
-      List<AddressBlock> avoid,
-      @Nullable AddressBlock reserved,
+      List<IpPrefix> avoid,
+      @Nullable IpPrefix reserved,
       NetworkKind kind)
       implements RegistryCommand {
     /** Copies the list. */
@@ -90,21 +90,21 @@ public sealed interface RegistryCommand {
     /** An overlay network. */
     public CreateNetwork(
         String name,
-        @Nullable AddressBlock subnet,
-        @Nullable AddressBlock subnet6,
+        @Nullable IpPrefix subnet,
+        @Nullable IpPrefix subnet6,
         int vni,
         int mtu,
         int hostBlockLength,
-        List<AddressBlock> avoid,
-        @Nullable AddressBlock reserved) {
+        List<IpPrefix> avoid,
+        @Nullable IpPrefix reserved) {
       this(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, NetworkKind.OVERLAY);
     }
 
     /** With nothing to avoid, and nothing reserved. */
     public CreateNetwork(
         String name,
-        @Nullable AddressBlock subnet,
-        @Nullable AddressBlock subnet6,
+        @Nullable IpPrefix subnet,
+        @Nullable IpPrefix subnet6,
         int vni,
         int mtu,
         int hostBlockLength) {
@@ -112,13 +112,13 @@ public sealed interface RegistryCommand {
     }
 
     /** The same with these blocks to avoid. */
-    public CreateNetwork avoiding(List<AddressBlock> blocks) {
+    public CreateNetwork avoiding(List<IpPrefix> blocks) {
       return new CreateNetwork(
           name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind);
     }
 
     /** The same with this part of the subnet reserved. */
-    public CreateNetwork reserving(@Nullable AddressBlock part) {
+    public CreateNetwork reserving(@Nullable IpPrefix part) {
       return new CreateNetwork(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind);
     }
 
@@ -150,7 +150,7 @@ public sealed interface RegistryCommand {
    * @param avoid blocks that may not be given, because the host has seen them in foreign use
    * @param additional one IPv4 block more than the host holds already
    */
-  record LeaseBlock(String network, NodeId host, List<AddressBlock> avoid, boolean additional)
+  record LeaseBlock(String network, NodeId host, List<IpPrefix> avoid, boolean additional)
       implements RegistryCommand {
     /** Copies the list. */
     public LeaseBlock {
@@ -286,7 +286,7 @@ public sealed interface RegistryCommand {
    *
    * @param fence of the lease that the addresses came from
    */
-  record ReclaimBlocks(NodeId host, String networkId, List<AddressBlock> blocks, long fence)
+  record ReclaimBlocks(NodeId host, String networkId, List<IpPrefix> blocks, long fence)
       implements RegistryCommand {
     /** Copies the list. */
     public ReclaimBlocks {

@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.ip.IpPrefix;
 
 /** The bounds of the registry; every list in it has one. */
 public final class RegistryLimits {
@@ -12,7 +12,7 @@ public final class RegistryLimits {
   public static final int MAX_REMEMBERED_RESULTS = 4096;
 
   /** Where subnets come from when none is asked for. */
-  public static final AddressBlock AUTOMATIC_SUBNETS = AddressBlock.parse("10.32.0.0/12");
+  public static final IpPrefix AUTOMATIC_SUBNETS = IpPrefix.parseSubnet("10.32.0.0/12");
 
   /** Prefix length of an automatic subnet. */
   public static final int AUTOMATIC_SUBNET_LENGTH = 16;

@@ -1,7 +1,6 @@
 package io.weft.overlay.registry;
 
 import io.weft.overlay.consensus.ReplicaHaltedException;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
@@ -37,6 +36,7 @@ import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
 import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
 import io.weft.overlay.registry.RegistryCommand.UseToken;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.Optional;
 

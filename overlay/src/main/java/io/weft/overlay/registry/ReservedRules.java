@@ -1,7 +1,5 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
@@ -9,6 +7,8 @@ import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class ReservedRules {
   private ReservedRules() {}
 
   /** What is wrong with a part of a new network's subnet that is to be reserved, or null. */
-  static @Nullable Refused check(AddressBlock subnet, int blockLength, AddressBlock reserved) {
+  static @Nullable Refused check(IpPrefix subnet, int blockLength, IpPrefix reserved) {
     if (!subnet.contains(reserved) || reserved.length() == subnet.length()) {
       return Refusals.invalid(
           "%s cannot be reserved: it must be a part of the subnet %s".formatted(reserved, subnet));

@@ -1,6 +1,6 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.IpAddress;
+import io.weft.vxlan.ip.IpAddress;
 
 /**
  * A name for one of a network's reserved addresses. It stays the service's while no endpoint has

@@ -1,13 +1,13 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.CommandResult.ServiceAnswer;
 import io.weft.overlay.registry.RegistryCommand.CreateService;
 import io.weft.overlay.registry.RegistryCommand.RemoveService;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +27,7 @@ final class ServiceRules {
     if (network == null) {
       return Refusals.noNetwork(c.network());
     }
-    AddressBlock reserved = network.reserved();
+    IpPrefix reserved = network.reserved();
     if (reserved == null) {
       return Refusals.invalid(
           "network '%s' reserves no addresses for services: create one with 'weft network create --reserve'"
@@ -79,7 +79,7 @@ final class ServiceRules {
   }
 
   private static @Nullable IpAddress lowestFree(
-      RegistryData data, Network network, AddressBlock reserved, Set<IpAddress> named) {
+      RegistryData data, Network network, IpPrefix reserved, Set<IpAddress> named) {
     return LongStream.range(0, reserved.size().longValueExact())
         .mapToObj(reserved.base()::plus)
         .filter(

@@ -10,12 +10,12 @@ import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.RegisterHost;
 import io.weft.overlay.request.Refusal;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -266,7 +266,8 @@ class CommandsTest {
     world.joinedAt(3, 1, io.weft.gossip.PeerAddress.parse("10.32.7.3:7940"));
     String own = ModelNetwork.address(2).ip().getHostAddress();
     Answer<CommandResult.Answer> taken =
-        world.begin(1, new CreateNetwork("blue", AddressBlock.parse("10.0.0.0/16"), null, 0, 0, 0));
+        world.begin(
+            1, new CreateNetwork("blue", IpPrefix.parseSubnet("10.0.0.0/16"), null, 0, 0, 0));
     assertThat(world.await(taken).refusal().message())
         .contains("10.0.0.0/16")
         .contains("/32")
@@ -274,7 +275,7 @@ class CommandsTest {
     world.submit(1, CreateNetwork.named("blue"));
     assertThat(world.get(1).registry().network("blue").orElseThrow().subnet())
         .as("not 10.32.0.0/16, where host 3 is")
-        .isEqualTo(AddressBlock.parse("10.33.0.0/16"));
+        .isEqualTo(IpPrefix.parseSubnet("10.33.0.0/16"));
   }
 
   @Test

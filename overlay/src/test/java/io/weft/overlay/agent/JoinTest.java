@@ -7,11 +7,11 @@ import io.weft.overlay.agent.proto.ForwardedJoin;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.RegistryMessage;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateToken;
 import io.weft.security.token.JoinToken;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.junit.jupiter.api.AfterEach;
@@ -122,7 +122,7 @@ class JoinTest {
   @Test
   void whoComesFromWithinANetworkIsRefusedBecauseItsTunnelsWouldGoRoundInCircles() {
     world.founded();
-    world.submit(1, new CreateNetwork("blue", AddressBlock.parse("10.0.9.0/24"), null, 0, 0, 27));
+    world.submit(1, new CreateNetwork("blue", IpPrefix.parseSubnet("10.0.9.0/24"), null, 0, 0, 27));
     JoinToken token = world.token(1, 1);
     assertThat(refusalOf(1, "10.0.9.7:4000", HostWorld.request(2, token)))
         .contains("10.0.9.7 lies in network blue");

@@ -16,8 +16,6 @@ import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.Stage;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
@@ -27,6 +25,8 @@ import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,12 @@ class LifecycleTest {
     world.submit(
         1,
         new CreateNetwork(
-            "blue", AddressBlock.parse("10.9.0.0/16"), AddressBlock.parse("fd00:9::/64"), 0, 0, 0));
+            "blue",
+            IpPrefix.parseSubnet("10.9.0.0/16"),
+            IpPrefix.parseSubnet("fd00:9::/64"),
+            0,
+            0,
+            0));
   }
 
   @AfterEach

@@ -8,7 +8,6 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
@@ -20,6 +19,7 @@ import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EraFounder;
 import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoveryTest {
   /** With a subnet of its own: the registry chooses none a short time after a recovery. */
   private static final CreateNetwork RED =
-      new CreateNetwork("red", AddressBlock.parse("10.40.0.0/16"), null, 0, 0, 0);
+      new CreateNetwork("red", IpPrefix.parseSubnet("10.40.0.0/16"), null, 0, 0, 0);
 
   @TempDir Path directory = Path.of("set by JUnit");
   private HostWorld world = new HostWorld(0, directory);
@@ -232,7 +232,7 @@ class RecoveryTest {
   @Test
   void aReservedAddressThatWentOnSinceTheBackupStaysWhereItIsINVIPAM1() throws Exception {
     world.grown(3);
-    world.submit(1, RED.reserving(AddressBlock.parse("10.40.255.0/24")));
+    world.submit(1, RED.reserving(IpPrefix.parseSubnet("10.40.255.0/24")));
     world.until("it is known", () -> world.get(3).registry().network("red").isPresent());
     LocalEndpoint former =
         world.await(world.attaching(1, world.order("red", "10.40.255.7"))).granted();
@@ -285,7 +285,7 @@ class RecoveryTest {
   }
 
   private boolean holds(int host, LocalEndpoint endpoint) {
-    var address = io.weft.overlay.ipam.IpAddress.of(endpoint.record().ips().getFirst());
+    var address = io.weft.vxlan.ip.IpAddress.of(endpoint.record().ips().getFirst());
     return world
         .get(3)
         .registry()

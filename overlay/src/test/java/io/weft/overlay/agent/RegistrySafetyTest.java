@@ -2,10 +2,10 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,8 @@ class RegistrySafetyTest {
 
   @Test
   void manyAttachmentsAtOnceAreAllServedFromAsFewBlocksAsTheyNeed() {
-    world.submit(2, new CreateNetwork("blue", AddressBlock.parse("10.40.0.0/24"), null, 0, 0, 28));
+    world.submit(
+        2, new CreateNetwork("blue", IpPrefix.parseSubnet("10.40.0.0/24"), null, 0, 0, 28));
     for (int blocks = 2; blocks <= 3; blocks++) {
       IntStream.range(0, 20)
           .mapToObj(i -> world.attaching(2, world.order("blue")))

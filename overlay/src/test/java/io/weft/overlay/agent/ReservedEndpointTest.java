@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.ReservedAddresses;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -30,8 +30,8 @@ class ReservedEndpointTest {
     world.founded();
     world.submit(
         1,
-        new CreateNetwork("blue", AddressBlock.parse("10.40.0.0/16"), null, 0, 0, 0)
-            .reserving(AddressBlock.parse("10.40.255.0/24")));
+        new CreateNetwork("blue", IpPrefix.parseSubnet("10.40.0.0/16"), null, 0, 0, 0)
+            .reserving(IpPrefix.parseSubnet("10.40.255.0/24")));
     world.joined(2, 1);
     world.until("2 knows the network", () -> !world.get(2).registry().networks().isEmpty());
   }
@@ -57,7 +57,9 @@ class ReservedEndpointTest {
   void itGoesFromHostToHostWithItsMacAndNoBlockIsLeasedForIt() {
     LocalEndpoint first = world.await(world.attaching(1, web())).granted();
     assertThat(ip(first)).isEqualTo(WEB);
-    assertThat(leases()).extracting(Lease::block).containsExactly(AddressBlock.parse(WEB + "/32"));
+    assertThat(leases())
+        .extracting(Lease::block)
+        .containsExactly(IpPrefix.parseSubnet(WEB + "/32"));
     assertThat(world.await(world.attaching(2, web())).refusal().message())
         .contains("held by host", "detach the endpoint that has it there");
     assertThat(world.await(world.attaching(1, web())).refusal().message())
@@ -95,12 +97,12 @@ class ReservedEndpointTest {
         1,
         new CreateNetwork(
                 "dual",
-                AddressBlock.parse("10.41.0.0/16"),
-                AddressBlock.parse("fd00:41::/64"),
+                IpPrefix.parseSubnet("10.41.0.0/16"),
+                IpPrefix.parseSubnet("fd00:41::/64"),
                 0,
                 0,
                 0)
-            .reserving(AddressBlock.parse("10.41.255.0/24")));
+            .reserving(IpPrefix.parseSubnet("10.41.255.0/24")));
     LocalEndpoint other = world.attached(1, "blue");
     Answer<LocalEndpoint> wanted = world.attaching(1, world.order("dual", "10.41.255.5"));
     Answer<LocalEndpoint> detached = world.detaching(1, other.record().id());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.check.AddressFinding.Kind;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
@@ -22,6 +21,7 @@ import io.weft.overlay.registry.RegistryState;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -85,7 +85,7 @@ class AddressCheckPropertyTest {
         if (lease.state() == LeaseState.LEASED && lease.holder().equals(Cluster.host(host))) {
           cluster.is(host, MemberState.ALIVE);
           Network network = cluster.registry.networkById(lease.networkId()).orElseThrow();
-          List<AddressBlock> only = List.of(lease.block());
+          List<IpPrefix> only = List.of(lease.block());
           String ip = LocalAddresses.pick(network.subnet(), only, new TreeSet<>(), null).toString();
           used.add(ip);
           cluster.endpointIn(host, network.id(), lease.fence(), ip);

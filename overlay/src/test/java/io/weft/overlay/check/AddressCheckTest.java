@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.check.AddressFinding.Kind;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,20 +44,27 @@ class AddressCheckTest {
     cluster.endpoint(2, "blue", "10.32.0.4");
     assertThat(found()).isEmpty();
     assertThat(blue())
-        .isEqualTo(new SubnetUse("blue", AddressBlock.parse("10.32.0.0/28"), 4, 2, 0, 0, 2, 3, 3));
+        .isEqualTo(
+            new SubnetUse("blue", IpPrefix.parseSubnet("10.32.0.0/28"), 4, 2, 0, 0, 2, 3, 3));
   }
 
   @Test
   void bothFamiliesOfANetworkAreCountedEachForItself() {
     cluster.run(
         new RegistryCommand.CreateNetwork(
-            "dual", AddressBlock.parse("10.40.0.0/16"), AddressBlock.parse("fd00::/64"), 0, 0, 0));
+            "dual",
+            IpPrefix.parseSubnet("10.40.0.0/16"),
+            IpPrefix.parseSubnet("fd00::/64"),
+            0,
+            0,
+            0));
     cluster.lease("dual", 1).endpoint(1, "dual", "10.40.0.1", "fd00::1");
     assertThat(found()).isEmpty();
     assertThat(cluster.check().subnets().subList(1, 3))
         .containsExactly(
-            new SubnetUse("dual", AddressBlock.parse("10.40.0.0/16"), 256, 1, 0, 0, 255, 1, 1),
-            new SubnetUse("dual", AddressBlock.parse("fd00::/64"), 65_536, 1, 0, 0, 65_535, 1, 1));
+            new SubnetUse("dual", IpPrefix.parseSubnet("10.40.0.0/16"), 256, 1, 0, 0, 255, 1, 1),
+            new SubnetUse(
+                "dual", IpPrefix.parseSubnet("fd00::/64"), 65_536, 1, 0, 0, 65_535, 1, 1));
   }
 
   @Test
@@ -65,7 +72,7 @@ class AddressCheckTest {
     cluster.endpoint(1, "blue", "10.32.0.5").endpoint(2, "blue", "10.32.0.5");
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.CONFLICT);
-    assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.4/30"));
+    assertThat(finding.block()).isEqualTo(IpPrefix.parseSubnet("10.32.0.4/30"));
     assertThat(finding.address()).isEqualTo(IpAddress.parse("10.32.0.5"));
     assertThat(finding.hosts()).containsExactly(host(1), host(2));
     assertThat(finding.wrong())
@@ -104,7 +111,7 @@ class AddressCheckTest {
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.STRAY);
     assertThat(finding.network()).isEqualTo("blue");
-    assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.4/30"));
+    assertThat(finding.block()).isEqualTo(IpPrefix.parseSubnet("10.32.0.4/30"));
     assertThat(finding.hosts()).containsExactly(host(1));
     assertThat(finding.wrong()).endsWith(" of host1 has 10.32.0.5, which is in a block of host2");
     assertThat(finding.mend())
@@ -166,7 +173,7 @@ class AddressCheckTest {
     cluster.members.remove(host(2));
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.ORPHAN);
-    assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.4/30"));
+    assertThat(finding.block()).isEqualTo(IpPrefix.parseSubnet("10.32.0.4/30"));
     assertThat(finding.hosts()).containsExactly(host(2));
     assertThat(finding.wrong()).isEqualTo("host2 holds it, and has not been seen by this host");
     assertThat(finding.mend())
@@ -200,7 +207,7 @@ class AddressCheckTest {
     cluster.endpoint(1, "blue", "10.32.0.1").endpoint(1, "blue", "10.32.0.3");
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.LEAK);
-    assertThat(finding.block()).isEqualTo(AddressBlock.parse("10.32.0.8/30"));
+    assertThat(finding.block()).isEqualTo(IpPrefix.parseSubnet("10.32.0.8/30"));
     assertThat(finding.hosts()).containsExactly(host(1));
     assertThat(finding.mend()).contains("host1 will use it when its other block is full");
     cluster.endpoint(1, "blue", "10.32.0.9");
@@ -211,7 +218,7 @@ class AddressCheckTest {
   void ofSeveralEmptyBlocksAHostMayKeepOne() {
     cluster.leaseFurther("blue", 1);
     assertThat(only().kind()).isEqualTo(Kind.LEAK);
-    assertThat(only().block()).isEqualTo(AddressBlock.parse("10.32.0.8/30"));
+    assertThat(only().block()).isEqualTo(IpPrefix.parseSubnet("10.32.0.8/30"));
   }
 
   @Test

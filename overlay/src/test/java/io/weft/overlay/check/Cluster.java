@@ -3,7 +3,6 @@ package io.weft.overlay.check;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
@@ -15,6 +14,7 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.ResultCodec;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ final class Cluster {
   Cluster network(String name, String subnet) {
     run(
         new RegistryCommand.CreateNetwork(
-            name, AddressBlock.parse(subnet), null, 0, 0, RegistryLimits.MAX_HOST_BLOCK_LENGTH));
+            name, IpPrefix.parseSubnet(subnet), null, 0, 0, RegistryLimits.MAX_HOST_BLOCK_LENGTH));
     return this;
   }
 

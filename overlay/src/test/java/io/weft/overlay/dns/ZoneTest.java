@@ -8,11 +8,11 @@ import static io.weft.overlay.dns.QueryType.PTR;
 import static io.weft.overlay.dns.QueryType.SRV;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -139,8 +139,8 @@ final class ZoneTest {
         name,
         "id" + vni,
         vni,
-        AddressBlock.parse("10." + vni + ".0.0/16"),
-        AddressBlock.parse("fd0" + vni + "::/64"),
+        IpPrefix.parseSubnet("10." + vni + ".0.0/16"),
+        IpPrefix.parseSubnet("fd0" + vni + "::/64"),
         1400,
         24,
         112,

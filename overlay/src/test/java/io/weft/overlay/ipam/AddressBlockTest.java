@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.ip.InvalidAddressException;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.List;
@@ -14,31 +17,31 @@ import org.junit.jupiter.api.Test;
 class AddressBlockTest {
   @Test
   void blocks_are_counted_from_the_lowest() {
-    AddressBlock subnet = AddressBlock.parse("10.32.0.0/16");
+    IpPrefix subnet = IpPrefix.parseSubnet("10.32.0.0/16");
     assertThat(subnet.block(24, BigInteger.valueOf(255)))
-        .isEqualTo(AddressBlock.parse("10.32.255.0/24"));
+        .isEqualTo(IpPrefix.parseSubnet("10.32.255.0/24"));
     assertThat(subnet.last()).isEqualTo(IpAddress.parse("10.32.255.255"));
-    assertThat(AddressBlock.parse("fd00::/64").block(80, BigInteger.TWO))
+    assertThat(IpPrefix.parseSubnet("fd00::/64").block(80, BigInteger.TWO))
         .hasToString("fd00::2:0:0:0/80");
   }
 
   @Test
   void a_wrong_block_is_answered_with_the_mend() {
-    assertThatThrownBy(() -> AddressBlock.parse("10.32.0.1/16"))
+    assertThatThrownBy(() -> IpPrefix.parseSubnet("10.32.0.1/16"))
         .isInstanceOf(InvalidAddressException.class)
         .hasMessageContaining("did you mean 10.32.0.0/16");
     for (String text : List.of("10.32.0.0", "10.32.0.0/33", "10.32.0/16", "x/8", "fd00::/x", "/")) {
-      assertThatThrownBy(() -> AddressBlock.parse(text))
+      assertThatThrownBy(() -> IpPrefix.parseSubnet(text))
           .isInstanceOf(InvalidAddressException.class);
     }
   }
 
   @Test
   void the_first_free_block_is_the_lowest() {
-    AddressBlock pool = AddressBlock.parse("10.0.0.0/30");
-    AddressBlock first = AddressBlock.parse("10.0.0.0/31");
+    IpPrefix pool = IpPrefix.parseSubnet("10.0.0.0/30");
+    IpPrefix first = IpPrefix.parseSubnet("10.0.0.0/31");
     assertThat(BlockPool.lowestFree(pool, 31, first::equals))
-        .contains(AddressBlock.parse("10.0.0.2/31"));
+        .contains(IpPrefix.parseSubnet("10.0.0.2/31"));
     assertThat(BlockPool.lowestFree(pool, 31, b -> true)).isEmpty();
   }
 
@@ -58,11 +61,11 @@ class AddressBlockTest {
     int address = inputs.get("address", Gen.ints());
     int length = inputs.get("length", Gen.ints(0, 32));
     int other = inputs.get("other", Gen.ints());
-    AddressBlock block = AddressBlock.around(ipv4(address), length);
+    IpPrefix block = IpPrefix.around(ipv4(address), length);
     IpAddress ip = ipv4(other);
     boolean within = ip.compareTo(block.base()) >= 0 && ip.compareTo(block.last()) <= 0;
     assertThat(block.contains(ip)).isEqualTo(within);
-    assertThat(AddressBlock.parse(block.toString())).isEqualTo(block);
+    assertThat(IpPrefix.parseSubnet(block.toString())).isEqualTo(block);
   }
 
   private static IpAddress ipv4(int bits) {

@@ -7,6 +7,8 @@ import io.weft.overlay.ipam.LocalAddresses.UnavailableException;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LocalAddressesTest {
-  private static final AddressBlock SUBNET = AddressBlock.parse("10.32.0.0/28");
-  private static final List<AddressBlock> BLOCKS =
-      List.of(AddressBlock.parse("10.32.0.0/30"), AddressBlock.parse("10.32.0.12/30"));
+  private static final IpPrefix SUBNET = IpPrefix.parseSubnet("10.32.0.0/28");
+  private static final List<IpPrefix> BLOCKS =
+      List.of(IpPrefix.parseSubnet("10.32.0.0/30"), IpPrefix.parseSubnet("10.32.0.12/30"));
 
   private static IpAddress ip(String text) {
     return IpAddress.parse(text);

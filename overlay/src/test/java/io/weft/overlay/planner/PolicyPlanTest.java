@@ -3,13 +3,12 @@ package io.weft.overlay.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.vxlan.desired.Allowance;
-import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +86,7 @@ class PolicyPlanTest {
 
   @Test
   void policiesAddUp() {
-    apply("one", "a", "db", new Policy.Rule(null, AddressBlock.parse("fd00::/64"), SQL));
+    apply("one", "a", "db", new Policy.Rule(null, IpPrefix.parseSubnet("fd00::/64"), SQL));
     apply("two", "a", "db", new Policy.Rule(null, null, SQL));
     assertThat(allowed()).contains(List.of(sql("fd00::/64"), sql("0.0.0.0/0", "::/0")));
   }

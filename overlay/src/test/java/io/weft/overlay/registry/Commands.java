@@ -1,6 +1,5 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.NetworkAnswer;
@@ -9,6 +8,7 @@ import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
 import io.weft.overlay.registry.RegistryCommand.RegisterHost;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -92,7 +92,7 @@ final class Commands {
     return ((LeaseAnswer) done(command)).leases();
   }
 
-  static AddressBlock block(String text) {
-    return AddressBlock.parse(text);
+  static IpPrefix block(String text) {
+    return IpPrefix.parseSubnet(text);
   }
 }

@@ -8,12 +8,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.weft.overlay.consensus.ReplicaHaltedException;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
 import io.weft.overlay.registry.RegistryCommand.RegisterHost;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.Snapshot;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

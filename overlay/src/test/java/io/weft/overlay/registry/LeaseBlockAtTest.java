@@ -4,10 +4,10 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
 import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,8 +2,6 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
@@ -11,6 +9,8 @@ import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.overlay.registry.proto.Snapshot;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -86,8 +86,7 @@ class PolicyRulesTest {
 
   @Test
   void rulesThatNoPlannerCouldUseAreRefusedWhoeverEncodedThem() {
-    AddressBlock mapped =
-        new AddressBlock(new IpAddress(128, BigInteger.valueOf(0xffffL << 32)), 96);
+    IpPrefix mapped = IpPrefix.subnet(new IpAddress(128, BigInteger.valueOf(0xffffL << 32)), 96);
     for (var rule :
         List.of(
             NetworkPolicy.Rule.newBuilder().addPorts("tcp/0"),

@@ -2,7 +2,6 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateService;
@@ -25,6 +24,7 @@ import io.weft.overlay.registry.RegistryCommand.UseToken;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -5,7 +5,6 @@ import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
@@ -19,6 +18,7 @@ import io.weft.overlay.registry.RegistryCommand.RevokeToken;
 import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
 import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
 import io.weft.overlay.registry.RegistryCommand.UseToken;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

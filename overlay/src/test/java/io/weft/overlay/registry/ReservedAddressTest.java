@@ -4,8 +4,6 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.FenceHost;
 import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
@@ -15,6 +13,8 @@ import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -131,7 +131,7 @@ class ReservedAddressTest {
   /** After a recovery a host may only have what it can lease. */
   @Test
   void whatIsReclaimedIsAnAddressOrAHostsBlock() {
-    AddressBlock alone = block("10.32.0.17/32");
+    IpPrefix alone = block("10.32.0.17/32");
     assertThat(commands.lease(new ReclaimBlocks(host(1), blue.id(), List.of(alone), 5)))
         .extracting(Lease::block)
         .containsExactly(alone);

@@ -4,7 +4,6 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult.ServiceAnswer;
 import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.RegistryCommand.CreateService;
@@ -12,6 +11,7 @@ import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
 import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
 import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
 import io.weft.overlay.registry.RegistryCommand.RemoveService;
+import io.weft.vxlan.ip.IpAddress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

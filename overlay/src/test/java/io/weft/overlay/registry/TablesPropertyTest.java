@@ -2,13 +2,13 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.ipam.BlockPool;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.NetworkTable.Retired;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +17,13 @@ import java.util.TreeMap;
 
 /** The tables answer from their indexes what going through all of them would give. */
 class TablesPropertyTest {
-  private static final AddressBlock SUBNET = Commands.block("10.0.0.0/24");
+  private static final IpPrefix SUBNET = Commands.block("10.0.0.0/24");
   private static final int BLOCK_LENGTH = 28;
   private static final int HOSTS = 3;
 
   private static Gen<List<Lease>> leases() {
-    Gen<AddressBlock> blocks =
-        Gen.longs(0, 15).map(n -> AddressBlock.around(SUBNET.base().plus(n * 16), BLOCK_LENGTH));
+    Gen<IpPrefix> blocks =
+        Gen.longs(0, 15).map(n -> IpPrefix.around(SUBNET.base().plus(n * 16), BLOCK_LENGTH));
     Gen<Lease> leases =
         s -> {
           String network = Gen.of("net-1", "net-10", "net-2").next(s);
@@ -84,7 +84,7 @@ class TablesPropertyTest {
     IpAddress address = last.block().base().plus(17);
     assertThat(table.at(network, address))
         .isEqualTo(near.stream().filter(l -> l.block().contains(address)).findFirst());
-    List<AddressBlock> avoid = List.of(Commands.block("10.0.0.32/30"));
+    List<IpPrefix> avoid = List.of(Commands.block("10.0.0.32/30"));
     assertThat(table.lowestFree(network, SUBNET, BLOCK_LENGTH, avoid))
         .isEqualTo(
             BlockPool.lowestFree(
@@ -126,7 +126,7 @@ class TablesPropertyTest {
 
   private static void asked(
       NetworkTable table, Map<String, Network> there, Map<String, Retired> gone, int turn) {
-    AddressBlock subnet = network(turn, "", 1).subnet();
+    IpPrefix subnet = network(turn, "", 1).subnet();
     assertThat(table.overlaps(subnet))
         .isEqualTo(there.values().stream().anyMatch(n -> n.subnet().overlaps(subnet)));
     assertThat(table.overlapsRetired(subnet))
@@ -156,7 +156,7 @@ class TablesPropertyTest {
   }
 
   private static Network network(int number, String id, int vni) {
-    Optional<AddressBlock> subnet6 =
+    Optional<IpPrefix> subnet6 =
         number % 2 == 0
             ? Optional.of(Commands.block("fd00:" + number + "::/64"))
             : Optional.empty();

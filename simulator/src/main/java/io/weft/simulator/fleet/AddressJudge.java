@@ -2,8 +2,8 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.Lease;
+import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.weft.simulator.fleet;
 
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;

@@ -1,8 +1,8 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.HostState;
+import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;

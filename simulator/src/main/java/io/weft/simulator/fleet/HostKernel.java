@@ -4,7 +4,7 @@ import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
@@ -241,7 +241,7 @@ final class HostKernel {
     return found;
   }
 
-  private static boolean covers(io.weft.vxlan.desired.IpPrefix prefix, InetAddress address) {
+  private static boolean covers(io.weft.vxlan.ip.IpPrefix prefix, InetAddress address) {
     if (prefix.isIpv6() != (address.getAddress().length == 16)) {
       return false;
     }

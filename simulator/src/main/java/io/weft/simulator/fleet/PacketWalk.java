@@ -2,8 +2,8 @@ package io.weft.simulator.fleet;
 
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.driver.EspOverhead;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelState;

@@ -3,8 +3,6 @@ package io.weft.simulator.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.IpAddress;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
@@ -13,6 +11,8 @@ import io.weft.simulator.checker.linear.LinearizabilityChecker;
 import io.weft.simulator.checker.linear.NetworkNames;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.scenario.Work;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -122,15 +122,15 @@ final class Rivals {
   }
 
   private static RegistryCommand creation(String name, int number) {
-    AddressBlock subnet = AddressBlock.parse(Work.Contend.subnet(number));
+    IpPrefix subnet = IpPrefix.parseSubnet(Work.Contend.subnet(number));
     return new RegistryCommand.CreateNetwork(name, subnet, null, 0, 0, 0);
   }
 
   /** Refused by the registry, but in its log. */
   private static HostInput ballast(FleetHost host, int blocks) {
-    List<AddressBlock> avoid =
+    List<IpPrefix> avoid =
         IntStream.range(0, blocks)
-            .mapToObj(i -> new AddressBlock(IpAddress.parse("198.18.0.0").plus(i), 32))
+            .mapToObj(i -> IpPrefix.subnet(IpAddress.parse("198.18.0.0").plus(i), 32))
             .toList();
     return new HostInput.Submit(
         new RegistryCommand.LeaseBlock(Work.Contend.name(0), host.identity(), avoid, false),

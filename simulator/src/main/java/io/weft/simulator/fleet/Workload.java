@@ -3,7 +3,6 @@ package io.weft.simulator.fleet;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.VoterPolicy;
@@ -11,6 +10,7 @@ import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.Work;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -112,13 +112,13 @@ final class Workload {
       return;
     }
     FleetHost host = one(running, work);
-    AddressBlock subnet = AddressBlock.parse(work.subnet());
+    IpPrefix subnet = IpPrefix.parseSubnet(work.subnet());
     String reserve = work.reserve();
     boolean[] answered = {false};
     host.ask(
         new HostInput.Submit(
             new RegistryCommand.CreateNetwork(work.name(), subnet, null, 0, 0, 0)
-                .reserving(reserve == null ? null : AddressBlock.parse(reserve)),
+                .reserving(reserve == null ? null : IpPrefix.parseSubnet(reserve)),
             Fleet.reply(
                 done -> answered[0] = true,
                 refusal -> {
@@ -361,7 +361,7 @@ final class Workload {
     }
   }
 
-  private static Optional<AddressBlock> reserved(FleetHost host, String name) {
+  private static Optional<IpPrefix> reserved(FleetHost host, String name) {
     var core = host.core();
     return core == null
         ? Optional.empty()

@@ -2,9 +2,9 @@ package io.weft.simulator.scenario;
 
 import io.weft.overlay.input.Durations;
 import io.weft.overlay.input.Literals;
-import io.weft.overlay.ipam.AddressBlock;
-import io.weft.overlay.ipam.InvalidAddressException;
-import io.weft.overlay.ipam.IpAddress;
+import io.weft.vxlan.ip.InvalidAddressException;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -152,7 +152,7 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
 
   private static boolean isBlock(String text) {
     try {
-      AddressBlock.parse(text);
+      IpPrefix.parseSubnet(text);
       return true;
     } catch (InvalidAddressException _) {
       return false;

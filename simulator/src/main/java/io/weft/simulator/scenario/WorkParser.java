@@ -1,9 +1,9 @@
 package io.weft.simulator.scenario;
 
 import io.weft.overlay.input.YamlNode;
-import io.weft.overlay.ipam.AddressBlock;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -167,7 +167,7 @@ final class WorkParser {
     String reserve = work.reserve();
     if (reserve != null
         && !reserve.equals("?")
-        && !AddressBlock.parse(work.subnet()).contains(AddressBlock.parse(reserve))) {
+        && !IpPrefix.parseSubnet(work.subnet()).contains(IpPrefix.parseSubnet(reserve))) {
       create.wrong("reserve", "must be a part of the subnet " + work.subnet());
     }
     if (contended && work.name().startsWith(Work.Contend.PREFIX)) {
@@ -175,7 +175,8 @@ final class WorkParser {
           "name", "names that begin with " + Work.Contend.PREFIX + " are reserved for contend");
     }
     if (contended
-        && AddressBlock.parse(Work.Contend.SUBNETS).overlaps(AddressBlock.parse(work.subnet()))) {
+        && IpPrefix.parseSubnet(Work.Contend.SUBNETS)
+            .overlaps(IpPrefix.parseSubnet(work.subnet()))) {
       create.wrong("subnet", "subnets in " + Work.Contend.SUBNETS + " are reserved for contend");
     }
     return work;

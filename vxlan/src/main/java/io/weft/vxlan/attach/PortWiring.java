@@ -1,11 +1,11 @@
 package io.weft.vxlan.attach;
 
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.IpPrefix;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;

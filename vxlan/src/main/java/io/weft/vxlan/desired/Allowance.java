@@ -1,5 +1,6 @@
 package io.weft.vxlan.desired;
 
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 
 /**

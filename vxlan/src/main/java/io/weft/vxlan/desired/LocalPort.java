@@ -1,5 +1,7 @@
 package io.weft.vxlan.desired;
 
+import io.weft.vxlan.ip.MacAddress;
+
 /**
  * An endpoint of this host in a network.
  *

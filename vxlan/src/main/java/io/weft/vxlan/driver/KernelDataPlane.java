@@ -1,11 +1,11 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanFactory;

@@ -6,9 +6,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Sockets;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,12 +1,12 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.RemoteEndpoint;
+import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;

@@ -1,6 +1,5 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -9,6 +8,7 @@ import io.weft.vxlan.detached.DetachedEncryptor;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;

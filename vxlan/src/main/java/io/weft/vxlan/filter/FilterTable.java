@@ -1,10 +1,10 @@
 package io.weft.vxlan.filter;
 
 import io.weft.vxlan.desired.Allowance;
-import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.weft.vxlan.attach.WiringException;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;

@@ -2,10 +2,10 @@ package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.attach.WiringException;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.BridgeFirewall;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;

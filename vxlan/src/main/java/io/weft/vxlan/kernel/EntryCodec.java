@@ -2,8 +2,8 @@ package io.weft.vxlan.kernel;
 
 import static io.weft.vxlan.kernel.Rtnetlink.*;
 
-import io.weft.vxlan.desired.IpPrefix;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;

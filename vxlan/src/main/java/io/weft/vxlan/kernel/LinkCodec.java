@@ -4,7 +4,7 @@ import static io.weft.vxlan.kernel.Rtnetlink.*;
 import static io.weft.vxlan.kernel.Rtnetlink.IFLA_GSO_MAX_SIZE;
 import static io.weft.vxlan.kernel.Rtnetlink.IFLA_VXLAN_PORT_RANGE;
 
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;

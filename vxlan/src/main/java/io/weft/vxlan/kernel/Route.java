@@ -1,6 +1,6 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 

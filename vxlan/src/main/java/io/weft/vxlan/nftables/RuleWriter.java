@@ -2,7 +2,7 @@ package io.weft.vxlan.nftables;
 
 import static io.weft.vxlan.nftables.TableChange.NESTED;
 
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.netlink.MessageWriter;
 import java.net.Inet6Address;
 import java.net.InetAddress;

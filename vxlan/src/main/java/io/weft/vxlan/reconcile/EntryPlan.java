@@ -1,8 +1,8 @@
 package io.weft.vxlan.reconcile;
 
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.RemoteEndpoint;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelChange;

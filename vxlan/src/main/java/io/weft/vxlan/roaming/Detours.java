@@ -1,6 +1,6 @@
 package io.weft.vxlan.roaming;
 
-import io.weft.vxlan.desired.AddressOrder;
+import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.xfrm.Mapping;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

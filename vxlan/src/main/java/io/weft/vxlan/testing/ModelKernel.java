@@ -1,6 +1,6 @@
 package io.weft.vxlan.testing;
 
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.BridgeSettings;
 import io.weft.vxlan.kernel.ChangeFailure;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.user;
 
 import io.weft.vxlan.desired.DesiredTunnel;
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;

@@ -1,12 +1,12 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.desired.AddressOrder;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.esp.ReplayWindow;
+import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.roaming.Whereabouts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,12 +1,12 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.desired.IpPrefix;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ffi.Sockets;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;

@@ -1,6 +1,6 @@
 package io.weft.vxlan.xfrm;
 
-import io.weft.vxlan.desired.IpPrefix;
+import io.weft.vxlan.ip.IpPrefix;
 
 /**
  * A policy of Weft's, about UDP to VXLAN's port.

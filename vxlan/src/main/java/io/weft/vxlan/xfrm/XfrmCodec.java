@@ -1,7 +1,7 @@
 package io.weft.vxlan.xfrm;
 
-import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;

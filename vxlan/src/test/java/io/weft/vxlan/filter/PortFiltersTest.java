@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.Allowance;
-import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.LocalPort;
-import io.weft.vxlan.desired.MacAddress;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.desired.IpPrefix;
-import io.weft.vxlan.desired.MacAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.InetAddress;

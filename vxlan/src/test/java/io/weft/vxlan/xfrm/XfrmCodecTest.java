@@ -2,8 +2,8 @@ package io.weft.vxlan.xfrm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.desired.IpPrefix;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.InetAddress;

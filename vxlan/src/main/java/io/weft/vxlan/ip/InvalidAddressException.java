@@ -1,4 +1,4 @@
-package io.weft.overlay.ipam;
+package io.weft.vxlan.ip;
 
 /** An address or prefix that was typed wrongly; the message is one line and says how to mend it. */
 public final class InvalidAddressException extends IllegalArgumentException {

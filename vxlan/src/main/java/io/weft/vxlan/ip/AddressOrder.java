@@ -1,4 +1,4 @@
-package io.weft.vxlan.desired;
+package io.weft.vxlan.ip;
 
 import java.net.InetAddress;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
-package io.weft.overlay.ipam;
+package io.weft.vxlan.ip;
 
-import io.weft.gossip.IpText;
 import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -101,6 +100,16 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
 
   @Override
   public String toString() {
-    return IpText.of(toInetAddress());
+    String text = toInetAddress().getHostAddress();
+    // RFC 5952: the first longest run of two or more zero groups becomes "::".
+    for (int groups = 8; isIpv6() && groups >= 2; groups--) {
+      int run = (":" + text + ":").indexOf(":0".repeat(groups) + ":");
+      if (run >= 0) {
+        return text.substring(0, Math.max(0, run - 1))
+            + "::"
+            + text.substring(Math.min(text.length(), run + 2 * groups));
+      }
+    }
+    return text;
   }
 }
