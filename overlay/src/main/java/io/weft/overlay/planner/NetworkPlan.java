@@ -8,6 +8,7 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
@@ -98,6 +99,23 @@ final class NetworkPlan {
             .distinct()
             .toList();
     return new DesiredNetwork(network.vni(), mtu(innerMtu), ports, remotes, List.copyOf(floodTo));
+  }
+
+  NetworkEndpoints endpoints() {
+    PersistentMap<InetAddress, PlacedEndpoint> holders =
+        PersistentMap.empty(AddressOrder.BY_OCTETS);
+    for (var held : byIp.entrySet()) {
+      holders =
+          holders.with(
+              held.getKey(),
+              new PlacedEndpoint(held.getValue().host(), held.getValue().endpoint()));
+    }
+    return new NetworkEndpoints(
+        network.id(),
+        network.vni(),
+        network.known(),
+        PersistentMap.index(network.endpoints(), EndpointRecord::id),
+        holders);
   }
 
   /** A filter lives in the endpoint's namespace, so the port stays closed until there is one. */

@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param desired for the data plane
  * @param findings what was left out, and why; sorted as found, the same for equal inputs
+ * @param networks the endpoints behind each desired network
  */
-public record Plan(DesiredState desired, List<Finding> findings) {
+public record Plan(DesiredState desired, List<Finding> findings, List<NetworkEndpoints> networks) {
   /** Copies the list. */
   public Plan {
     findings = List.copyOf(findings);

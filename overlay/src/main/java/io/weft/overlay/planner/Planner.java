@@ -42,15 +42,18 @@ public final class Planner {
     TunnelPlan tunnels = TunnelPlan.of(input, peers, findings);
     List<DesiredNetwork> networks = new ArrayList<>();
     List<PortFilter> filters = new ArrayList<>();
+    List<NetworkEndpoints> endpoints = new ArrayList<>();
     for (LocalNetwork network : localNetworks(input, findings).values()) {
       NetworkPlan plan = new NetworkPlan(input, network, tunnels.addresses(), peers, findings);
       networks.add(plan.plan());
       filters.addAll(plan.filters());
+      endpoints.add(plan.endpoints());
     }
     networks.sort(Comparator.comparingInt(DesiredNetwork::vni));
     return new Plan(
         new DesiredState(input.localVtep(), networks, tunnels.tunnels()).filtered(filters),
-        findings);
+        findings,
+        endpoints);
   }
 
   /** Whether the records of a member in this state count: it is alive, or only suspected. */

@@ -1,0 +1,21 @@
+package io.weft.overlay.planner;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.vxlan.collect.PersistentMap;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/**
+ * The endpoints of a network that is present on this host.
+ *
+ * @param known empty while the registry replica lacks the network
+ * @param local this host's endpoints, by ID
+ * @param holders the endpoint, local or remote, whose claim to each address prevails
+ */
+public record NetworkEndpoints(
+    String id,
+    int vni,
+    Optional<Network> known,
+    PersistentMap<String, EndpointRecord> local,
+    PersistentMap<InetAddress, PlacedEndpoint> holders) {}
