@@ -12,7 +12,7 @@
 
   <artifactId>weft-chaos</artifactId>
   <name>Weft chaos</name>
-  <description>The invariants against real processes.</description>
+  <description>The test tools: the chaos suite and the simulator's command line.</description>
 
   <properties>
     <forkCount>1</forkCount>

@@ -24,18 +24,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- For the command line only; who embeds the simulator does without. -->
-    <dependency>
-      <groupId>io.weft</groupId>
-      <artifactId>weft-node</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <optional>true</optional>
-    </dependency>
     <!-- For the JUnit extension: whoever uses it has JUnit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -124,16 +124,15 @@ class ModuleRulesTest {
         "vxlan",
         "raft",
         "node");
+  }
+
+  @Test
+  void the_simulator_module_does_not_depend_on_node() {
     noClasses()
-        .that(
-            in("simulator")
-                .and(
-                    DescribedPredicate.not(
-                        JavaClass.Predicates.resideInAPackage("io.weft.simulator.cli.."))))
         .should()
-        .dependOnClassesThat(in("node"))
-        .because("only its command line is one with the agent's")
-        .check(classes);
+        .dependOnClassesThat(in("node").or(in("simulator.cli")))
+        .because("it is a library; its commands are in this module")
+        .check(new ClassFileImporter().importPath(Path.of("..", "simulator", "target", "classes")));
   }
 
   @Test

@@ -1,0 +1,5 @@
+/** The {@code weft sim} commands. They are in this module so that the simulator library does not depend on the agent. */
+@NullMarked
+package io.weft.simulator.cli;
+
+import org.jspecify.annotations.NullMarked;
