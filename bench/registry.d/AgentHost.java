@@ -5,6 +5,16 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.signing.IdentitySigner;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.cli.OldGeneration;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.RegistryWriter;
+import io.weft.node.config.Settings;
+import io.weft.node.control.ControlLoop;
+import io.weft.node.control.Inbox;
+import io.weft.node.dataplane.DataPlaneWorker;
+import io.weft.node.dataplane.PortWirer;
+import io.weft.node.events.EventLog;
+import io.weft.node.events.AuditTrail;
+import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.agent.HostOptions;
@@ -94,8 +104,8 @@ final class AgentHost {
             RandomGenerator.of("L64X128MixRandom"));
     DataPlaneWorker worker =
         new DataPlaneWorker(new Nowhere(), new NoPorts(), inbox::put, AgentHost::failed);
-    ShellEffects effects =
-        new ShellEffects(
+    AgentEffects effects =
+        new AgentEffects(
             transport,
             engine,
             worker,

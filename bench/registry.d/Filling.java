@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.node.control.ControlLoop;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;

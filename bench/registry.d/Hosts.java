@@ -1,4 +1,4 @@
-import io.weft.node.agent.HostFiles;
+import io.weft.node.datadir.HostFiles;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.files.SecretFiles;
 import io.weft.security.identity.CertificateRequest;

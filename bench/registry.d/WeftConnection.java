@@ -3,7 +3,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.gossip.transport.netty.NettyTransport;
-import io.weft.node.agent.HostFiles;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;

@@ -11,25 +11,24 @@ import java.util.StringJoiner;
 
 /** Generates docs/reference/api.md from the agent's OpenAPI document. */
 final class ApiReference {
-  private static final String DOCUMENT = "node/src/main/resources/io/weft/node/api/openapi.json";
+  private static final String DOCUMENT = "docs/reference/openapi.json";
   private static final String HEAD =
       """
       # HTTP API
 
-      [Generated](README.md#regenerating) from [openapi.json](../../%s).
+      [Generated](README.md#regenerating) from [openapi.json](openapi.json).
       The agent serves JSON over HTTP on its Unix socket:
 
           curl --unix-socket /run/weft/weft.sock http://localhost/v1/status
 
       A failed request returns an [ErrorView](#errorview) with one of these
-      [status codes](README.md#exit-codes). A `?` marks an optional parameter or field.
+      [status codes](README.md#exit-codes). A `?` marks an optional parameter, or a field that may be absent or null.
 
       ## Routes
 
       | Route | Purpose | Query | Request body | Response |
       |---|---|---|---|---|
-      """
-          .formatted(DOCUMENT);
+      """;
 
   private ApiReference() {}
 
@@ -94,6 +93,9 @@ final class ApiReference {
   }
 
   private static String type(JsonNode schema) {
+    if (schema.has("anyOf")) {
+      return type(schema.at("/anyOf/0"));
+    }
     if (schema.has("$ref")) {
       String name = schema.path("$ref").asText().replaceFirst(".*/", "");
       return "[%s](#%s)".formatted(name, name.toLowerCase(Locale.ROOT));
@@ -105,8 +107,6 @@ final class ApiReference {
       return "map of " + type(schema.path("additionalProperties"));
     }
     JsonNode type = schema.required("type");
-    return type.isArray()
-        ? String.join(" or ", type.valueStream().map(JsonNode::asText).toList())
-        : type.asText();
+    return (type.isArray() ? type.get(0) : type).asText();
   }
 }

@@ -2,7 +2,9 @@ package io.weft.node.agent;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.AgentLauncher;
+import io.weft.node.config.LogLevels;
+import io.weft.node.config.Settings;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.ffi.NativeHeap;

@@ -4,11 +4,34 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.netty.NettyTransport;
-import io.weft.node.api.AdminServer;
+import io.weft.node.admin.AdminServer;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ApiServer;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.config.Seeds;
+import io.weft.node.config.Settings;
+import io.weft.node.config.Underlay;
+import io.weft.node.control.ControlLoop;
+import io.weft.node.control.CoreClient;
+import io.weft.node.control.Inbox;
+import io.weft.node.datadir.DirectoryLock;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.RegistryWriter;
+import io.weft.node.dataplane.AddressMonitor;
+import io.weft.node.dataplane.DataPlaneWorker;
+import io.weft.node.dataplane.PathMessages;
+import io.weft.node.dataplane.PathMonitor;
+import io.weft.node.dataplane.PortWirer;
+import io.weft.node.dataplane.VethWirer;
+import io.weft.node.dns.DnsFeed;
 import io.weft.node.dns.DnsService;
+import io.weft.node.docker.DockerSupport;
+import io.weft.node.events.AuditTrail;
+import io.weft.node.events.EventLog;
+import io.weft.node.metrics.AgentMetrics;
+import io.weft.node.metrics.TunnelMetrics;
+import io.weft.node.resource.networks.NetworkResource;
+import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostEvent;
 import io.weft.overlay.agent.HostInput;
@@ -160,8 +183,9 @@ final class AgentProcess implements AutoCloseable {
     AuditTrail audit =
         opened(new AuditTrail(AuditLog.open(files.auditLog(), InstantSource.system())));
     TunnelMetrics tunnels = new TunnelMetrics(metrics, plane, events);
-    PathWatch paths =
-        new PathWatch(plane.probeLink(), new PathText(local, settings.vxlan().port()), tunnels);
+    PathMonitor paths =
+        new PathMonitor(
+            plane.probeLink(), new PathMessages(local, settings.vxlan().port()), tunnels);
     HostAccess access =
         opened(
             new HostAccess(
@@ -176,8 +200,8 @@ final class AgentProcess implements AutoCloseable {
               paths.heed(input);
             },
             this::dataPlaneFailed);
-    ShellEffects effects =
-        new ShellEffects(
+    AgentEffects effects =
+        new AgentEffects(
             transport,
             engine,
             worker,
@@ -198,10 +222,11 @@ final class AgentProcess implements AutoCloseable {
     kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
     DnsService dns = opened(DnsFeed.connect(loop));
+    CoreClient calls = new CoreClient(loop);
     AgentApi api =
         new AgentApi(
             options,
-            loop,
+            calls,
             plane,
             paths,
             engine::status,
@@ -225,7 +250,7 @@ final class AgentProcess implements AutoCloseable {
     transport.start(inbox);
     if (settings.advertise().isEmpty()) {
       opened(
-          new AddressWatch(
+          new AddressMonitor(
               LinuxKernel.open(), local, seeds.addresses(), next -> finish(End.MOVED)));
     }
     watch.onChange(docker::registryChanged);
@@ -233,9 +258,10 @@ final class AgentProcess implements AutoCloseable {
         .start(
             settings,
             files.dockerState(),
-            new DockerSupport.Agent(new CoreCalls(loop), api, emit),
+            new DockerSupport.Agent(
+                calls, new NetworkResource(calls, options, docker)::removeNetwork, emit),
             dns);
-    opened(ApiServer.start(settings.socket(), api));
+    opened(ApiServer.start(settings.socket(), api.router()));
     LOG.info(
         "event=agent-started node={} name={} cluster={} address={} driver={} why=\"{}\" mtu={}",
         identity.id().shortForm(),

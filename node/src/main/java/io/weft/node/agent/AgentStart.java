@@ -5,6 +5,9 @@ import io.weft.gossip.signing.IdentitySigner;
 import io.weft.node.WeftVersion;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.config.Seeds;
+import io.weft.node.config.Underlay;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.agent.HostOptions.Founding;
@@ -38,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a starting agent finds in its data directory and its kernel, and what it makes of it. */
-final class AgentStart {
+public final class AgentStart {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
   static final String SHUT_OUT = "has been revoked from its cluster";
 
@@ -46,13 +49,13 @@ final class AgentStart {
   private final HostFiles files;
   private final NodeIdentity identity;
 
-  AgentStart(WeftConfig settings, HostFiles files, NodeIdentity identity) {
+  public AgentStart(WeftConfig settings, HostFiles files, NodeIdentity identity) {
     this.settings = settings;
     this.files = files;
     this.identity = identity;
   }
 
-  EngineConfig engineConfig() {
+  public EngineConfig engineConfig() {
     EngineConfig defaults = EngineConfig.defaults(files.raft(), identity.id());
     return new EngineConfig(
         defaults.directory(),
@@ -65,7 +68,7 @@ final class AgentStart {
   }
 
   /** The consensus engine, on the log of the era that this host knows of. */
-  EraEngine engine(ConsensusListener listener) {
+  public EraEngine engine(ConsensusListener listener) {
     EraEngine engine = new EraEngine(new EraLogs(engineConfig()), RegistryMachine::new, listener);
     Copy copy = registry();
     if (copy != null) {
@@ -191,7 +194,7 @@ final class AgentStart {
     }
   }
 
-  static HostCore core(HostOptions options) {
+  public static HostCore core(HostOptions options) {
     SecureRandom seed = new SecureRandom();
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed.nextLong());
     try {

@@ -323,11 +323,13 @@ public final class ApiClient {
     return get(local ? path + "?local=true" : path, type);
   }
 
-  private <T> T get(String path, Class<T> type) {
+  /** Sends a GET request to any route; the path includes its query. */
+  public <T> T get(String path, Class<T> type) {
     return call("GET", path, null, type);
   }
 
-  private <T> T call(String method, String path, @Nullable Object request, Class<T> type) {
+  /** Sends a request, with an optional JSON body, to any route. */
+  public <T> T call(String method, String path, @Nullable Object request, Class<T> type) {
     byte[] body = request == null ? new byte[0] : Json.bytes(request);
     try (HttpExchange exchange = HttpExchange.open(socket, method, path, body)) {
       check(exchange, ANSWER_TIMEOUT_MILLIS);
@@ -364,7 +366,8 @@ public final class ApiClient {
         e);
   }
 
-  private static String encoded(String segment) {
+  /** Percent-encodes a path segment or query value. */
+  public static String encoded(String segment) {
     return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

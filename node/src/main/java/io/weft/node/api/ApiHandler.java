@@ -31,14 +31,12 @@ import org.slf4j.LoggerFactory;
 final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHandler.class);
 
-  private final ApiRoutes routes;
-  private final AgentService service;
+  private final Router router;
   private final Executor workers;
   private boolean busy;
 
-  ApiHandler(AgentService service, Executor workers) {
-    this.routes = new ApiRoutes(service);
-    this.service = service;
+  ApiHandler(Router router, Executor workers) {
+    this.router = router;
     this.workers = workers;
   }
 
@@ -73,12 +71,12 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         () -> {
           try {
             if (isStream(method, path, query, accept)) {
-              EventStream.Position from =
-                  EventStream.from(service, ApiRoutes.fromIndex(query), lastEventId);
-              new EventStream(ctx.channel()).start(service, from);
+              long index = RequestBinder.number("from", query.getOrDefault("from", "0"));
+              EventStream.Position from = EventStream.from(router.events(), index, lastEventId);
+              new EventStream(ctx.channel()).start(router.events(), from);
             } else {
-              Object answer = routes.answer(method, path, query, body).join();
-              send(ctx, keepAlive, HttpResponseStatus.OK, bytes(answer));
+              Object answer = router.dispatch(method, path, query, body);
+              send(ctx, keepAlive, HttpResponseStatus.OK, Json.bytes(answer));
             }
           } catch (RuntimeException | Error e) {
             fail(ctx, keepAlive, e);
@@ -86,16 +84,11 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         });
   }
 
-  private static boolean isStream(
-      String method, String path, Map<String, String> query, String accept) {
+  private boolean isStream(String method, String path, Map<String, String> query, String accept) {
     return "GET".equals(method)
-        && ApiRoutes.EVENTS.equals(path)
+        && router.streamsEvents(path)
         && (accept.contains("text/event-stream")
             || (query.containsKey("follow") && !"false".equals(query.get("follow"))));
-  }
-
-  private static byte[] bytes(Object answer) {
-    return answer instanceof byte[] ready ? ready : Json.bytes(answer);
   }
 
   private void fail(ChannelHandlerContext ctx, boolean keepAlive, Throwable thrown) {

@@ -84,8 +84,8 @@ public final class ApiServer implements AutoCloseable {
    * @throws ApiException when a living agent has the socket (REFUSED) or it cannot be made
    *     (NOT_PERMITTED)
    */
-  public static ApiServer start(Path socket, AgentService service) {
-    return serve(socket, workers -> new ApiHandler(service, workers));
+  public static ApiServer start(Path socket, Router router) {
+    return serve(socket, workers -> new ApiHandler(router, workers));
   }
 
   /**

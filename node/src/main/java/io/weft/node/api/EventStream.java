@@ -47,12 +47,12 @@ final class EventStream {
    * Where a stream begins: after the last event that the follower has seen, else where it asked to.
    * A bare index is taken to be from this process.
    */
-  static Position from(AgentService service, long asked, @Nullable String lastSeen) {
+  static Position from(EventSource events, long asked, @Nullable String lastSeen) {
     if (lastSeen == null || lastSeen.isEmpty()) {
       return new Position(asked, null);
     }
-    long seen = ApiRoutes.index(LAST_EVENT_ID, lastSeen.split("@", 2)[0]);
-    List<EventView> retained = service.events(seen);
+    long seen = RequestBinder.number(LAST_EVENT_ID, lastSeen.split("@", 2)[0]);
+    List<EventView> retained = events.from(seen);
     long newest = retained.isEmpty() ? 0 : retained.getLast().index();
     if (seen > newest || (lastSeen.contains("@") && !lastSeen.endsWith(RUN_SUFFIX))) {
       return new Position(0, "the agent has restarted");
@@ -61,7 +61,7 @@ final class EventStream {
     return new Position(seen + 1, missed == 0 ? null : "some events are no longer retained");
   }
 
-  void start(AgentService service, Position from) {
+  void start(EventSource events, Position from) {
     DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     head.headers()
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
@@ -76,7 +76,7 @@ final class EventStream {
               new EventView(
                   0, Instant.now().toString(), "stream-reset", "events", from.resetCause())));
     }
-    AgentService.Subscription subscription = service.follow(from.index(), this::event);
+    EventSource.Subscription subscription = events.follow(from.index(), this::event);
     var heartbeat =
         channel
             .eventLoop()

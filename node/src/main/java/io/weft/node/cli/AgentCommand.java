@@ -1,5 +1,6 @@
 package io.weft.node.cli;
 
+import io.weft.node.agent.AgentLauncher;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

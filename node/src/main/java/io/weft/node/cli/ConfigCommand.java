@@ -1,7 +1,7 @@
 package io.weft.node.cli;
 
-import io.weft.node.agent.Settings;
 import io.weft.node.api.ApiException;
+import io.weft.node.config.Settings;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.input.InputText;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.weft.node.cli;
 
-import io.weft.node.agent.Settings;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.config.Settings;
 import io.weft.overlay.config.EffectiveConfig;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.weft.node.cli;
 
-import io.weft.node.agent.Settings;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.config.Settings;
 import io.weft.node.doctor.Check;
 import io.weft.node.doctor.Diagnosis;
 import io.weft.node.doctor.Doctor;

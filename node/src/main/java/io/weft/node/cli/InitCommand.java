@@ -1,6 +1,7 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.view.MembershipView;
+import io.weft.node.bootstrap.Bootstrap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,9 +1,10 @@
 package io.weft.node.cli;
 
-import io.weft.node.agent.InputFiles;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.MembershipView;
+import io.weft.node.bootstrap.Bootstrap;
+import io.weft.node.config.InputFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

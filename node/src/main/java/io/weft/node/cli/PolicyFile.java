@@ -1,10 +1,10 @@
 package io.weft.node.cli;
 
-import io.weft.node.agent.InputFiles;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
+import io.weft.node.config.InputFiles;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.input.YamlNode;

@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.BackupView;
 import io.weft.node.api.view.RecoveryView;
 import io.weft.node.backup.Backup;
+import io.weft.node.bootstrap.Recovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ final class RegistryCommand extends CommandGroup {
         description = "Apply the change. Without this flag, only show what would happen.")
     private boolean yes;
 
-    abstract RecoveryView begin(Rescue rescue, ConfigOption settings, boolean doIt)
+    abstract RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt)
         throws Exception;
 
     /** What it means, a line each. */
@@ -149,8 +150,8 @@ final class RegistryCommand extends CommandGroup {
 
     @Override
     public final Integer call() throws Exception {
-      Rescue rescue =
-          ServiceLoader.load(Rescue.class)
+      Recovery rescue =
+          ServiceLoader.load(Recovery.class)
               .findFirst()
               .orElseThrow(() -> new IllegalStateException("the agent is missing from the jar"));
       RecoveryView view = begin(rescue, config, yes);
@@ -216,7 +217,7 @@ final class RegistryCommand extends CommandGroup {
       footer = {"", "Example:", "  weft registry recover --yes"})
   static final class Recover extends Begin {
     @Override
-    RecoveryView begin(Rescue rescue, ConfigOption settings, boolean doIt) throws Exception {
+    RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
       return rescue.recover(settings.file(), settings.overrides(), doIt);
     }
 
@@ -241,7 +242,7 @@ final class RegistryCommand extends CommandGroup {
     private Path file = Path.of("");
 
     @Override
-    RecoveryView begin(Rescue rescue, ConfigOption settings, boolean doIt) throws Exception {
+    RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
       return rescue.restore(settings.file(), settings.overrides(), file, doIt);
     }
 
@@ -267,7 +268,7 @@ final class RegistryCommand extends CommandGroup {
     private Path file = Path.of("");
 
     @Override
-    RecoveryView begin(Rescue rescue, ConfigOption settings, boolean doIt) throws Exception {
+    RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
       return rescue.follow(settings.file(), settings.overrides(), file, doIt);
     }
 

@@ -1,6 +1,8 @@
 package io.weft.node.cli;
 
+import io.weft.node.agent.AgentLauncher;
 import io.weft.node.api.ApiException;
+import io.weft.node.bootstrap.Bootstrap;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.weft.node.doctor;
 
-import io.weft.node.agent.Settings;
+import io.weft.node.config.Settings;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.DataPlaneConfig;

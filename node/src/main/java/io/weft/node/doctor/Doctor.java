@@ -1,7 +1,7 @@
 package io.weft.node.doctor;
 
-import io.weft.node.agent.Underlay;
 import io.weft.node.api.ApiException;
+import io.weft.node.config.Underlay;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.driver.DriverKind;
 import java.net.InetAddress;

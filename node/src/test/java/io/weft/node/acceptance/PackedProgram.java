@@ -2,10 +2,10 @@ package io.weft.node.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.agent.StartupTraining;
-import io.weft.node.agent.UnsignedJars;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.lab.AgentProgram;
+import io.weft.node.startup.StartupTraining;
+import io.weft.node.startup.UnsignedJars;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

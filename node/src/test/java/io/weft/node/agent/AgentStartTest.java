@@ -7,6 +7,13 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.config.Seeds;
+import io.weft.node.config.Settings;
+import io.weft.node.config.Underlay;
+import io.weft.node.control.Inbox;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.testing.FakeDataPlane;
 import io.weft.overlay.agent.HostOptions;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
@@ -183,7 +190,7 @@ class AgentStartTest {
     try (var engine = start.engine(new Inbox(_ -> {}))) {
       return start.options(
           Underlay.of(settings, List.of()),
-          new StillPlane(List.of()),
+          new FakeDataPlane(List.of()),
           MTU,
           engine,
           Seeds.of(settings, files()),

@@ -8,12 +8,11 @@ import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.LeaveRequest;
+import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.testing.ListedAgent;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ final class ApiServerTest {
   @BeforeEach
   void start() {
     socket = folder.resolve("run").resolve("weft.sock");
-    server = ApiServer.start(socket, agent);
+    server = ApiServer.start(socket, agent.router());
     client = new ApiClient(socket);
   }
 
@@ -105,20 +105,17 @@ final class ApiServerTest {
     CompletableFuture<Thread> asked = new CompletableFuture<>();
     CompletableFuture<Throwable> thrown = new CompletableFuture<>();
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    InvocationHandler late =
-        (_, method, arguments) -> {
+    Supplier<List<MemberView>> late =
+        () -> {
           Thread.currentThread().setUncaughtExceptionHandler((_, e) -> thrown.complete(e));
           asked.complete(Thread.currentThread());
           ended.join();
-          return method.invoke(agent, arguments);
+          return agent.members();
         };
-    Class<?>[] service = {AgentService.class};
+
     server.close();
-    server =
-        ApiServer.start(
-            socket,
-            (AgentService) Proxy.newProxyInstance(getClass().getClassLoader(), service, late));
-    CompletableFuture<?> answer = CompletableFuture.supplyAsync(client::status);
+    server = ApiServer.start(socket, agent.router(late));
+    CompletableFuture<?> answer = CompletableFuture.supplyAsync(client::members);
     Thread worker = asked.join();
 
     server.close();
@@ -199,7 +196,7 @@ final class ApiServerTest {
 
   @Test
   void aSecondServerOnALivingSocketIsRefused() {
-    assertThatThrownBy(() -> ApiServer.start(socket, agent))
+    assertThatThrownBy(() -> ApiServer.start(socket, agent.router()))
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.REFUSED))
         .hasMessageContaining("another agent");
@@ -216,7 +213,7 @@ final class ApiServerTest {
     assertThatThrownBy(() -> new ApiClient(stale).status())
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.UNREACHABLE));
-    try (ApiServer next = ApiServer.start(stale, agent)) {
+    try (ApiServer next = ApiServer.start(stale, agent.router())) {
       assertThat(new ApiClient(next.socket()).status()).isEqualTo(agent.status());
     }
     assertThat(stale).doesNotExist();
@@ -225,7 +222,7 @@ final class ApiServerTest {
   @Test
   void aFileThatIsNoSocketIsNeverReplaced() throws IOException {
     Path file = Files.writeString(folder.resolve("precious"), "keep me");
-    assertThatThrownBy(() -> ApiServer.start(file, agent))
+    assertThatThrownBy(() -> ApiServer.start(file, agent.router()))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("is not a socket");
     assertThat(file).hasContent("keep me");
@@ -256,7 +253,7 @@ final class ApiServerTest {
         .contains("\"kind\":\"USAGE\"", "label 'a' has no value");
     assertThat(raw("POST /v1/query", "{\"name\":\"x\",\"nodes\":[null]}"))
         .startsWith("HTTP/1.1 400")
-        .contains("\"kind\":\"USAGE\"", "'nodes' must be names or identities");
+        .contains("\"kind\":\"USAGE\"", "'nodes' must not contain null");
     assertThat(raw("POST /v1/query", "{\"name\":\"x\",\"labels\":{\"a\":\"b\"}}"))
         .startsWith("HTTP/1.1 200");
   }

@@ -40,7 +40,7 @@ final class CommandLineTest {
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(folder.resolve("weft.sock"), agent);
+    server = ApiServer.start(folder.resolve("weft.sock"), agent.router());
   }
 
   @AfterEach

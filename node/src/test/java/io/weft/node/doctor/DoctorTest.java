@@ -2,7 +2,7 @@ package io.weft.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.agent.Settings;
+import io.weft.node.config.Settings;
 import io.weft.overlay.config.WeftConfig;
 import java.net.DatagramSocket;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.weft.node.testing;
 
-import io.weft.node.api.AgentService;
 import io.weft.node.api.ApiServer;
+import io.weft.node.api.Router;
 import io.weft.node.api.view.MemberView;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,28 +44,13 @@ public final class FakeWeft {
     }
     Path host = config.resolveSibling(".").toRealPath();
     Files.writeString(host.resolve("started"), "yes");
-    ListedAgent listed = new ListedAgent();
-    AgentService service =
-        (AgentService)
-            Proxy.newProxyInstance(
-                FakeWeft.class.getClassLoader(),
-                new Class<?>[] {AgentService.class},
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals("members")) {
-                    return members(host.resolve(".."));
-                  }
-                  try {
-                    return method.invoke(listed, arguments);
-                  } catch (InvocationTargetException e) {
-                    throw e.getCause();
-                  }
-                });
-    try (ApiServer _ = ApiServer.start(host.resolve("weft.sock"), service)) {
+    Router router = new ListedAgent().router(() -> members(host.resolve("..")));
+    try (ApiServer _ = ApiServer.start(host.resolve("weft.sock"), router)) {
       new CountDownLatch(1).await();
     }
   }
 
-  private static List<MemberView> members(Path lab) throws IOException {
+  private static List<MemberView> members(Path lab) {
     List<MemberView> members = new ArrayList<>();
     try (Stream<Path> hosts = Files.list(lab)) {
       for (Path host : hosts.sorted().toList()) {
@@ -77,6 +61,8 @@ public final class FakeWeft {
                   name, name, "10.99.0.1:7940", "alive", 1, 1, 1, -1, new TreeMap<>(), null));
         }
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     return members;
   }

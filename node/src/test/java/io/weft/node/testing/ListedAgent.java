@@ -1,16 +1,21 @@
 package io.weft.node.testing;
 
-import io.weft.node.api.AgentService;
+import io.weft.node.agent.AgentApi;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.EventSource;
+import io.weft.node.api.Operation;
 import io.weft.node.api.PayloadText;
+import io.weft.node.api.Router;
 import io.weft.node.api.view.AnswerView;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CaView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.EventsView;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FireRequest;
 import io.weft.node.api.view.FiredView;
@@ -19,13 +24,19 @@ import io.weft.node.api.view.GossipKeysView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.IpamFindingView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.LabelsRequest;
 import io.weft.node.api.view.LabelsView;
 import io.weft.node.api.view.LeaseView;
+import io.weft.node.api.view.LeasesView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.MemberView;
+import io.weft.node.api.view.MembersView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.NetworksView;
 import io.weft.node.api.view.PeerView;
+import io.weft.node.api.view.PeersView;
+import io.weft.node.api.view.PoliciesView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.QueryView;
@@ -40,11 +51,13 @@ import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.RttView;
 import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.ServicesView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.SubnetUseView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
+import io.weft.node.api.view.TokensView;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.api.view.TunnelView;
@@ -54,19 +67,20 @@ import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An agent of one node that keeps what it is told in lists: enough to speak the whole API. */
-public final class ListedAgent implements AgentService {
+public final class ListedAgent implements EventSource {
   public static final String NODE = "ab".repeat(32);
 
   private final SortedMap<String, PolicyView> policies = new TreeMap<>();
@@ -83,6 +97,69 @@ public final class ListedAgent implements AgentService {
   private long rotationsDone;
   private boolean left;
 
+  /** Serves the real route definitions from this fake. */
+  public Router router() {
+    return router(this::members);
+  }
+
+  public Router router(Supplier<List<MemberView>> members) {
+    Router router = new Router(this);
+    for (Operation operation : AgentApi.operations()) {
+      String id = operation.id();
+      router.add(
+          operation,
+          args -> id.equals("listMembers") ? new MembersView(members.get()) : handle(id, args));
+    }
+    return router;
+  }
+
+  private Object handle(String operation, List<@Nullable Object> args) {
+    Object first = args.isEmpty() ? "" : Objects.requireNonNull(args.getFirst());
+    FreshnessView now = freshness();
+    return switch (operation) {
+      case "getStatus" -> status();
+      case "listPeers" -> new PeersView(peers());
+      case "listVoters" -> voters();
+      case "listTunnels" -> tunnels();
+      case "getKeys" -> keys();
+      case "getRtt" -> rtt((String) first, (String) args.get(1));
+      case "checkIpam" -> ipamCheck(now);
+      case "listEvents" -> new EventsView(from((Long) first));
+      case "listRegistryChanges" -> registryChanges((Long) first);
+      case "updateLabels" -> new LabelsView(Objects.requireNonNull(((LabelsRequest) first).set()));
+      case "listNetworks" -> new NetworksView(networks(), now.stale(), now.ageSeconds());
+      case "listEndpoints" -> new EndpointsView(endpoints(), now.stale(), now.ageSeconds());
+      case "listLeases" -> new LeasesView(leases(), now.stale(), now.ageSeconds());
+      case "listPolicies" -> new PoliciesView(policies(), now.stale(), now.ageSeconds());
+      case "listServices" -> new ServicesView(services(), now.stale(), now.ageSeconds());
+      case "listTokens" -> new TokensView(tokens(), now.stale(), now.ageSeconds());
+      case "createNetwork" -> createNetwork((CreateNetworkRequest) first);
+      case "applyPolicy" -> applyPolicy((PolicyView) first);
+      case "removePolicy" -> removePolicy((String) first);
+      case "removeNetwork" -> removeNetwork((String) first);
+      case "attach" -> attach((AttachRequest) first);
+      case "expose" -> expose((ExposeRequest) first);
+      case "unexpose" -> unexpose((String) first);
+      case "detach" -> detach((String) first);
+      case "createToken" -> createToken((TokenRequest) first);
+
+      case "createService" -> createService((ServiceRequest) first);
+      case "removeService" -> removeService((String) first);
+      case "revokeNode" -> revokeNode((String) first);
+      case "removeNode" -> removeNode((String) first);
+      case "setVoters" -> setVoters((VotersRequest) first);
+      case "leave" -> leave((LeaveRequest) first);
+      case "fireEvent" -> fire((FireRequest) first);
+      case "query" -> query((QueryRequest) first);
+      case "rotateGossipKey" -> rotateGossipKey();
+      case "rotateTunnelKeys" -> rotateTunnelKeys();
+      case "beginTunnelEpoch" -> beginTunnelEpoch();
+      case "getRegistrySnapshot" -> registryCopy();
+      case "rotateCa" -> rotateCa();
+      default -> throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, operation + " is not faked");
+    };
+  }
+
   public int followers() {
     return followers.size();
   }
@@ -98,7 +175,6 @@ public final class ListedAgent implements AgentService {
     followers.forEach(follower -> follower.accept(event));
   }
 
-  @Override
   public StatusView status() {
     return new StatusView(
         NODE,
@@ -121,14 +197,12 @@ public final class ListedAgent implements AgentService {
         0);
   }
 
-  @Override
   public List<MemberView> members() {
     TreeMap<String, String> labels = new TreeMap<>();
     labels.put("rack", "r1");
     return List.of(new MemberView(NODE, "n1", "10.0.0.1:7940", "alive", 3, 7, 9, -1, labels, null));
   }
 
-  @Override
   public RttView rtt(String from, @Nullable String to) {
     if (from.equals("nobody")) {
       throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "no member is named 'nobody'");
@@ -136,7 +210,6 @@ public final class ListedAgent implements AgentService {
     return new RttView(from, to == null ? "n1" : to, 12.345, to == null);
   }
 
-  @Override
   public List<PeerView> peers() {
     return List.of(
         new PeerView(
@@ -149,7 +222,6 @@ public final class ListedAgent implements AgentService {
             "refused"));
   }
 
-  @Override
   public VotersView voters() {
     return new VotersView(
         List.of(new VoterView(NODE, "leader", 41, true)),
@@ -160,7 +232,6 @@ public final class ListedAgent implements AgentService {
         0);
   }
 
-  @Override
   public synchronized TunnelsView tunnels() {
     return new TunnelsView(
         List.of(
@@ -187,7 +258,6 @@ public final class ListedAgent implements AgentService {
         new TreeMap<>(Map.of("clear_in", 7L)));
   }
 
-  @Override
   public synchronized KeysView keys() {
     // A rotation goes on by one step each time somebody looks.
     String phase = rotation.isEmpty() ? GossipKeysView.STEADY : rotation.removeFirst();
@@ -210,7 +280,6 @@ public final class ListedAgent implements AgentService {
         new CaView("ef".repeat(32), "2036-01-01T00:00:00Z", List.of()));
   }
 
-  @Override
   public synchronized CompletableFuture<RotationView> rotateGossipKey() {
     if (!rotation.isEmpty()) {
       throw new ApiException(
@@ -221,7 +290,6 @@ public final class ListedAgent implements AgentService {
     return CompletableFuture.completedFuture(new RotationView(gossipEpoch));
   }
 
-  @Override
   public synchronized CompletableFuture<TunnelRotationView> rotateTunnelKeys() {
     looksUntilAgreed = 4;
     return CompletableFuture.completedFuture(
@@ -231,34 +299,25 @@ public final class ListedAgent implements AgentService {
             List.of("n3")));
   }
 
-  @Override
   public synchronized CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
     tunnelEpoch++;
     return rotateTunnelKeys();
   }
 
   /** Old once there is a network that is called "old". */
-  @Override
-  public FreshnessView confirm() {
-    return freshness();
-  }
-
-  @Override
   public synchronized FreshnessView freshness() {
     return networks.stream().anyMatch(n -> n.name().equals("old"))
         ? new FreshnessView(true, 7)
         : FreshnessView.CURRENT;
   }
 
-  @Override
   public CompletableFuture<RegistryCopyView> registryCopy() {
     return CompletableFuture.completedFuture(
         new RegistryCopyView("mesh", "ef".repeat(32), 41, "2026-01-01T00:00:00Z", "n1", "AQID"));
   }
 
   /** Each network is an entry, with the indexes 1, 2 and so on. Stops when there is no news. */
-  @Override
-  public synchronized RegistryChangesView registryChanges(long afterIndex, Duration wait) {
+  public synchronized RegistryChangesView registryChanges(long afterIndex) {
     if (afterIndex >= networks.size()) {
       throw new ApiException(ErrorKind.REFUSED, "the agent is stopping");
     }
@@ -275,23 +334,19 @@ public final class ListedAgent implements AgentService {
     return new RegistryChangesView(networks.size(), entries, false, 0);
   }
 
-  @Override
   public synchronized List<NetworkView> networks() {
     return List.copyOf(networks);
   }
 
-  @Override
   public synchronized List<EndpointView> endpoints() {
     return List.copyOf(endpoints);
   }
 
-  @Override
   public List<LeaseView> leases() {
     return List.of(new LeaseView("blue", "10.32.0.0/24", NODE, 1, "held"));
   }
 
   /** Something is found while there is a network that is called "crowded". */
-  @Override
   public synchronized IpamCheckView ipamCheck(FreshnessView freshness) {
     boolean crowded = networks.stream().anyMatch(n -> n.name().equals("crowded"));
     return new IpamCheckView(
@@ -309,7 +364,6 @@ public final class ListedAgent implements AgentService {
         0);
   }
 
-  @Override
   public synchronized CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
     if ("full".equals(request.name())) {
       return CompletableFuture.failedFuture(
@@ -332,24 +386,20 @@ public final class ListedAgent implements AgentService {
     return CompletableFuture.completedFuture(network);
   }
 
-  @Override
   public synchronized List<PolicyView> policies() {
     return List.copyOf(policies.values());
   }
 
-  @Override
   public synchronized CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
     policies.put(request.name(), request);
     return CompletableFuture.completedFuture(request);
   }
 
-  @Override
   public synchronized CompletableFuture<RemovedPolicyView> removePolicy(String name) {
     policies.remove(name);
     return CompletableFuture.completedFuture(new RemovedPolicyView(name));
   }
 
-  @Override
   public synchronized CompletableFuture<NetworkView> removeNetwork(String name) {
     for (NetworkView network : networks) {
       if (network.name().equals(name)) {
@@ -360,7 +410,6 @@ public final class ListedAgent implements AgentService {
     throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "there is no network " + name);
   }
 
-  @Override
   public synchronized CompletableFuture<EndpointView> attach(AttachRequest request) {
     EndpointView endpoint =
         new EndpointView(
@@ -376,19 +425,16 @@ public final class ListedAgent implements AgentService {
     return CompletableFuture.completedFuture(endpoint);
   }
 
-  @Override
   public CompletableFuture<EndpointView> expose(ExposeRequest request) {
     return attach(
         new AttachRequest(
             request.network(), request.network(), request.ip(), null, request.labels(), null));
   }
 
-  @Override
   public CompletableFuture<EndpointView> unexpose(String network) {
     return detach(network);
   }
 
-  @Override
   public synchronized CompletableFuture<EndpointView> detach(String id) {
     for (EndpointView endpoint : endpoints) {
       if (endpoint.id().equals(id) || endpoint.name().equals(id)) {
@@ -399,71 +445,50 @@ public final class ListedAgent implements AgentService {
     throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "there is no endpoint " + id);
   }
 
-  @Override
   public CompletableFuture<TokenView> createToken(TokenRequest request) {
     return CompletableFuture.completedFuture(
         new TokenView("id.secret." + request.ttlMillis(), "2026-01-02T00:00:00Z", request.uses()));
   }
 
-  @Override
   public List<TokenStatusView> tokens() {
     return List.of();
   }
 
-  @Override
-  public CompletableFuture<TokenStatusView> revokeToken(String id) {
-    throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "there is no token " + id);
-  }
-
-  @Override
   public CompletableFuture<CaRotationView> rotateCa() {
     return CompletableFuture.completedFuture(new CaRotationView("ef".repeat(32), List.of("n1")));
   }
 
-  @Override
   public List<ServiceView> services() {
     return List.of(new ServiceView("web", "blue", "10.32.255.1", NODE));
   }
 
-  @Override
   public CompletableFuture<ServiceView> createService(ServiceRequest request) {
     return CompletableFuture.completedFuture(services().getFirst());
   }
 
-  @Override
   public CompletableFuture<ServiceView> removeService(String name) {
     return CompletableFuture.completedFuture(services().getFirst());
   }
 
-  @Override
   public CompletableFuture<RevokedView> revokeNode(String node) {
     return CompletableFuture.completedFuture(new RevokedView(NODE, node, "revoked", 2));
   }
 
-  @Override
   public CompletableFuture<RemovedView> removeNode(String node) {
     return CompletableFuture.completedFuture(new RemovedView(NODE, node, "removed", 2, 600_000));
   }
 
-  @Override
   public CompletableFuture<VoterPolicyView> setVoters(VotersRequest request) {
     Long after = request.replaceAfterMillis();
     return CompletableFuture.completedFuture(
         new VoterPolicyView(request.hosts(), request.count(), after == null ? 600_000 : after));
   }
 
-  @Override
   public synchronized CompletableFuture<LeftView> leave(LeaveRequest request) {
     left = true;
     return CompletableFuture.completedFuture(new LeftView(NODE, "left", request.purge()));
   }
 
-  @Override
-  public CompletableFuture<LabelsView> labels(SortedMap<String, String> set, List<String> delete) {
-    return CompletableFuture.completedFuture(new LabelsView(set));
-  }
-
-  @Override
   public synchronized CompletableFuture<FiredView> fire(FireRequest request) {
     byte[] payload = PayloadText.bytes(request.payload(), request.encoding());
     if (payload.length > 512) {
@@ -484,7 +509,6 @@ public final class ListedAgent implements AgentService {
     return CompletableFuture.completedFuture(new FiredView(request.name(), events.size()));
   }
 
-  @Override
   public CompletableFuture<QueryView> query(QueryRequest request) {
     boolean none = request.labels().containsValue("nobody");
     AnswerView answer =
@@ -502,13 +526,13 @@ public final class ListedAgent implements AgentService {
   }
 
   @Override
-  public synchronized List<EventView> events(long fromIndex) {
+  public synchronized List<EventView> from(long fromIndex) {
     return events.stream().filter(event -> event.index() >= fromIndex).toList();
   }
 
   @Override
   public synchronized Subscription follow(long fromIndex, Consumer<EventView> listener) {
-    events(fromIndex).forEach(listener);
+    from(fromIndex).forEach(listener);
     followers.add(listener);
     return () -> followers.remove(listener);
   }

@@ -1,10 +1,10 @@
 package io.weft.node.testing;
 
+import io.weft.node.agent.AgentLauncher;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.MembershipView;
-import io.weft.node.cli.AgentLauncher;
-import io.weft.node.cli.Bootstrap;
+import io.weft.node.bootstrap.Bootstrap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;

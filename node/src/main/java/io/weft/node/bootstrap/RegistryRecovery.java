@@ -1,0 +1,274 @@
+package io.weft.node.bootstrap;
+
+import io.weft.node.agent.AgentStart;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.RecoveryView;
+import io.weft.node.api.view.RegistryCopyView;
+import io.weft.node.backup.Backup;
+import io.weft.node.config.Settings;
+import io.weft.node.control.HostLookup;
+import io.weft.node.datadir.DirectoryLock;
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.agent.HostOptions.SavedRegistry;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.atomix.EraFounder;
+import io.weft.overlay.registry.atomix.EraFounder.Founded;
+import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.security.custody.CaCustody;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
+import io.weft.security.keyring.GossipKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a host whose agent is stopped the only voter of a new era of the registry, or has it follow
+ * one that the CA cannot vouch for.
+ */
+public final class RegistryRecovery implements Recovery {
+  private static final long WRITE_SECONDS = 60;
+
+  private final SecureRandom random = new SecureRandom();
+
+  /** For {@link java.util.ServiceLoader}. */
+  public RegistryRecovery() {}
+
+  @Override
+  public RecoveryView recover(
+      @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
+    return goOn(Settings.load(config, overrides), null, false, doIt);
+  }
+
+  @Override
+  public RecoveryView restore(
+      @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
+      throws IOException {
+    return goOn(Settings.load(config, overrides), Backup.read(backup), false, doIt);
+  }
+
+  @Override
+  public RecoveryView follow(
+      @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
+      throws IOException {
+    return goOn(Settings.load(config, overrides), Backup.read(backup), true, doIt);
+  }
+
+  private RecoveryView goOn(
+      WeftConfig settings, @Nullable Backup given, boolean follows, boolean doIt)
+      throws IOException {
+    HostFiles files = new HostFiles(settings.dataDir());
+    if (!files.initialised()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "%s does not belong to a cluster member: run this on a member, or join a cluster first"
+              .formatted(settings.dataDir()));
+    }
+    NodeIdentity identity = files.loadIdentity();
+    try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
+      EraLogs logs = new EraLogs(new AgentStart(settings, files, identity).engineConfig());
+      LogReplay replay = new LogReplay(logs);
+      Backup own = own(files, replay, identity, given != null);
+      Backup from = given != null ? given : own;
+      if (from == null) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "this host has no replica of the registry: recover on another host, or restore a backup");
+      }
+      if (own != null && from.state().caRotation().number() < own.state().caRotation().number()) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "that registry predates this cluster's CA rotation: use a backup taken after the rotation");
+      }
+      if (!identity.believes(from.head().caFingerprint())) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "that is the registry of another cluster ('%s', CA %.12s): this host's has CA %.12s"
+                .formatted(
+                    from.head().cluster(), from.head().caFingerprint(), identity.caFingerprint()));
+      }
+      Optional<Blob> caKey = from.state().wrappedCaKey(identity.id());
+      if (caKey.isEmpty() && own != null) {
+        caKey = own.state().wrappedCaKey(identity.id());
+      }
+      long last = Math.max(logs.era(), own == null ? 0 : own.head().index());
+      long era = Math.max(logs.era(), own == null ? 0 : own.state().era());
+      if (follows && from.state().era() <= era) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            ("that registry is from recovery epoch %d, but this host is already at epoch %d: use a"
+                        + " backup")
+                    .formatted(from.state().era(), era)
+                + " taken on the recovered host");
+      }
+      Path kept = doIt ? keep(files, own) : null;
+      if (doIt && follows) {
+        // Its next start gives up the log of the era before, if it has one.
+        files.saveRegistry(from.head().index(), from.bytes());
+      } else if (doIt) {
+        write(logs, last, files, identity, from, own, caKey);
+      }
+      return new RecoveryView(
+          identity.name(),
+          identity.cluster(),
+          doIt,
+          from.head().index(),
+          given == null ? replay.term() : 0,
+          from.head().time(),
+          kept == null ? null : kept.toString(),
+          from.state().wantedVoters().stream()
+              .filter(id -> !id.equals(identity.id()))
+              .map(id -> HostLookup.name(from.state(), id))
+              .sorted()
+              .toList(),
+          caKey.isPresent());
+    }
+  }
+
+  /**
+   * The registry as this host's agent last kept it, or null.
+   *
+   * @param optional whether a damaged one is as good as none
+   */
+  private static @Nullable Backup own(
+      HostFiles files, LogReplay replay, NodeIdentity identity, boolean optional)
+      throws IOException {
+    try {
+      SavedRegistry saved = files.loadRegistry();
+      if (saved == null) {
+        return null;
+      }
+      saved = replay.onto(saved);
+      Backup copy =
+          Backup.of(
+              new RegistryCopyView(
+                  identity.cluster(),
+                  identity.caFingerprint(),
+                  saved.index(),
+                  files.registryTime().toString(),
+                  identity.name(),
+                  Base64.getEncoder().encodeToString(saved.state().toByteArray())));
+      return copy.state().created() ? copy : null;
+    } catch (ReplicaHaltedException e) {
+      throw new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
+    } catch (IOException e) {
+      if (optional) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /** Keeps what this host had in a backup beside it. */
+  private static @Nullable Path keep(HostFiles files, @Nullable Backup own) throws IOException {
+    if (own == null) {
+      return null;
+    }
+    String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
+    Path file = files.directory().resolve("registry-" + time + ".backup");
+    own.write(file);
+    return file;
+  }
+
+  private void write(
+      EraLogs logs,
+      long last,
+      HostFiles files,
+      NodeIdentity identity,
+      Backup from,
+      @Nullable Backup own,
+      Optional<Blob> caKey)
+      throws IOException {
+    caKey.ifPresent(key -> checkOpens(key, identity));
+    long era = NewEra.after(Math.max(last, from.head().index()), random.nextInt(NewEra.CHOICES));
+    NewEra begin =
+        new NewEra(
+            era,
+            identity.id(),
+            identity.name(),
+            caKey.orElse(Blob.EMPTY),
+            epochs(files.loadGossipKeys(), from.state().gossipEpochs(), era),
+            own == null ? new TreeSet<>() : revoked(own.state()));
+    Founded founded;
+    try (EraFounder founder = new EraFounder(logs, era, random)) {
+      founded = founder.found(begin, from.bytes()).get(WRITE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(ErrorKind.REFUSED, "interrupted; nothing was changed", e);
+    } catch (ExecutionException | TimeoutException | MalformedRegistryException e) {
+      logs.discard(era);
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the new registry could not be written to %s, and nothing was changed: %s"
+              .formatted(files.directory(), e.getMessage()),
+          e);
+    }
+    logs.begin(era); // from here on it counts
+    files.saveRegistry(founded.index(), founded.state());
+    files.forgetWrappedCaKey();
+  }
+
+  /** The others follow only what is signed with it. */
+  private static void checkOpens(Blob caKey, NodeIdentity identity) {
+    try {
+      CaCustody.unwrap(caKey.toByteArray(), identity);
+    } catch (GeneralSecurityException e) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "cannot decrypt the CA key on this host: " + e.getMessage(), e);
+    }
+  }
+
+  private static SortedSet<NodeId> revoked(RegistryState state) {
+    TreeSet<NodeId> revoked = new TreeSet<>();
+    for (Host host : state.hosts()) {
+      if (host.state() == HostState.REVOKED) {
+        revoked.add(host.id());
+      }
+    }
+    return revoked;
+  }
+
+  /** What the registry says of the gossip keys, if this host has them; else what this host has. */
+  static GossipEpochs epochs(GossipKeys keys, GossipEpochs known, long era) {
+    TreeMap<Integer, Blob> held = new TreeMap<>();
+    keys.secrets()
+        .forEach(
+            (epoch, secret) -> held.put(epoch, Blob.of(GossipKeys.fingerprint(epoch, secret))));
+    boolean hasAll =
+        known.accepted().keySet().stream()
+            .allMatch(
+                epoch -> {
+                  Blob own = held.get(epoch);
+                  return own != null && known.accepts(epoch, own.toByteArray());
+                });
+    if (hasAll) {
+      return known;
+    }
+    int newest = Math.max(known.newest(), held.lastKey());
+    held.keySet().retainAll(Set.of(keys.sealEpoch()));
+    return new GossipEpochs(era, held, keys.sealEpoch(), newest);
+  }
+}

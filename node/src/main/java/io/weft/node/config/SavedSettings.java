@@ -1,0 +1,47 @@
+package io.weft.node.config;
+
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.config.ConfigLoader;
+import io.weft.overlay.input.InputText;
+import io.weft.security.files.SecretFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The {@code --set} values of {@code init} and {@code join}, kept in the data directory. */
+public final class SavedSettings {
+
+  private SavedSettings() {}
+
+  /** Without an identity beside it, the file is left over from an earlier host and is ignored. */
+  static Optional<ConfigLoader.Source> read(Path dataDir) {
+    Path file = dataDir.resolve(HostFiles.SAVED_SETTINGS);
+    return Files.exists(file) && new HostFiles(dataDir).initialised()
+        ? Optional.of(
+            new ConfigLoader.Source(file.toString(), InputFiles.read(file, Settings.MAX_FILE_KIB)))
+        : Optional.empty();
+  }
+
+  /** Writes the file even if there are no values, so that it replaces a leftover one. */
+  public static void write(HostFiles files, SortedMap<String, String> flags) throws IOException {
+    StringBuilder yaml =
+        new StringBuilder(
+            "# --set values of 'weft init' or 'weft join'. The configuration file overrides them.\n");
+    flags.forEach(
+        (key, value) -> {
+          if (!key.equals("dataDir")) {
+            yaml.append(key).append(": ").append(quoted(value)).append('\n');
+          }
+        });
+    SecretFiles.write(
+        files.directory().resolve(HostFiles.SAVED_SETTINGS),
+        yaml.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String quoted(String value) {
+    return '"' + InputText.escape(value.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
+  }
+}

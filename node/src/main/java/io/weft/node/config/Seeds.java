@@ -1,0 +1,68 @@
+package io.weft.node.config;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.config.WeftConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where an agent that starts looks for the others.
+ *
+ * @param configured each seed of the configuration, at all its addresses that are of use
+ * @param former where the members were when this host last ran
+ */
+public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
+  private static final Logger LOG = LoggerFactory.getLogger(Seeds.class);
+
+  /**
+   * Reads both. What is no use of them is said in the log, and nothing more, as long as there is
+   * another way to the others.
+   *
+   * @throws ApiException when a configured name has no address, and no member is known
+   */
+  public static Seeds of(WeftConfig settings, HostFiles files) {
+    List<KnownPeer> former = readFormer(files);
+    List<PeerAddress> configured = new ArrayList<>();
+    for (String seed : settings.seeds()) {
+      try {
+        configured.addAll(Underlay.resolve(seed, settings.gossip().port()));
+      } catch (ApiException e) {
+        if (e.kind() != ErrorKind.UNREACHABLE || former.isEmpty()) {
+          throw e;
+        }
+        LOG.warn("event=seed-unknown seed={} cause=\"{}\"", seed, e.getMessage());
+      }
+    }
+    // A name may have addresses of both families; a cluster lives in one.
+    List<PeerAddress> usual =
+        configured.stream()
+            .filter(seed -> former.stream().anyMatch(peer -> seed.hasFamilyOf(peer.address().ip())))
+            .toList();
+    return new Seeds(usual.isEmpty() ? configured : usual, former);
+  }
+
+  /** The configured ones first. */
+  public List<PeerAddress> addresses() {
+    return Stream.concat(configured.stream(), former.stream().map(KnownPeer::address)).toList();
+  }
+
+  private static List<KnownPeer> readFormer(HostFiles files) {
+    try {
+      return files.loadPeers();
+    } catch (IOException e) {
+      LOG.warn(
+          "event=peers-file-damaged cause=\"{}; using the configured seeds, the file is rewritten"
+              + " once members are found\"",
+          e.getMessage());
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.weft.node.config;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.transport.PeerLookup;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.driver.DataPlane;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+
+/**
+ * Which address this host has towards its peers, with errors as the command line tells them.
+ *
+ * @param local the one that it has itself
+ * @param advertised the one that peers reach it at: another behind a NAT
+ *     (docs/internals/roaming.md)
+ */
+public record Underlay(InetAddress local, InetAddress advertised) {
+
+  /**
+   * The configured addresses, or that of the route to the first peer that has one, or that of the
+   * default route.
+   *
+   * @throws ApiException of kind USAGE when there is none, or the two do not go together
+   */
+  public static Underlay of(WeftConfig settings, List<PeerAddress> peers) {
+    if (settings.advertise().isEmpty()) {
+      if (!settings.bind().isEmpty()) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "'bind' is only for a host behind NAT: set 'advertise' to the NAT's address, or remove"
+                + " 'bind'");
+      }
+      InetAddress found = routed(peers);
+      return new Underlay(found, found);
+    }
+    InetAddress advertised = InetAddress.ofLiteral(settings.advertise());
+    InetAddress local =
+        settings.bind().isEmpty() ? advertised : InetAddress.ofLiteral(settings.bind());
+    if (local.getAddress().length != advertised.getAddress().length) {
+      throw new ApiException(
+          ErrorKind.USAGE, "'bind' and 'advertise' must both be IPv4, or both IPv6");
+    }
+    return new Underlay(local, advertised);
+  }
+
+  /** Whether something on the way makes the one address of the other. */
+  public boolean behindNat() {
+    return !local.equals(advertised);
+  }
+
+  /**
+   * The MTU in bytes of the link that has this host's own address.
+   *
+   * @throws ApiException of kind REFUSED when none has it
+   */
+  public int linkMtu() {
+    try {
+      return DataPlane.underlayMtu(local);
+    } catch (IllegalArgumentException e) {
+      String mend =
+          behindNat()
+              ? "set 'bind' to a local address"
+              : "correct 'advertise', or if it is a NAT's address, set 'bind' to a local address";
+      throw new ApiException(ErrorKind.REFUSED, e.getMessage() + ": " + mend, e);
+    }
+  }
+
+  private static InetAddress routed(List<PeerAddress> peers) {
+    return PeerLookup.localAddress(peers)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.USAGE,
+                    "cannot detect an address that peers can reach: set 'advertise' in the configuration"));
+  }
+
+  /** The addresses of "host" or "host:port", all that a name resolves to. */
+  public static List<PeerAddress> resolve(String seed, int defaultPort) {
+    try {
+      return PeerLookup.resolve(seed, defaultPort);
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
+    } catch (UnknownHostException e) {
+      throw new ApiException(ErrorKind.UNREACHABLE, String.valueOf(e.getMessage()), e);
+    }
+  }
+}

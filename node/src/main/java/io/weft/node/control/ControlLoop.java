@@ -1,0 +1,169 @@
+package io.weft.node.control;
+
+import io.weft.gossip.transport.DatagramBacklog;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostEffects;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.HostInput.Datagram;
+import io.weft.overlay.consensus.ReplicaHaltedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one thread that steps the core. Everything else only puts inputs into its queue. Datagrams
+ * beyond the {@link DatagramBacklog} are dropped (gossip expects loss); everything else waits.
+ */
+public final class ControlLoop implements AutoCloseable {
+  /** How much may wait for the core. */
+  static final int MAX_QUEUED = 65_536;
+
+  /** How many inputs that wait are taken in one step. */
+  static final int MAX_TOGETHER = 256;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private sealed interface Work {
+    record Step(HostInput input) implements Work {}
+
+    record Look<T>(Function<HostCore, T> question, CompletableFuture<T> answer) implements Work {
+      void run(HostCore core) {
+        try {
+          answer.complete(question.apply(core));
+        } catch (RuntimeException e) {
+          answer.completeExceptionally(e);
+        }
+      }
+    }
+  }
+
+  private final BlockingQueue<Work> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
+  private final HostCore core;
+  private final HostEffects effects;
+  private final Runnable failed;
+  private final Thread thread;
+  private final DatagramBacklog backlog = new DatagramBacklog();
+  private Consumer<HostCore> observers = _ -> {};
+  private volatile boolean closed;
+
+  /**
+   * A loop that is not running yet.
+   *
+   * @param failed called when the core itself failed: a defect, after which nothing can be trusted
+   */
+  public ControlLoop(HostCore core, HostEffects effects, Runnable failed) {
+    this.core = core;
+    this.effects = effects;
+    this.failed = failed;
+    this.thread = Thread.ofPlatform().name("weft-control").daemon(true).unstarted(this::run);
+  }
+
+  /** Adds an observer that runs on the control thread; call it before {@link #start}. */
+  public void afterEachStep(Consumer<HostCore> observer) {
+    observers = observers.andThen(observer);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  public void put(HostInput input) {
+    if (input instanceof Datagram datagram && !backlog.admit(datagram.bytes())) {
+      return;
+    }
+    enqueue(new Work.Step(input));
+  }
+
+  /** Asks the core something between two steps. */
+  public <T> CompletableFuture<T> look(Function<HostCore, T> question) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    enqueue(new Work.Look<>(question, answer));
+    return answer;
+  }
+
+  /** Does something between two steps that is only for the thread that makes them. */
+  @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for it
+  public void run(Runnable work) {
+    look(
+        core -> {
+          work.run();
+          return true;
+        });
+  }
+
+  private void enqueue(Work work) {
+    try {
+      while (!closed && !queue.offer(work, 1, TimeUnit.SECONDS)) {
+        LOG.warn("event=control-loop-full queued={}", MAX_QUEUED);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  public long droppedDatagrams() {
+    return backlog.dropped();
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        long wait = Math.min(core.nextDeadlineNanos() - System.nanoTime(), MAX_WAIT_NANOS);
+        run(wait > 0 ? queue.poll(wait, TimeUnit.NANOSECONDS) : queue.poll());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ReplicaHaltedException e) {
+      LOG.error("event=replica-halted cause=\"{}\"", e.getMessage());
+      failed.run();
+    } catch (RuntimeException | Error e) {
+      // Better no agent than one whose state cannot be trusted: it is restarted and reads its disk.
+      LOG.error("event=control-loop-failed", e);
+      failed.run();
+    }
+  }
+
+  /** Runs this work, with the inputs that wait right behind it; a timer for null. */
+  private void run(@Nullable Work first) {
+    List<HostInput> inputs = new ArrayList<>();
+    Work next = first;
+    while (next instanceof Work.Step step) {
+      if (step.input() instanceof Datagram datagram) {
+        backlog.taken(datagram.bytes());
+      }
+      inputs.add(step.input());
+      next = inputs.size() < MAX_TOGETHER ? queue.poll() : null;
+    }
+    if (inputs.isEmpty() && next == null) {
+      inputs.add(new HostInput.Timer());
+    }
+    if (!inputs.isEmpty()) {
+      core.step(System.nanoTime(), inputs, effects);
+      observers.accept(core);
+    }
+    if (next instanceof Work.Look<?> look) {
+      look.run(core); // between two steps, after all that came before it
+    }
+  }
+
+  @Override
+  public void close() {
+    // No interrupt: it would break a write to the disk in the middle.
+    closed = true;
+    boolean _ = queue.offer(new Work.Step(new HostInput.Timer()));
+    try {
+      thread.join(TimeUnit.SECONDS.toMillis(5));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

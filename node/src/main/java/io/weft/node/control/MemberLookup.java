@@ -1,0 +1,31 @@
+package io.weft.node.control;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.node.api.ApiException;
+import io.weft.overlay.agent.Namesakes;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+
+/** Which of the members a user means. */
+public final class MemberLookup {
+  private MemberLookup() {}
+
+  /**
+   * The one member with this identity, with one that begins so, or that has this name ({@link
+   * Namesakes}).
+   *
+   * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE when that is none or several
+   */
+  public static NodeId find(List<Member> members, String text) {
+    List<Member> winner = Namesakes.of(text, members).stream().limit(1).toList();
+    return NameOrId.find(
+            text,
+            members.stream().filter(m -> m.state() != MemberState.LEFT).toList(),
+            Member::id,
+            winner::contains,
+            "no member is named '" + text + "'",
+            "members")
+        .id();
+  }
+}

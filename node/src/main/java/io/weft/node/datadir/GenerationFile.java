@@ -1,0 +1,61 @@
+package io.weft.node.datadir;
+
+import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.security.files.SecretFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The generation of the last start, followed above feature level 1 by a downgrade guard.
+ *
+ * <p>A level 1 build treats a newer registry as corrupt and rebuilds it from the Raft log, skipping
+ * what it does not know. It does refuse to start if this file holds more than a number.
+ */
+record GenerationFile(Path path) {
+  private static final String GUARD =
+      "\nDo not edit. This cluster is above feature level 1 and an older build would corrupt its registry: upgrade Weft on this host.";
+
+  long next(long wallMillis) throws IOException {
+    String text = Files.exists(path) ? read() : "0";
+    long last;
+    try {
+      last = Long.parseLong(number(text));
+    } catch (NumberFormatException e) {
+      throw new IOException(
+          path + " does not contain a number; write the last generation number to it", e);
+    }
+    long next = HostOptions.nextGeneration(last, wallMillis);
+    write(Long.toString(next), isGuarded(text));
+    return next;
+  }
+
+  /** Adds or removes the guard, as the cluster's level requires. */
+  void guardFor(int featureLevel) throws IOException {
+    if (Files.exists(path)) {
+      String text = read();
+      boolean guard = featureLevel > FeatureLevel.BASE;
+      if (guard != isGuarded(text)) {
+        write(number(text), guard);
+      }
+    }
+  }
+
+  private String read() throws IOException {
+    return Files.readString(path, StandardCharsets.ISO_8859_1).strip();
+  }
+
+  private static String number(String text) {
+    return text.lines().findFirst().orElse("");
+  }
+
+  private static boolean isGuarded(String text) {
+    return text.contains("\n");
+  }
+
+  private void write(String number, boolean guard) throws IOException {
+    SecretFiles.write(path, (guard ? number + GUARD : number).getBytes(StandardCharsets.US_ASCII));
+  }
+}

@@ -1,0 +1,90 @@
+package io.weft.node.dataplane;
+
+import io.weft.gossip.MemberState;
+import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.WatchedPeer;
+import io.weft.vxlan.driver.EspOverhead;
+import io.weft.vxlan.ip.IpAddress;
+import java.net.InetAddress;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** What a path's state means, and what probably mends it, in one line for people. */
+public final class PathMessages {
+  private static final double NANOS_A_MILLI = 1e6;
+
+  /** The least that the configuration takes as {@code underlayMtu}. */
+  private static final int LEAST_UNDERLAY_MTU = 1400;
+
+  private final InetAddress local;
+  private final int vxlanPort;
+
+  public PathMessages(InetAddress local, int vxlanPort) {
+    this.local = local;
+    this.vxlanPort = vxlanPort;
+  }
+
+  /** What is wrong; null when nothing is. */
+  public @Nullable String fault(PathStatus status) {
+    return switch (status.state()) {
+      case CONNECTING, UP -> null;
+      case DEGRADED -> narrow(status);
+      case DOWN -> silent(status);
+    };
+  }
+
+  /** What an event says of the state that the path has come to. */
+  String cause(PathStatus status) {
+    String fault = fault(status);
+    return fault != null
+        ? fault
+        : String.format(
+            Locale.ROOT,
+            "packets of %d bytes pass, round-trip time %.1f ms",
+            status.passesBytes(),
+            status.rttNanos() / NANOS_A_MILLI);
+  }
+
+  private String narrow(PathStatus status) {
+    WatchedPeer peer = status.peer();
+    int wanted = EspOverhead.outerBytes(peer.fullBytes(), local, peer.encapsulation());
+    int carried = EspOverhead.outerBytes(status.passesBytes(), local, peer.encapsulation());
+    String what =
+        "packets over %d bytes are lost on the path to %s: the underlay MTU is %d bytes, not %d; "
+            .formatted(status.passesBytes(), address(peer), carried, wanted);
+    return carried >= LEAST_UNDERLAY_MTU
+        ? what + "set underlayMtu: %dB on this host, or raise the underlay MTU".formatted(carried)
+        : what + "this is below the minimum for any network, so raise the underlay MTU";
+  }
+
+  private String silent(PathStatus status) {
+    WatchedPeer peer = status.peer();
+    if (!peer.present()) {
+      return "membership reports "
+          + peer.name()
+          + " as "
+          + peer.member().name().toLowerCase(Locale.ROOT);
+    }
+    String gossip =
+        peer.member() == MemberState.SUSPECT
+            ? "and " + peer.name() + " is also suspected of failure"
+            : "although gossip works";
+    return status.heard()
+        ? "tunnel traffic does not reach %s, %s: allow %s to that host"
+            .formatted(address(peer), gossip, needs(peer))
+        : "no response through the tunnel to %s, %s: allow %s in both directions"
+            .formatted(address(peer), gossip, needs(peer));
+  }
+
+  private static String address(WatchedPeer peer) {
+    return IpAddress.of(peer.address()).toString();
+  }
+
+  private String needs(WatchedPeer peer) {
+    return switch (peer.encapsulation()) {
+      case null -> "UDP port " + vxlanPort;
+      case ESP -> "IP protocol 50 (ESP)";
+      case ESP_IN_UDP -> "UDP port " + peer.udpPort();
+    };
+  }
+}

@@ -1,0 +1,127 @@
+package io.weft.node.dataplane;
+
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.filter.PortFilters;
+import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.ip.IpPrefix;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Makes endpoints' interfaces as veth pairs in this host's kernel, and keeps their filters. */
+public final class VethWirer implements PortWirer {
+  /** The agent's own namespace, by a path that stays valid across restarts. */
+  public static final String HOST_NETNS = "/proc/self/ns/net";
+
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final PortWiring wiring;
+  private final PortFilters filters;
+  private final HostAccess access;
+  private final Consumer<HostInput> inputs;
+  private List<ApplyFailure> told = List.of();
+  private long sweptNanos = System.nanoTime();
+
+  public VethWirer(
+      PortWiring wiring, PortFilters filters, HostAccess access, Consumer<HostInput> inputs) {
+    this.wiring = wiring;
+    this.filters = filters;
+    this.access = access;
+    this.inputs = inputs;
+  }
+
+  @Override
+  public void attach(WireOrder order) {
+    if (order.netns().isEmpty()) {
+      wiring.create(order.ifName(), order.endpointId(), order.mac(), order.mtu());
+      return;
+    }
+    wiring.attach(
+        Path.of(order.netns()),
+        order.ifName(),
+        order.endpointId(),
+        order.mac(),
+        order.addresses(),
+        order.mtu(),
+        order.vni(),
+        () -> beforeUp(order));
+    if (order.defaultRoute()) {
+      addDefaultRoute(order);
+    }
+  }
+
+  private void beforeUp(WireOrder order) {
+    if (order.netns().equals(HOST_NETNS)) {
+      access.prepareExposed(order.addresses());
+    }
+    if (order.shut()) {
+      shut(order);
+    }
+  }
+
+  private void addDefaultRoute(WireOrder order) {
+    boolean ipv6 = order.addresses().stream().anyMatch(IpPrefix::isIpv6);
+    try {
+      access.addDefaultRoute(order.endpointId(), Path.of(order.netns()), order.mtu(), ipv6);
+    } catch (RuntimeException e) {
+      detach(order.endpointId());
+      throw e;
+    }
+  }
+
+  private void shut(WireOrder order) {
+    try {
+      filters.shut(new LocalPort(order.endpointId(), order.mac()), order.netns());
+    } catch (IllegalStateException e) {
+      inputs.accept(new HostInput.Unenforced(String.valueOf(e.getMessage())));
+      throw e;
+    }
+  }
+
+  @Override
+  public void detach(String endpointId) {
+    wiring.detach(endpointId);
+    filters.forget(endpointId);
+    access.reconcile(); // a failure is retried and reported with the next plan
+  }
+
+  @Override
+  public ApplyReport reconcileHostAccess() {
+    return access.reconcile();
+  }
+
+  @Override
+  public ApplyReport filter(DesiredState desired) {
+    sweep(desired);
+    ApplyReport report = filters.apply(desired.filters(), desired.settled().byDefault());
+    for (ApplyFailure failure : report.failures()) {
+      if (!told.contains(failure)) {
+        inputs.accept(new HostInput.Unenforced(failure.text()));
+      }
+    }
+    told = report.failures();
+    return report;
+  }
+
+  /** Reports endpoints whose veth pair went away with their namespace. */
+  private void sweep(DesiredState desired) {
+    long now = System.nanoTime();
+    if (now - sweptNanos < SWEEP_NANOS) {
+      return;
+    }
+    sweptNanos = now;
+    List<String> ids =
+        desired.networks().stream()
+            .flatMap(network -> network.ports().stream())
+            .map(LocalPort::endpointId)
+            .toList();
+    wiring.missing(ids).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
+  }
+}

@@ -1,0 +1,110 @@
+package io.weft.node.docker;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostEvent;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.request.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the Docker driver in this agent, where the configuration and the host allow it. */
+public final class DockerSupport implements AutoCloseable {
+  private static final Path DEFAULT_SOCKET = Path.of("/run/weft/weft.sock");
+
+  private volatile @Nullable DockerService service;
+
+  /** The agent as the driver sees it. */
+  public record Agent(
+      CoreClient calls,
+      Function<String, CompletableFuture<NetworkView>> networkRemover,
+      Consumer<HostEvent> events)
+      implements ControlPlane {
+    @Override
+    public <T> T look(Function<HostCore, T> question) {
+      return calls.look(question);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> ask(Function<Reply<T>, HostInput> input) {
+      return calls.ask(input);
+    }
+
+    @Override
+    public boolean confirm() {
+      return !calls.confirm().stale();
+    }
+
+    @Override
+    public void removeNetwork(String name) {
+      ControlPlane.await(networkRemover.apply(name));
+    }
+
+    @Override
+    public void event(String type, String subject, String cause) {
+      events.accept(new HostEvent(type, subject, cause));
+    }
+  }
+
+  public void start(WeftConfig settings, Path stateFile, ControlPlane control, DnsService dns) {
+    String enabled = settings.docker().enabled();
+    boolean auto = enabled.equals("auto");
+    if (auto ? !isTheHostsAgent(settings) : enabled.equals("false")) {
+      return;
+    }
+    try {
+      service = DockerService.start(settings.docker(), stateFile, control, dns);
+    } catch (ApiException e) {
+      if (!auto) {
+        throw e;
+      }
+      control.event("docker-disabled", "docker", e.line());
+    }
+  }
+
+  /** A lab's agents see the machine's engine too, and must leave it alone. */
+  private static boolean isTheHostsAgent(WeftConfig settings) {
+    try {
+      return settings.socket().equals(DEFAULT_SOCKET)
+          || Files.isSameFile(Path.of("/proc/1/ns/net"), Path.of("/proc/thread-self/ns/net"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  public void registryChanged() {
+    Optional.ofNullable(service).ifPresent(DockerService::changed);
+  }
+
+  /**
+   * Holds a new network back until the local engine has it, for a {@code docker run} that follows.
+   */
+  public CompletableFuture<NetworkView> mirrored(NetworkView network) {
+    DockerService running = service;
+    return running == null
+        ? CompletableFuture.completedFuture(network)
+        : running.flush().thenApply(_ -> network);
+  }
+
+  public void withdraw() {
+    Optional.ofNullable(service).ifPresent(DockerService::withdraw);
+  }
+
+  @Override
+  public void close() throws IOException {
+    DockerService running = service;
+    if (running != null) {
+      running.close();
+    }
+  }
+}

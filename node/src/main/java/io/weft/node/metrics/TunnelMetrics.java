@@ -1,0 +1,171 @@
+package io.weft.node.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.weft.node.events.EventLog;
+import io.weft.overlay.path.PathState;
+import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.WatchedPeer;
+import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.driver.TunnelStats;
+import io.weft.vxlan.ip.IpAddress;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * What the tunnels are measured by, for Prometheus: each peer by itself, up to {@link #MAX_PEERS},
+ * and the rest together. Safe for use by several threads.
+ */
+public final class TunnelMetrics {
+  /** With so many peers there are about a thousand lines. */
+  static final int MAX_PEERS = 64;
+
+  private static final String RTT = "weft.tunnel.rtt";
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration[] RTT_BOUNDS =
+      java.util.stream.LongStream.of(
+              250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000)
+          .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
+          .toArray(Duration[]::new);
+  private static final Map<String, ToLongFunction<TunnelStats>> COUNTERS =
+      Map.of(
+          "weft.tunnel.tx.packets", TunnelStats::txPackets,
+          "weft.tunnel.rx.packets", TunnelStats::rxPackets,
+          "weft.tunnel.tx.bytes", TunnelStats::txBytes,
+          "weft.tunnel.rx.bytes", TunnelStats::rxBytes);
+
+  private record Read(long atNanos, List<TunnelStats> tunnels) {}
+
+  private record Known(Timer rtt, List<Meter> all) {}
+
+  private final MeterRegistry registry;
+  private final DataPlane plane;
+  private final Map<InetAddress, Known> peers = new HashMap<>();
+  private final Timer othersRtt;
+  private volatile Read last;
+
+  public TunnelMetrics(MeterRegistry registry, DataPlane plane, EventLog events) {
+    this.registry = registry;
+    this.plane = plane;
+    last = new Read(System.nanoTime() - FRESH_NANOS, List.of());
+    Tags others = tags("others", "");
+    othersRtt = rtt(others);
+    COUNTERS.forEach(
+        (name, value) ->
+            FunctionCounter.builder(name, this, m -> m.ofOthers(value))
+                .tags(others)
+                .register(registry));
+    for (String cause : plane.drops().keySet()) {
+      FunctionCounter.builder("weft.tunnel.drops", plane, p -> p.drops().getOrDefault(cause, 0L))
+          .description("packets dropped by the data plane")
+          .tag("cause", cause)
+          .register(registry);
+    }
+    FunctionCounter.builder("weft.tunnel.rekeys", events, log -> log.count("key-rotated"))
+        .description("completed tunnel rekeys")
+        .register(registry);
+  }
+
+  /** Counts the tunnels by state. */
+  public void states(Supplier<List<PathStatus>> statuses) {
+    for (PathState state : PathState.values()) {
+      Gauge.builder(
+              "weft.tunnels",
+              () -> statuses.get().stream().filter(path -> path.state() == state).count())
+          .tag("state", state.label())
+          .register(registry);
+    }
+  }
+
+  private static Tags tags(String peer, String address) {
+    return Tags.of("peer", peer, "address", address);
+  }
+
+  private Timer rtt(Tags tags) {
+    return Timer.builder(RTT)
+        .description("round-trip time of tunnel probes")
+        .serviceLevelObjectives(RTT_BOUNDS)
+        .tags(tags)
+        .register(registry);
+  }
+
+  /** These have tunnels now. */
+  public synchronized void peers(List<WatchedPeer> all) {
+    Set<InetAddress> present = new HashSet<>();
+    all.forEach(peer -> present.add(peer.address()));
+    peers
+        .entrySet()
+        .removeIf(
+            known -> {
+              boolean gone = !present.contains(known.getKey());
+              if (gone) {
+                known.getValue().all().forEach(registry::remove);
+              }
+              return gone;
+            });
+    for (WatchedPeer peer : all) {
+      if (peers.size() >= MAX_PEERS) {
+        return;
+      }
+      peers.computeIfAbsent(peer.address(), address -> meters(peer));
+    }
+  }
+
+  private Known meters(WatchedPeer peer) {
+    InetAddress address = peer.address();
+    Tags tags = tags(peer.name(), IpAddress.of(address).toString());
+    List<Meter> all = new ArrayList<>();
+    Timer rtt = rtt(tags);
+    all.add(rtt);
+    COUNTERS.forEach(
+        (name, value) ->
+            all.add(
+                FunctionCounter.builder(name, this, m -> m.of(address, value))
+                    .tags(tags)
+                    .register(registry)));
+    return new Known(rtt, all);
+  }
+
+  public void measured(WatchedPeer peer, long rttNanos) {
+    Known known;
+    synchronized (this) {
+      known = peers.get(peer.address());
+    }
+    (known == null ? othersRtt : known.rtt()).record(rttNanos, TimeUnit.NANOSECONDS);
+  }
+
+  private double of(InetAddress peer, ToLongFunction<TunnelStats> value) {
+    return read().stream().filter(t -> t.peer().equals(peer)).mapToLong(value).sum();
+  }
+
+  private double ofOthers(ToLongFunction<TunnelStats> value) {
+    Set<InetAddress> known;
+    synchronized (this) {
+      known = Set.copyOf(peers.keySet());
+    }
+    return read().stream().filter(t -> !known.contains(t.peer())).mapToLong(value).sum();
+  }
+
+  /** One look at the data plane serves all lines of a page. */
+  private List<TunnelStats> read() {
+    Read read = last;
+    if (System.nanoTime() - read.atNanos() >= FRESH_NANOS) {
+      read = new Read(System.nanoTime(), plane.tunnels());
+      last = read;
+    }
+    return read.tunnels();
+  }
+}

@@ -1,0 +1,220 @@
+package io.weft.node.resource.endpoints;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.EndpointsView;
+import io.weft.node.api.view.ExposeRequest;
+import io.weft.node.api.view.FreshnessView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dataplane.VethWirer;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.Network;
+import io.weft.vxlan.desired.DeviceNames;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Serves endpoints, including this host's own. */
+public final class EndpointResource {
+  private static final int ENDPOINT_ID_BYTES = 16;
+  private static final String DEFAULT_IFNAME = "weft";
+
+  private final InterfaceNames interfaceNames = new InterfaceNames();
+  private final HostOptions options;
+  private final CoreClient calls;
+  private final DnsService dns;
+  private final SecureRandom random = new SecureRandom();
+
+  public EndpointResource(CoreClient calls, HostOptions options, DnsService dns) {
+    this.calls = calls;
+    this.options = options;
+    this.dns = dns;
+  }
+
+  @Route(
+      value = "GET /v1/endpoints",
+      summary = "List the endpoints of all hosts",
+      description = "Eventually consistent. Ordered by network, then address.")
+  public EndpointsView listEndpoints() {
+    FreshnessView freshness = calls.freshness(true);
+    return new EndpointsView(
+        calls.look(EndpointViews::endpoints), freshness.stale(), freshness.ageSeconds());
+  }
+
+  @Route(
+      value = "POST /v1/endpoints",
+      summary = "Attach an endpoint",
+      description = "Creates an interface in a network namespace of this host.")
+  public CompletableFuture<EndpointView> attach(AttachRequest request) {
+    CompletableFuture<EndpointView> attached = create(request);
+    if (!requireNonNullElse(request.dns(), false)) {
+      return attached;
+    }
+    // The caller may start a program that resolves names as soon as this returns.
+    return attached.thenApplyAsync(
+        view -> {
+          dns.serveNow(request.netns());
+          return view;
+        },
+        Thread::startVirtualThread);
+  }
+
+  private CompletableFuture<EndpointView> create(AttachRequest request) {
+    catchUp(request.network());
+    String ifName = request.ifname();
+    return ifName != null
+        ? create(request, ifName)
+        : interfaceNames.claim(
+            request.netns(),
+            DEFAULT_IFNAME,
+            namesIn(request.netns()),
+            free -> create(request, free));
+  }
+
+  private CompletableFuture<EndpointView> create(AttachRequest request, String ifName) {
+    String id = newId();
+    return submit(
+        new AttachOrder(
+            id,
+            request.network(),
+            request.netns(),
+            ifName,
+            request.ip(),
+            request.name(),
+            request.labels(),
+            requireNonNullElse(request.aliases(), List.of()),
+            Owner.attached(id, ifName),
+            new EndpointOptions(
+                requireNonNullElse(request.dns(), false),
+                requireNonNullElse(request.defaultRoute(), false))));
+  }
+
+  @Route(
+      value = "POST /v1/exposed",
+      summary = "Expose a network to this host",
+      description = "Creates or updates the host's own endpoint.")
+  public CompletableFuture<EndpointView> expose(ExposeRequest request) {
+    String name = request.network();
+    catchUp(name);
+    Network network =
+        calls
+            .look(core -> core.registry().network(name))
+            .orElseThrow(() -> notFound("no network '%s'; see 'weft network ls'".formatted(name)));
+    Metadata current =
+        exposed(name).map(e -> Metadata.of(e.record())).orElseGet(() -> defaults(name));
+    return submit(
+        new AttachOrder(
+            newId(),
+            name,
+            VethWirer.HOST_NETNS,
+            DeviceNames.exposed(network.vni()),
+            request.ip(),
+            requireNonNullElse(request.name(), current.name()),
+            requireNonNullElse(request.labels(), current.labels()),
+            requireNonNullElse(request.aliases(), current.aliases()),
+            hostOwner(name),
+            EndpointOptions.NONE));
+  }
+
+  @Route(
+      value = "DELETE /v1/exposed/{network}",
+      summary = "Stop exposing a network",
+      description = "Removes the host's own endpoint.")
+  public CompletableFuture<EndpointView> unexpose(
+      @Param(name = "network", description = "The network name.") String network) {
+    LocalEndpoint endpoint =
+        exposed(network)
+            .orElseThrow(
+                () ->
+                    notFound(
+                        "network '%s' is not exposed on this host; see 'weft endpoints'"
+                            .formatted(network)));
+    return calls
+        .<Boolean>ask(
+            reply ->
+                new HostInput.EndpointStep(
+                    new EndpointRequest.Release(endpoint.owner(), false, reply)))
+        .thenApply(_ -> view(endpoint));
+  }
+
+  private Optional<LocalEndpoint> exposed(String network) {
+    return calls.look(HostCore::allocations).stream()
+        .filter(e -> e.owner().equals(hostOwner(network)))
+        .findFirst();
+  }
+
+  private Metadata defaults(String network) {
+    return new Metadata(
+        options.identity().name() + "-" + network, new TreeMap<>(), List.of(), List.of());
+  }
+
+  private static Owner hostOwner(String network) {
+    return new Owner(Owner.Kind.HOST, network, "");
+  }
+
+  private static ApiException notFound(String message) {
+    return new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, message);
+  }
+
+  /** An unknown network may just have been created on another host. */
+  private void catchUp(String network) {
+    if (calls.look(core -> core.registry().network(network).isEmpty())) {
+      var _ = calls.confirm();
+    }
+  }
+
+  private String newId() {
+    byte[] id = new byte[ENDPOINT_ID_BYTES];
+    random.nextBytes(id);
+    return HexFormat.of().formatHex(id);
+  }
+
+  private CompletableFuture<EndpointView> submit(AttachOrder order) {
+    return calls
+        .<LocalEndpoint>ask(answer -> new HostInput.Attach(order, answer))
+        .thenApply(this::view);
+  }
+
+  /** Those of our endpoints in there. */
+  private Set<String> namesIn(String netns) {
+    return calls.look(HostCore::localEndpoints).stream()
+        .filter(e -> e.netns().equals(netns))
+        .map(LocalEndpoint::ifName)
+        .collect(Collectors.toSet());
+  }
+
+  private EndpointView view(LocalEndpoint endpoint) {
+    return EndpointViews.view(endpoint, options.identity().id());
+  }
+
+  @Route(
+      value = "DELETE /v1/endpoints/{endpoint}",
+      summary = "Detach an endpoint",
+      description = "Removes an endpoint of this host and releases its addresses.")
+  public CompletableFuture<EndpointView> detach(
+      @Param(name = "endpoint", description = "The endpoint name or ID.") String endpoint) {
+    return calls
+        .<LocalEndpoint>ask(answer -> new HostInput.Detach(endpoint, answer))
+        .thenApply(this::view);
+  }
+}

@@ -1,0 +1,76 @@
+package io.weft.node.resource.endpoints;
+
+import io.weft.node.api.view.EndpointView;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Converts endpoints to their API form. */
+public final class EndpointViews {
+  private EndpointViews() {}
+
+  public static List<EndpointView> endpoints(HostCore core) {
+    List<EndpointView> views = new ArrayList<>();
+    Map<EndpointRecord, String> runtimes = new HashMap<>();
+    core.localEndpoints().forEach(e -> runtimes.put(e.record(), runtime(e)));
+    core.endpoints()
+        .forEach(
+            (host, records) ->
+                records.forEach(
+                    r ->
+                        views.add(
+                            view(
+                                r,
+                                core.registry()
+                                    .networkById(r.networkId())
+                                    .map(Network::name)
+                                    .orElse(r.networkId()),
+                                host,
+                                runtimes.get(r)))));
+    views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
+    return views;
+  }
+
+  private static EndpointView view(
+      EndpointRecord r, String network, NodeId host, @Nullable String runtime) {
+    String ip = "";
+    String ip6 = null;
+    for (InetAddress address : r.ips()) {
+      if (address.getAddress().length == 4) {
+        ip = address.getHostAddress();
+      } else {
+        ip6 = IpAddress.of(address).toString();
+      }
+    }
+    return new EndpointView(
+        r.id(),
+        r.name(),
+        network,
+        ip,
+        ip6,
+        r.mac().toString(),
+        host.hex(),
+        r.labels(),
+        r.aliases(),
+        runtime);
+  }
+
+  static EndpointView view(LocalEndpoint e, NodeId host) {
+    return view(e.record(), e.networkName(), host, runtime(e));
+  }
+
+  private static String runtime(LocalEndpoint endpoint) {
+    return endpoint.owner().runtime().name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,5 @@
+/** API operations for endpoints. */
+@NullMarked
+package io.weft.node.resource.endpoints;
+
+import org.jspecify.annotations.NullMarked;

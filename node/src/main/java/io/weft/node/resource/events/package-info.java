@@ -1,0 +1,5 @@
+/** API operations for events. */
+@NullMarked
+package io.weft.node.resource.events;
+
+import org.jspecify.annotations.NullMarked;

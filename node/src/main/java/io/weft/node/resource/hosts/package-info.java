@@ -1,0 +1,5 @@
+/** API operations for hosts. */
+@NullMarked
+package io.weft.node.resource.hosts;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package io.weft.node.resource.ipam;
+
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.IpamCheckView;
+import io.weft.node.api.view.LeaseView;
+import io.weft.node.api.view.LeasesView;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.Lease;
+import java.util.Comparator;
+import java.util.List;
+
+/** Serves address block leases and their consistency check. */
+public final class IpamResource {
+
+  private final CoreClient calls;
+
+  public IpamResource(CoreClient calls) {
+    this.calls = calls;
+  }
+
+  @Route(
+      value = "GET /v1/leases",
+      summary = "List address block leases",
+      description = "Ordered by network, then block.")
+  public LeasesView listLeases(@Param(name = "local", description = Param.LOCAL) boolean local) {
+    FreshnessView freshness = calls.freshness(local);
+    return new LeasesView(
+        calls.look(IpamResource::leases), freshness.stale(), freshness.ageSeconds());
+  }
+
+  @Route(
+      value = "GET /v1/ipam/check",
+      summary = "Check address usage and consistency",
+      description = "Compares the leases with the known endpoints.")
+  public IpamCheckView checkIpam(@Param(name = "local", description = Param.LOCAL) boolean local) {
+    FreshnessView freshness = calls.freshness(local);
+    return calls.look(core -> IpamViews.check(core, freshness, System.currentTimeMillis()));
+  }
+
+  private static List<LeaseView> leases(HostCore core) {
+    return core.registry().leases().stream()
+        .map(IpamResource::view)
+        .sorted(Comparator.comparing(LeaseView::network))
+        .toList();
+  }
+
+  public static LeaseView view(Lease l) {
+    return new LeaseView(
+        l.networkName(), l.block().toString(), l.holder().hex(), l.fence(), stateOf(l));
+  }
+
+  private static String stateOf(Lease lease) {
+    return switch (lease.state()) {
+      case LEASED -> "held";
+      case QUARANTINED -> "quarantined";
+      case FENCED -> "fenced";
+    };
+  }
+}

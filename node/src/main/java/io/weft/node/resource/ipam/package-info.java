@@ -1,0 +1,5 @@
+/** API operations for IPAM. */
+@NullMarked
+package io.weft.node.resource.ipam;
+
+import org.jspecify.annotations.NullMarked;

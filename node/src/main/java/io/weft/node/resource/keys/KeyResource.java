@@ -1,0 +1,89 @@
+package io.weft.node.resource.keys;
+
+import io.weft.node.api.Route;
+import io.weft.node.api.view.CaRotationView;
+import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.RotationView;
+import io.weft.node.api.view.TunnelRotationView;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.TunnelRotation;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.keyring.GossipKeys;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves key status and rotation. */
+public final class KeyResource {
+  private final CoreClient calls;
+  private final SecureRandom random = new SecureRandom();
+
+  public KeyResource(CoreClient calls) {
+    this.calls = calls;
+  }
+
+  @Route(
+      value = "GET /v1/keys",
+      summary = "Get key status and rotation progress",
+      description = "Covers the gossip key, tunnel keys and CA. No secrets are returned.")
+  public KeysView getKeys() {
+    return calls.look(KeyViews::keys);
+  }
+
+  @Route(
+      value = "POST /v1/ca/rotate",
+      summary = "Rotate the CA",
+      description = "Returns once started; GET /v1/keys shows the progress.")
+  public CompletableFuture<CaRotationView> rotateCa() {
+    ClusterCa next = ClusterCa.create(calls.look(HostCore::identity).cluster(), Instant.now());
+    return calls
+        .<CommandResult.Answer>ask(answer -> new HostInput.RotateCa(next, answer))
+        .thenApply(answer -> calls.look(core -> core.registry().hosts()))
+        .thenApply(
+            hosts ->
+                hosts.stream()
+                    .filter(host -> host.state() == HostState.ACTIVE)
+                    .map(Host::name)
+                    .sorted()
+                    .toList())
+        .thenApply(names -> new CaRotationView(next.fingerprint(), names));
+  }
+
+  @Route(
+      value = "POST /v1/keys/gossip/rotate",
+      summary = "Rotate the gossip key",
+      description = "Returns once started; GET /v1/keys shows the progress.")
+  public CompletableFuture<RotationView> rotateGossipKey() {
+    byte[] secret = new byte[GossipKeys.SECRET_BYTES];
+    random.nextBytes(secret);
+    return calls
+        .<Integer>ask(answer -> new HostInput.RotateGossipKey(secret, answer))
+        .thenApply(RotationView::new);
+  }
+
+  @Route(
+      value = "POST /v1/keys/tunnels/rotate",
+      summary = "Rotate the tunnel keys",
+      description = "Returns once started; GET /v1/keys shows the progress.")
+  public CompletableFuture<TunnelRotationView> rotateTunnelKeys() {
+    return calls
+        .<TunnelRotation>ask(HostInput.RotateTunnelKeys::new)
+        .thenApply(before -> calls.look(core -> KeyViews.rotation(core, before)));
+  }
+
+  @Route(
+      value = "POST /v1/keys/tunnels/epoch",
+      summary = "Rotate the tunnel keys of all hosts",
+      description = "Returns once started; GET /v1/keys shows the progress.")
+  public CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
+    TunnelRotationView before =
+        calls.look(core -> KeyViews.rotation(core, core.nextTunnelRotation()));
+    return calls.submit(new RegistryCommand.BeginTunnelEpoch()).thenApply(done -> before);
+  }
+}

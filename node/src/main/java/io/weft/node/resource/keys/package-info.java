@@ -1,0 +1,5 @@
+/** API operations for keys. */
+@NullMarked
+package io.weft.node.resource.keys;
+
+import org.jspecify.annotations.NullMarked;

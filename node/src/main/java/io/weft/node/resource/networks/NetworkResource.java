@@ -1,0 +1,146 @@
+package io.weft.node.resource.networks;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.NetworksView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.docker.DockerSupport;
+import io.weft.node.resource.endpoints.EndpointViews;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Serves networks. */
+public final class NetworkResource {
+  private final HostOptions options;
+  private final CoreClient calls;
+  private final DockerSupport docker;
+
+  public NetworkResource(CoreClient calls, HostOptions options, DockerSupport docker) {
+    this.calls = calls;
+    this.options = options;
+    this.docker = docker;
+  }
+
+  @Route(value = "GET /v1/networks", summary = "List networks", description = "Ordered by name.")
+  public NetworksView listNetworks(
+      @Param(name = "local", description = Param.LOCAL) boolean local) {
+    FreshnessView freshness = calls.freshness(local);
+    return new NetworksView(
+        calls.look(core -> core.registry().networks()).stream()
+            .map(network -> view(network, options.innerMtu()))
+            .toList(),
+        freshness.stale(),
+        freshness.ageSeconds());
+  }
+
+  @Route(
+      value = "POST /v1/networks",
+      summary = "Create a network",
+      description = "Idempotent: the same request returns the existing network.")
+  public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
+    RegistryCommand.CreateNetwork command =
+        new RegistryCommand.CreateNetwork(
+                request.name(),
+                block("subnet", request.subnet()),
+                block("subnet6", request.subnet6()),
+                orZero(request.vni()),
+                orZero(request.mtu()),
+                orZero(request.hostBlock()))
+            .reserving(block("reserved", request.reserved()))
+            .ofKind(kind(request.kind()));
+    Integer mtu = request.mtu();
+    if (mtu != null && mtu > options.innerMtu()) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "MTU %d exceeds this host's tunnel MTU (%d); lower it or omit it"
+              .formatted(mtu, options.innerMtu()));
+    }
+    return calls.submit(command).thenApply(this::networkOf).thenCompose(docker::mirrored);
+  }
+
+  private static NetworkKind kind(@Nullable String text) {
+    return text == null
+        ? NetworkKind.OVERLAY
+        : NetworkKind.of(text)
+            .orElseThrow(
+                () -> new ApiException(ErrorKind.USAGE, "kind must be overlay, internal or pool"));
+  }
+
+  private static int orZero(@Nullable Integer value) {
+    return value == null ? 0 : value;
+  }
+
+  private static @Nullable IpPrefix block(String what, @Nullable String text) {
+    if (text == null) {
+      return null;
+    }
+    try {
+      return IpPrefix.parseSubnet(text);
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, what + ": " + e.getMessage(), e);
+    }
+  }
+
+  private NetworkView networkOf(CommandResult.Answer answer) {
+    if (answer instanceof CommandResult.NetworkAnswer network) {
+      return view(network.network(), options.innerMtu());
+    }
+    throw new IllegalStateException("unexpected registry response: expected a network");
+  }
+
+  public static NetworkView view(Network n, int tunnelMtu) {
+    IpPrefix subnet6 = n.subnet6();
+    IpPrefix reserved = n.reserved();
+    return new NetworkView(
+        n.name(),
+        n.id(),
+        n.vni(),
+        n.subnet().toString(),
+        subnet6 == null ? null : subnet6.toString(),
+        Math.min(n.mtu(), tunnelMtu),
+        n.hostBlockLength(),
+        reserved == null ? null : reserved.toString(),
+        n.kind().text());
+  }
+
+  @Route(
+      value = "DELETE /v1/networks/{network}",
+      summary = "Remove a network",
+      description = "Refused while the network has endpoints.")
+  public CompletableFuture<NetworkView> removeNetwork(
+      @Param(name = "network", description = "The network name or ID.") String network) {
+    String name =
+        calls.look(core -> core.registry().networkById(network).map(Network::name).orElse(network));
+    List<EndpointView> used =
+        calls.look(EndpointViews::endpoints).stream()
+            .filter(e -> e.network().equals(name))
+            .toList();
+    if (!used.isEmpty()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "network %s has %d endpoints; detach them first ('weft endpoints')"
+              .formatted(name, used.size()));
+    }
+    if (calls.look(HostCore::allocations).stream()
+        .anyMatch(e -> e.owner().isEngine() && e.networkName().equals(name))) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "containers on this host hold addresses of network %s; stop them first".formatted(name));
+    }
+    return calls.submit(new RegistryCommand.RemoveNetwork(name)).thenApply(this::networkOf);
+  }
+}

@@ -1,0 +1,5 @@
+/** API operations for networks. */
+@NullMarked
+package io.weft.node.resource.networks;
+
+import org.jspecify.annotations.NullMarked;

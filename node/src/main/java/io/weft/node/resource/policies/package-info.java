@@ -1,0 +1,5 @@
+/** API operations for policies. */
+@NullMarked
+package io.weft.node.resource.policies;
+
+import org.jspecify.annotations.NullMarked;

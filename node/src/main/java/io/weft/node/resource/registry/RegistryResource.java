@@ -1,0 +1,156 @@
+package io.weft.node.resource.registry;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.HostView;
+import io.weft.node.api.view.RegistryChangeView;
+import io.weft.node.api.view.RegistryChangesView;
+import io.weft.node.api.view.RegistryCopyView;
+import io.weft.node.api.view.RegistryEntryView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.resource.ipam.IpamResource;
+import io.weft.node.resource.networks.NetworkResource;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.node.resource.services.ServiceResource;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.agent.RegistryNews;
+import io.weft.overlay.registry.RegistryChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves registry snapshots and the change feed. */
+public final class RegistryResource {
+  private static final int MAX_WAIT_SECONDS = 60;
+  private static final Duration MAX_REPLICA_LAG = Duration.ofSeconds(10);
+
+  private final CoreClient calls;
+  private final HostOptions options;
+  private final RegistryWatch watch;
+
+  public RegistryResource(CoreClient calls, HostOptions options, RegistryWatch watch) {
+    this.calls = calls;
+    this.options = options;
+    this.watch = watch;
+  }
+
+  @Route(
+      value = "GET /v1/registry",
+      summary = "Back up the registry",
+      description = "Returns a snapshot confirmed by a quorum.")
+  public CompletableFuture<RegistryCopyView> getRegistrySnapshot() {
+    return calls
+        .<Long>ask(HostInput.Confirm::new)
+        .thenApply(
+            index ->
+                copy(
+                    calls.look(HostCore::registryCopy),
+                    calls.look(HostCore::identity).caFingerprint()));
+  }
+
+  @Route(
+      value = "GET /v1/registry/changes",
+      summary = "List registry changes after an index",
+      description = "A long poll. If the history has expired, it restarts from a snapshot.")
+  public RegistryChangesView listRegistryChanges(
+      @Param(name = "after", min = 0, description = "The last index seen; 0 for a snapshot.")
+          long afterIndex,
+      @Param(
+              name = "wait",
+              min = 0,
+              max = MAX_WAIT_SECONDS,
+              description = "Seconds to wait for a change, 0 to 60.")
+          long waitSeconds) {
+    Duration wait = Duration.ofSeconds(waitSeconds);
+    try {
+      watch.await(afterIndex, wait);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(ErrorKind.REFUSED, "the agent is stopping", e);
+    }
+    return calls.look(
+        core -> {
+          // No host is behind for so long: the index is of another cluster, or nobody's.
+          boolean unknown =
+              afterIndex > core.registryIndex()
+                  && wait.compareTo(MAX_REPLICA_LAG) >= 0
+                  && !CoreClient.freshnessOf(core).stale();
+          return changes(core, unknown ? Optional.empty() : watch.after(afterIndex), afterIndex);
+        });
+  }
+
+  private RegistryCopyView copy(HostOptions.SavedRegistry copy, String caFingerprint) {
+    return new RegistryCopyView(
+        options.identity().cluster(),
+        caFingerprint,
+        copy.index(),
+        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+        options.identity().name(),
+        Base64.getEncoder().encodeToString(copy.state().toByteArray()));
+  }
+
+  private RegistryChangesView changes(
+      HostCore core, Optional<List<RegistryNews>> news, long afterIndex) {
+    FreshnessView freshness = CoreClient.freshnessOf(core);
+    List<RegistryNews> told =
+        news.orElseGet(
+            () ->
+                List.of(
+                    new RegistryNews(
+                        core.registryIndex(),
+                        core.registry().timeMillis(),
+                        true,
+                        RegistryChange.all(core.registry()))));
+    return new RegistryChangesView(
+        told.isEmpty() ? afterIndex : told.getLast().index(),
+        told.stream().map(this::view).toList(),
+        freshness.stale(),
+        freshness.ageSeconds());
+  }
+
+  private RegistryEntryView view(RegistryNews news) {
+    return new RegistryEntryView(
+        news.index(),
+        Instant.ofEpochMilli(news.timeMillis()).toString(),
+        news.reset(),
+        news.changes().stream().map(this::view).toList());
+  }
+
+  private RegistryChangeView view(RegistryChange change) {
+    String id = change.key();
+    return switch (change) {
+      case RegistryChange.NetworkIs c ->
+          new RegistryChangeView(
+              "network", id, NetworkResource.view(c.network(), options.innerMtu()), null, null);
+      case RegistryChange.NetworkGone c -> new RegistryChangeView("network", id, null, null, null);
+      case RegistryChange.LeaseIs c ->
+          new RegistryChangeView("lease", id, null, IpamResource.view(c.lease()), null);
+      case RegistryChange.LeaseGone c -> new RegistryChangeView("lease", id, null, null, null);
+      case RegistryChange.PolicyIs c ->
+          new RegistryChangeView(
+              "policy", id, null, null, null, PolicyViews.view(c.policy()), null);
+      case RegistryChange.ServiceIs c ->
+          new RegistryChangeView(
+              "service", id, null, null, null, null, ServiceResource.view(c.service(), null));
+      case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
+      case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
+      case RegistryChange.HostIs c ->
+          new RegistryChangeView(
+              "host",
+              id,
+              null,
+              null,
+              new HostView(id, c.host().name(), c.host().state().name().toLowerCase(Locale.ROOT)));
+    };
+  }
+}

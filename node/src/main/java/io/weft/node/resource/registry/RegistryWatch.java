@@ -1,0 +1,81 @@
+package io.weft.node.resource.registry;
+
+import io.weft.overlay.agent.RegistryNews;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The last news of the registry, for those who ask what came after an index. Who is further behind
+ * than they reach gets all that there is. Safe for use by several threads.
+ */
+public final class RegistryWatch {
+  /** The most entries that are kept. */
+  static final int MAX_KEPT = 4096;
+
+  /** The most changes in them: one entry may free all blocks of a large network. */
+  static final int MAX_KEPT_CHANGES = 1 << 16;
+
+  private final Deque<RegistryNews> kept = new ArrayDeque<>();
+
+  /** All that came after this index is kept. */
+  private long from;
+
+  private long last;
+  private int changes;
+  private Runnable listener = () -> {};
+
+  /** Runs on the control thread after each change, so it must not block. */
+  public synchronized void onChange(Runnable changed) {
+    listener = changed;
+  }
+
+  public synchronized void add(RegistryNews news) {
+    if (!news.reset() && news.changes().isEmpty()) {
+      return; // of tokens, voters or keys
+    }
+    last = news.index();
+    if (news.reset()) {
+      kept.clear();
+      changes = 0;
+      from = last;
+    } else {
+      kept.addLast(news);
+      changes += news.changes().size();
+      while (kept.size() > MAX_KEPT || (changes > MAX_KEPT_CHANGES && kept.size() > 1)) {
+        RegistryNews dropped = kept.removeFirst();
+        changes -= dropped.changes().size();
+        from = dropped.index();
+      }
+    }
+    notifyAll();
+    listener.run();
+  }
+
+  /** Waits until something came after this index, or for so long. */
+  public synchronized void await(long afterIndex, Duration atMost) throws InterruptedException {
+    long end = System.nanoTime() + atMost.toNanos();
+    while (last <= afterIndex) {
+      long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+      if (left <= 0) {
+        return;
+      }
+      wait(left);
+    }
+  }
+
+  /**
+   * All news after an index, in order.
+   *
+   * @param afterIndex 0 for somebody who knows nothing
+   * @return empty when they are not all kept any more
+   */
+  synchronized Optional<List<RegistryNews>> after(long afterIndex) {
+    return afterIndex < from || (afterIndex == 0 && last > 0)
+        ? Optional.empty()
+        : Optional.of(kept.stream().filter(news -> news.index() > afterIndex).toList());
+  }
+}

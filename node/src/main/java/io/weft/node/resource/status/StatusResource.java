@@ -1,0 +1,81 @@
+package io.weft.node.resource.status;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.node.WeftVersion;
+import io.weft.node.api.Route;
+import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.StatusView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.resource.voters.VoterResource;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.agent.UpgradeBlockers;
+import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.vxlan.driver.DataPlane;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Serves the summary of this host. */
+public final class StatusResource {
+
+  private final CoreClient calls;
+  private final HostOptions options;
+  private final DataPlane plane;
+  private final Supplier<EngineStatus> registry;
+
+  public StatusResource(
+      CoreClient calls, HostOptions options, DataPlane plane, Supplier<EngineStatus> registry) {
+    this.calls = calls;
+    this.options = options;
+    this.plane = plane;
+    this.registry = registry;
+  }
+
+  @Route(
+      value = "GET /v1/status",
+      summary = "Get the status of this host",
+      description = "Returns its identity, registry role, member counts and driver.")
+  public StatusView getStatus() {
+    return calls.look(this::status);
+  }
+
+  private StatusView status(HostCore core) {
+    FreshnessView freshness = CoreClient.freshnessOf(core);
+    List<Member> members = core.members();
+    Member self =
+        members.stream()
+            .filter(m -> m.id().equals(options.identity().id()))
+            .findFirst()
+            .orElseThrow();
+    long alive = members.stream().filter(m -> m.state() == MemberState.ALIVE).count();
+    EngineStatus engine = registry.get();
+    long known = members.stream().filter(m -> m.state() != MemberState.LEFT).count();
+    UpgradeBlockers blockers = core.upgradeBlockers(FeatureLevel.SUPPORTED);
+    return new StatusView(
+        self.id().hex(),
+        options.identity().name(),
+        options.identity().cluster(),
+        options.address().toString(),
+        core.registry().created() ? "alive" : "joining",
+        options.generation(),
+        self.incarnation(),
+        core.registryRole(),
+        VoterResource.term(engine),
+        Math.max(engine.commitIndex(), core.registryIndex()),
+        (int) known,
+        (int) alive,
+        plane.kind().label(),
+        plane.why(),
+        options.innerMtu(),
+        WeftVersion.current(),
+        freshness.stale(),
+        freshness.ageSeconds(),
+        core.registry().featureLevel(),
+        options.maxFeatureLevel(),
+        blockers.outdated(),
+        blockers.unreachable(),
+        core.registryDiverged());
+  }
+}

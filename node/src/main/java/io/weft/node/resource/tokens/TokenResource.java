@@ -1,0 +1,98 @@
+package io.weft.node.resource.tokens;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
+import io.weft.node.api.view.TokenView;
+import io.weft.node.api.view.TokensView;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.Token;
+import io.weft.security.token.JoinToken;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves join tokens. */
+public final class TokenResource {
+  private static final Duration MAX_TTL = Duration.ofDays(365);
+
+  private final SecureRandom random = new SecureRandom();
+  private final CoreClient calls;
+
+  public TokenResource(CoreClient calls) {
+    this.calls = calls;
+  }
+
+  @Route(
+      value = "POST /v1/tokens",
+      summary = "Create a join token",
+      description = "The secret is returned only once.")
+  public CompletableFuture<TokenView> createToken(TokenRequest request) {
+    if (request.ttlMillis() < 1_000 || request.ttlMillis() > MAX_TTL.toMillis()) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "token lifetime must be 1 second to %d days".formatted(MAX_TTL.toDays()));
+    }
+    JoinToken token = JoinToken.create(calls.look(HostCore::identity).caFingerprint(), random);
+    Instant expires = Instant.now().plusMillis(request.ttlMillis());
+    return calls
+        .submit(
+            new RegistryCommand.CreateToken(
+                token.id(), Blob.of(token.secretHash()), expires.toEpochMilli(), request.uses()))
+        .thenApply(answer -> new TokenView(token.format(), expires.toString(), request.uses()));
+  }
+
+  @Route(
+      value = "GET /v1/tokens",
+      summary = "List join tokens",
+      description = "Secrets are omitted.")
+  public TokensView listTokens(@Param(name = "local", description = Param.LOCAL) boolean local) {
+    FreshnessView freshness = calls.freshness(local);
+    return new TokensView(
+        calls.look(core -> core.registry().tokens()).stream().map(TokenResource::status).toList(),
+        freshness.stale(),
+        freshness.ageSeconds());
+  }
+
+  @Route(
+      value = "POST /v1/tokens/{token}/revoke",
+      summary = "Revoke a join token by its ID",
+      description = "Hosts that joined with it stay in the cluster.")
+  public CompletableFuture<TokenStatusView> revokeToken(
+      @Param(name = "token", description = "The token ID.") String id) {
+    // Checked here so that a pasted secret reaches neither the Raft log nor an error message.
+    if (!id.matches("[a-z0-9]{" + JoinToken.ID_CHARACTERS + "}")) {
+      throw new ApiException(ErrorKind.USAGE, "invalid token ID: use one from 'weft token ls'");
+    }
+    return calls
+        .submit(new RegistryCommand.RevokeToken(id))
+        .thenApply(answer -> status(((CommandResult.TokenAnswer) answer).token()));
+  }
+
+  private static TokenStatusView status(Token token) {
+    Instant expires = Instant.ofEpochMilli(token.expiresAtMillis());
+    String state = "valid";
+    if (token.revoked()) {
+      state = "revoked";
+    } else if (token.usesLeft() == 0) {
+      state = "used";
+    } else if (!expires.isAfter(Instant.now())) {
+      state = "expired";
+    }
+    return new TokenStatusView(
+        token.id(),
+        state,
+        expires.toString(),
+        token.usesAllowed(),
+        token.usedBy().stream().map(node -> node.hex()).toList());
+  }
+}

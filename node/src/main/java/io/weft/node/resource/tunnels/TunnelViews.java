@@ -1,0 +1,106 @@
+package io.weft.node.resource.tunnels;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.PeerAddress;
+import io.weft.node.api.view.TunnelView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dataplane.PathMonitor;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.path.PathState;
+import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.records.HostRecord;
+import io.weft.security.identity.NodeId;
+import io.weft.security.tunnel.TunnelKeyStatus;
+import io.weft.vxlan.driver.TunnelState;
+import io.weft.vxlan.driver.TunnelStats;
+import io.weft.vxlan.ip.IpAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the API shows of the tunnels: keys, counters, and whether frames really pass. */
+final class TunnelViews {
+  private static final double MICROS_A_MILLI = 1e3;
+
+  private TunnelViews() {}
+
+  static List<TunnelView> of(HostCore core, List<TunnelStats> stats, PathMonitor paths) {
+    List<PathStatus> statuses = paths.statuses();
+    List<TunnelView> views = new ArrayList<>();
+    for (TunnelStats tunnel : stats) {
+      PathStatus path =
+          statuses.stream()
+              .filter(s -> s.peer().address().equals(tunnel.peer()))
+              .findFirst()
+              .orElse(null);
+      Member member = memberAt(core, tunnel.peer(), path);
+      NodeId peer = member == null ? null : member.id();
+      TunnelKeyStatus keys =
+          core.tunnelKeys().stream().filter(k -> k.peer().equals(peer)).findFirst().orElse(null);
+      String fault = path == null ? null : paths.text().fault(path);
+      String state = state(tunnel, path);
+      if (member != null && member.degraded() && state.equals(PathState.UP.label())) {
+        state = PathState.DEGRADED.label();
+        fault =
+            "frames pass, but %s %s; allow UDP to and from %s"
+                .formatted(member.name(), Member.DEGRADED_CAUSE, member.address());
+      }
+      views.add(
+          new TunnelView(
+              peer == null ? "" : peer.hex(),
+              IpAddress.of(tunnel.peer()).toString(),
+              tunnel.driver().label(),
+              state,
+              path == null ? tunnel.mtu() : path.peer().fullBytes(),
+              path == null ? 0 : path.passesBytes(),
+              path == null ? -1 : millis(path.rttNanos()),
+              path == null ? -1 : path.lossPercent(),
+              tunnel.spiIn(),
+              tunnel.spiOut(),
+              keys == null || keys.spiOut() == 0 ? null : CoreClient.timestamp(keys.keyedAtNanos()),
+              tunnel.txPackets(),
+              tunnel.rxPackets(),
+              tunnel.txBytes(),
+              tunnel.rxBytes(),
+              tunnel.replayDrops(),
+              tunnel.authDrops(),
+              text(tunnel.roamedTo()),
+              fault != null ? fault : tunnel.lastError()));
+    }
+    views.sort(Comparator.comparing(TunnelView::peer));
+    return views;
+  }
+
+  /** Keys alone are no tunnel: with them counts what the probes say. */
+  private static String state(TunnelStats tunnel, @Nullable PathStatus path) {
+    return switch (tunnel.state()) {
+      case CONNECTING, DOWN -> tunnel.state().label();
+      case UP -> path == null ? TunnelState.CONNECTING.label() : path.state().label();
+    };
+  }
+
+  private static @Nullable String text(@Nullable InetSocketAddress address) {
+    return address == null ? null : PeerAddress.of(address).toString();
+  }
+
+  private static double millis(long nanos) {
+    return nanos < 0 ? -1 : Math.ceilDiv(nanos, 1_000L) / MICROS_A_MILLI;
+  }
+
+  /** A host that was installed anew shares its address with its former self: the path says who. */
+  private static @Nullable Member memberAt(
+      HostCore core, InetAddress vtep, @Nullable PathStatus path) {
+    for (Member member : core.members()) {
+      HostRecord host = core.host(member.id());
+      if (host != null
+          && host.vtep().equals(vtep)
+          && (path == null || path.peer().id().equals(member.id()))) {
+        return member;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,5 @@
+/** API operations for tunnels. */
+@NullMarked
+package io.weft.node.resource.tunnels;
+
+import org.jspecify.annotations.NullMarked;

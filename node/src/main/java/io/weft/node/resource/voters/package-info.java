@@ -1,0 +1,5 @@
+/** API operations for voters. */
+@NullMarked
+package io.weft.node.resource.voters;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package io.weft.node.startup;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Collections;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+
+/**
+ * Copies of signed jars without their signatures (docs/internals/runtime.md). The JVM takes no
+ * class of a signed jar into its archive, and checks the signature at each start, against no key it
+ * trusts.
+ */
+public final class UnsignedJars {
+  /** JAR File Specification, "Signed JAR File". */
+  private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(SF|DSA|RSA|EC)");
+
+  private UnsignedJars() {}
+
+  /** Entry point: of the signed jars in the first folder, into the second, which it makes. */
+  public static void main(String[] args) throws IOException {
+    Path copies = Files.createDirectories(Path.of(args[1]));
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(args[0]), "*.jar")) {
+      for (Path jar : jars) {
+        if (isToBeCopied(jar)) {
+          copy(jar, copies.resolve(jar.getFileName()));
+        }
+      }
+    }
+  }
+
+  /** Whether it is signed, and need not be: Oracle's JDK takes ciphers from no other provider. */
+  public static boolean isToBeCopied(Path jar) throws IOException {
+    return !System.getProperty("java.vendor").startsWith("Oracle") && isSigned(jar);
+  }
+
+  /** Whether it holds a signature, good or not. */
+  static boolean isSigned(Path jar) throws IOException {
+    try (JarFile file = new JarFile(jar.toFile(), false)) {
+      return file.stream().anyMatch(entry -> SIGNATURE.matcher(entry.getName()).matches());
+    }
+  }
+
+  /**
+   * Writes the copy, whole or not at all.
+   *
+   * @throws SecurityException when something in the jar is not as it was signed
+   */
+  public static void copy(Path jar, Path copy) throws IOException {
+    Path unfinished = copy.resolveSibling(copy.getFileName() + ".new");
+    try {
+      try (JarFile from = new JarFile(jar.toFile(), true);
+          OutputStream to = Files.newOutputStream(unfinished)) {
+        write(from, to);
+      }
+      Files.setPosixFilePermissions(unfinished, Files.getPosixFilePermissions(jar));
+      Files.move(unfinished, copy, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(unfinished);
+    }
+  }
+
+  private static void write(JarFile from, OutputStream file) throws IOException {
+    Manifest withoutDigests = new Manifest();
+    withoutDigests.getMainAttributes().putAll(from.getManifest().getMainAttributes());
+    try (JarOutputStream to = new JarOutputStream(new BufferedOutputStream(file), withoutDigests)) {
+      to.setLevel(Deflater.BEST_SPEED);
+      for (ZipEntry entry : Collections.list(from.entries())) {
+        String name = entry.getName();
+        if (!name.equals(JarFile.MANIFEST_NAME) && !SIGNATURE.matcher(name).matches()) {
+          to.putNextEntry(new ZipEntry(name));
+          try (InputStream content = from.getInputStream(entry)) {
+            content.transferTo(to);
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.weft.node.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.testing.FakeDataPlane;
+import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.endpoint.PlanFailure;
+import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.driver.ApplyReport;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** A host whose data plane is gone must not stand in the cluster as one that has it. */
+class DataPlaneWorkerTest {
+  private static final long PATIENCE_SECONDS = 60;
+  private static final InetAddress PEER = InetAddress.ofLiteral("10.99.0.2");
+
+  private static final PortWirer NO_THREAD =
+      new PortWirer() {
+        @Override
+        public ApplyReport reconcileHostAccess() {
+          return new ApplyReport(List.of(), List.of());
+        }
+
+        @Override
+        public ApplyReport filter(DesiredState desired) {
+          return new ApplyReport(List.of(), List.of());
+        }
+
+        @Override
+        public void attach(WireOrder order) {
+          throw new OutOfMemoryError("unable to create native thread");
+        }
+
+        @Override
+        public void detach(String endpointId) {
+          throw new OutOfMemoryError("unable to create native thread");
+        }
+      };
+
+  private static String toldBy(Optional<String> failure) throws Exception {
+    CompletableFuture<String> told = new CompletableFuture<>();
+    FakeDataPlane plane = new FakeDataPlane(List.of(), failure);
+    try (DataPlaneWorker worker =
+        new DataPlaneWorker(plane, NO_THREAD, input -> {}, told::complete)) {
+      worker.start();
+      if (plane.failure().isEmpty()) {
+        worker.unwire("ab");
+      } else {
+        worker.plan(1, new DesiredState(InetAddress.getLoopbackAddress(), List.of(), List.of()));
+      }
+      return told.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void anErrorInItsThreadIsTold() throws Exception {
+    assertThat(toldBy(Optional.empty())).contains("unable to create native thread");
+  }
+
+  @Test
+  void aDriverThatHasStoppedIsTold() throws Exception {
+    assertThat(toldBy(Optional.of("the encryptor has stopped: no room")))
+        .isEqualTo("the encryptor has stopped: no room");
+  }
+
+  /** The first things that the control plane hears of a plan with one tunnel. */
+  private static List<HostInput> heard(int count, Supplier<ApplyReport> reports) throws Exception {
+    BlockingQueue<HostInput> inputs = new LinkedBlockingQueue<>();
+    FakeDataPlane plane = new FakeDataPlane(List.of(), Optional.empty(), reports);
+    DesiredTunnel tunnel = new DesiredTunnel(PEER, 7942, Encapsulation.ESP, List.of(), null);
+    try (DataPlaneWorker worker = new DataPlaneWorker(plane, NO_THREAD, inputs::add, why -> {})) {
+      worker.start();
+      worker.plan(
+          1, new DesiredState(InetAddress.getLoopbackAddress(), List.of(), List.of(tunnel)));
+      List<HostInput> heard = new ArrayList<>();
+      while (heard.size() < count) {
+        heard.add(Objects.requireNonNull(inputs.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)));
+      }
+      return heard;
+    }
+  }
+
+  @Test
+  void keysThatWereRefusedArePendingUntilALaterApplyHasPutThemToWork_INV_SEC_3() throws Exception {
+    AtomicReference<Set<InetAddress>> once = new AtomicReference<>(Set.of(PEER));
+    assertThat(
+            heard(
+                2,
+                () ->
+                    new ApplyReport(
+                        List.of(), List.of(), List.of(), Map.of(), once.getAndSet(Set.of()))))
+        .containsExactly(
+            new HostInput.PlanApplied(1, List.of(), Set.of(PEER)),
+            new HostInput.PlanApplied(1, List.of(), Set.of()));
+  }
+
+  @Test
+  void allKeysArePendingAfterAnApplyThatBrokeOff_INV_SEC_3() throws Exception {
+    Supplier<ApplyReport> broken =
+        () -> {
+          throw new IllegalStateException("no answer");
+        };
+    assertThat(heard(1, broken))
+        .containsExactly(
+            new HostInput.PlanApplied(
+                1, List.of(new PlanFailure(null, "no answer")), Set.of(PEER)));
+  }
+
+  @Test
+  void ofWhatAFreshPlanChangesOnlyDamageIsToldAsMended() throws Exception {
+    ApplyReport report =
+        new ApplyReport(
+            List.of("wfx7 was down", "wfx8 was gone"), List.of("wfx7 was down"), List.of());
+    assertThat(heard(1, () -> report)).containsExactly(new HostInput.Mended("wfx7 was down"));
+  }
+}

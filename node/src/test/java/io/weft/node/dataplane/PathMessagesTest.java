@@ -1,0 +1,68 @@
+package io.weft.node.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.gossip.MemberState;
+import io.weft.overlay.path.PathState;
+import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.WatchedPeer;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.driver.EspOverhead;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The line that a user reads names the cause and what to do. */
+class PathMessagesTest {
+  private static final InetAddress LOCAL = InetAddress.ofLiteral("10.0.0.1");
+  private static final PathMessages TEXT = new PathMessages(LOCAL, 7943);
+
+  private static @Nullable String fault(
+      PathState state, MemberState member, int passes, @Nullable Encapsulation by, boolean heard) {
+    WatchedPeer peer =
+        new WatchedPeer(
+            NodeId.ofBytes(new byte[NodeId.BYTES]),
+            "b",
+            InetAddress.ofLiteral("10.0.0.2"),
+            member,
+            true,
+            1408,
+            by,
+            7942);
+    return TEXT.fault(new PathStatus(peer, state, passes, 400_000, 0, heard));
+  }
+
+  @Test
+  void aNarrowUnderlayIsNamedWithTheSettingThatMendsIt() {
+    String line =
+        fault(PathState.DEGRADED, MemberState.ALIVE, 1356, Encapsulation.ESP_IN_UDP, false);
+    assertThat(line)
+        .isEqualTo(
+            "packets over 1356 bytes are lost on the path to 10.0.0.2: the underlay MTU is 1448"
+                + " bytes, not 1500; set underlayMtu: 1448B on this host, or raise the underlay MTU");
+    // What is to be set gives what passes.
+    assertThat(EspOverhead.innerMtu(1448, LOCAL, Encapsulation.ESP_IN_UDP)).isEqualTo(1356);
+    assertThat(fault(PathState.DEGRADED, MemberState.ALIVE, 1000, Encapsulation.ESP, false))
+        .endsWith("this is below the minimum for any network, so raise the underlay MTU");
+  }
+
+  @Test
+  void aSilentTunnelNamesWhatAFirewallMustLetThrough() {
+    assertThat(fault(PathState.DOWN, MemberState.ALIVE, 0, Encapsulation.ESP_IN_UDP, false))
+        .isEqualTo(
+            "no response through the tunnel to 10.0.0.2, although gossip works: allow UDP port 7942"
+                + " in both directions");
+    assertThat(fault(PathState.DOWN, MemberState.ALIVE, 0, Encapsulation.ESP, true))
+        .contains("tunnel traffic does not reach", "IP protocol 50 (ESP)");
+    assertThat(fault(PathState.DOWN, MemberState.SUSPECT, 0, null, false))
+        .contains("b is also suspected of failure", "UDP port 7943");
+    assertThat(fault(PathState.DOWN, MemberState.FAILED, 0, null, false))
+        .isEqualTo("membership reports b as failed");
+  }
+
+  @Test
+  void nothingIsWrongWithATunnelThatIsUp() {
+    assertThat(fault(PathState.UP, MemberState.ALIVE, 1408, Encapsulation.ESP, false)).isNull();
+  }
+}
