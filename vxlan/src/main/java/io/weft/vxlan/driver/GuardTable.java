@@ -22,11 +22,13 @@ import org.slf4j.LoggerFactory;
  * #drops} is for several threads at once.
  *
  * <pre>
- * chain input  { udp dport P ipsec in reqid WEFT accept;  udp dport P drop }
+ * chain disguise { udp dport P ipsec in reqid WEFT udp dport set ESP_PORT }
+ * chain input  { udp dport ESP_PORT ipsec in reqid WEFT udp dport set P accept;
+ *                udp dport P ipsec in reqid WEFT accept;  udp dport P drop }
  * chain early  { ipsec in reqid WEFT "with options" drop }
  * chain forward { udp dport P ipsec out reqid WEFT drop }
  * chain output { udp dport P sport 0-1023 ipsec out reqid WEFT accept; udp dport P drop;
- *                oif lo accept; "unreachable" that quotes udp dport P drop }
+ *                oif lo accept; "unreachable" that quotes udp dport P or ESP_PORT drop }
  * </pre>
  */
 final class GuardTable {
@@ -38,6 +40,7 @@ final class GuardTable {
   private static final Logger LOG = LoggerFactory.getLogger(GuardTable.class);
   private static final List<String> COUNTERS = List.of(CLEAR_IN, CLEAR_OUT, CLEAR_QUOTED);
   private static final String INPUT = "input";
+  private static final String DISGUISE = "disguise";
   private static final String EARLY = "early";
   private static final String FORWARD = "forward";
   private static final String OUTPUT = "output";
@@ -47,17 +50,22 @@ final class GuardTable {
   /** After the usual places of rules that give a packet another route or port. */
   private static final int PRIORITY = 500;
 
+  /** Before the input chains of host firewalls. */
+  private static final int DISGUISE_PRIORITY = -300;
+
   /** A kernel that lacks a module runs modprobe at each try. */
   private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final NetworkNamespace host;
   private final int vxlanPort;
+  private final int espPort;
   private final OwnTable table = new OwnTable(NAME);
   private List<ApplyFailure> failures = List.of();
   private boolean everSet;
   private long failedNanos;
 
-  GuardTable(NetworkNamespace host, int vxlanPort) {
+  GuardTable(NetworkNamespace host, int vxlanPort, int espPort) {
+    this.espPort = espPort;
     this.host = host;
     this.vxlanPort = vxlanPort;
   }
@@ -107,6 +115,7 @@ final class GuardTable {
     }
     // The policies would seal what a stranger sends in this host's name, or a user from a socket.
     frame(change, FORWARD).toBeSealedBy(Xfrm.REQUEST_ID).count(CLEAR_IN).drop();
+    disguise(change);
     frame(change, INPUT).openedBy(Xfrm.REQUEST_ID).accept();
     frame(change, INPUT).count(CLEAR_IN).drop();
     frame(change, OUTPUT)
@@ -117,8 +126,26 @@ final class GuardTable {
     // The kernel tells itself by ICMP that a packet is too long.
     change.rule(OUTPUT).outBy(LOOPBACK_INDEX).accept();
     // An opened frame that finds no device, or that a firewall rejects, goes back inside an error.
-    change.rule(OUTPUT).unreachableUdp(false, vxlanPort).count(CLEAR_QUOTED).drop();
-    change.rule(OUTPUT).unreachableUdp(true, vxlanPort).count(CLEAR_QUOTED).drop();
+    for (int port : List.of(vxlanPort, espPort)) {
+      change.rule(OUTPUT).unreachableUdp(false, port).count(CLEAR_QUOTED).drop();
+      change.rule(OUTPUT).unreachableUdp(true, port).count(CLEAR_QUOTED).drop();
+    }
+  }
+
+  /**
+   * A decrypted frame passes the input hook again, where no table can override another's drop. It
+   * therefore passes the host's firewall under the ESP port, which the operator has opened.
+   */
+  private void disguise(TableChange change) {
+    change.chain(DISGUISE, TableChange.INPUT, DISGUISE_PRIORITY);
+    frame(change, DISGUISE).openedBy(Xfrm.REQUEST_ID).setUdpPort(espPort).accept();
+    change
+        .rule(INPUT)
+        .protocol(UDP)
+        .toPorts(espPort, espPort)
+        .openedBy(Xfrm.REQUEST_ID)
+        .setUdpPort(vxlanPort)
+        .accept();
   }
 
   private RuleWriter frame(TableChange change, String chain) {

@@ -76,7 +76,7 @@ final class KernelDataPlane implements DataPlane {
     probes = new ProbeNetwork(config, host);
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
-    table = new GuardTable(namespace, config.vxlanPort());
+    table = new GuardTable(namespace, config.vxlanPort(), config.espUdpPort());
     roaming =
         new KernelRoaming(
             namespace, xfrm, new InetSocketAddress(config.local(), config.espUdpPort()));

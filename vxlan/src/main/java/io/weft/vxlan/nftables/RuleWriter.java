@@ -248,6 +248,11 @@ public final class RuleWriter {
         .set(TRANSPORT_HEADER, 2, port(to.getPort()), false);
   }
 
+  /** Rewrites the destination port; the conditions so far must say that it is UDP. */
+  public RuleWriter setUdpPort(int port) {
+    return set(TRANSPORT_HEADER, 2, port(port), false);
+  }
+
   /** Sets the conntrack zone; the chain must run before connection tracking. */
   public RuleWriter setConntrackZone(int zone) {
     load(

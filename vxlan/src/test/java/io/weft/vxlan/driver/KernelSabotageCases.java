@@ -94,7 +94,7 @@ class KernelSabotageCases {
           hosts.one.namespace,
           """
           echo 0 >/proc/sys/net/ipv4/icmp_ratemask
-          nft 'table ip others { chain in { type filter hook input priority 0; udp dport 7943 reject; }; }'
+          nft 'table ip others { chain in { type filter hook input priority 0; meta ipsec exists reject; }; }'
           """);
       try (PingFlood in = Floods.paced(hosts.two, hosts.one)) {
         in.awaitRequests();
