@@ -96,6 +96,7 @@ public final class PortWiring {
       try {
         beforeUp.run();
         setUpInside(inside, ifName, prefixes);
+        EndpointInterface.enableDiscovery(target, inside, inside.link(ifName).orElseThrow());
         setUpHostSide(port, vni);
       } catch (RuntimeException e) {
         host.apply(List.of(new KernelChange.DeleteLink(port)));

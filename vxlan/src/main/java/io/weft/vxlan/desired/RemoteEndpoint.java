@@ -1,9 +1,11 @@
 package io.weft.vxlan.desired;
 
 import io.weft.vxlan.ip.MacAddress;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * An endpoint of another host.
@@ -21,5 +23,12 @@ public record RemoteEndpoint(MacAddress mac, List<InetAddress> ips, InetAddress 
     if (mac.bits() == 0 || (mac.bits() >>> 40 & 1) != 0) {
       throw new IllegalArgumentException(mac + " is not a unicast address");
     }
+  }
+
+  /** The addresses that resolve to its MAC: with IPv6, also the link-local one. */
+  public List<InetAddress> neighbourAddresses() {
+    return ips.stream().anyMatch(Inet6Address.class::isInstance)
+        ? Stream.concat(ips.stream(), Stream.of(mac.linkLocal())).toList()
+        : ips;
   }
 }

@@ -1,5 +1,8 @@
 package io.weft.vxlan.ip;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
@@ -62,6 +65,17 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
       octets[i] = (byte) (bits >>> (8 * (BYTES - 1 - i)));
     }
     return octets;
+  }
+
+  /** The IPv6 link-local address that Linux derives from this MAC (modified EUI-64, RFC 4291). */
+  public InetAddress linkLocal() {
+    long id = ((bits >>> 24) << 40 | 0xfffeL << 24 | (bits & 0xff_ffff)) ^ (1L << 57);
+    try {
+      return InetAddress.getByAddress(
+          ByteBuffer.allocate(16).putLong(0xfe80L << 48).putLong(id).array());
+    } catch (UnknownHostException e) {
+      throw new AssertionError(e);
+    }
   }
 
   @Override

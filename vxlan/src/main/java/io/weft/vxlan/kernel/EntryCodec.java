@@ -1,6 +1,8 @@
 package io.weft.vxlan.kernel;
 
 import static io.weft.vxlan.kernel.Rtnetlink.*;
+import static io.weft.vxlan.kernel.Rtnetlink.IFA_BROADCAST;
+import static io.weft.vxlan.kernel.Rtnetlink.RTA_PRIORITY;
 
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -20,6 +22,9 @@ import java.util.Optional;
 final class EntryCodec {
 
   private static final int PUT = Netlink.ACK | Netlink.CREATE | Netlink.REPLACE;
+
+  private static final int POINT_TO_POINT_LENGTH = 31;
+  private static final int DEFAULT_IPV6_METRIC = 1024;
 
   private EntryCodec() {}
 
@@ -136,7 +141,14 @@ final class EntryCodec {
   }
 
   static MessageWriter putAddress(int index, IpPrefix prefix) {
-    return address(RTM_NEWADDR, PUT, index, prefix);
+    MessageWriter message = address(RTM_NEWADDR, PUT, index, prefix);
+    if (!prefix.isIpv6() && prefix.length() < POINT_TO_POINT_LENGTH) {
+      // Programs find it with getifaddrs(3).
+      message.attribute(
+          IFA_BROADCAST,
+          IpPrefix.around(prefix.ip(), prefix.length()).last().toInetAddress().getAddress());
+    }
+    return message;
   }
 
   static MessageWriter removeAddress(int index, IpPrefix prefix) {
@@ -195,6 +207,7 @@ final class EntryCodec {
             .u8(via == null ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE)
             .u8(RTN_UNICAST)
             .u32(via == null ? 0 : RTNH_F_ONLINK)
+            .attributeU32(RTA_PRIORITY, route.metric())
             .attribute(RTA_DST, route.destination().address().getAddress())
             .attributeU32(RTA_OIF, index);
     return via == null ? message : message.attribute(RTA_GATEWAY, via.getAddress());
@@ -218,8 +231,13 @@ final class EntryCodec {
       return Optional.empty();
     }
     int length = Byte.toUnsignedInt(message.payload().get(1));
+    int metric = all.u32(RTA_PRIORITY, 0);
     return Optional.of(
-        new Route(new IpPrefix(to, length), LinkCodec.address(all.octets(RTA_GATEWAY)), device));
+        new Route(
+            new IpPrefix(to, length),
+            LinkCodec.address(all.octets(RTA_GATEWAY)),
+            device,
+            family == AF_INET6 && metric == DEFAULT_IPV6_METRIC ? 0 : metric));
   }
 
   private static int family(InetAddress address) {

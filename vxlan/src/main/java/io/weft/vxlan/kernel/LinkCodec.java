@@ -1,9 +1,12 @@
 package io.weft.vxlan.kernel;
 
 import static io.weft.vxlan.kernel.Rtnetlink.*;
+import static io.weft.vxlan.kernel.Rtnetlink.IFF_NOARP;
+import static io.weft.vxlan.kernel.Rtnetlink.IFLA_BRPORT_UNICAST_FLOOD;
 import static io.weft.vxlan.kernel.Rtnetlink.IFLA_GSO_MAX_SIZE;
 import static io.weft.vxlan.kernel.Rtnetlink.IFLA_VXLAN_PORT_RANGE;
 
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
@@ -15,6 +18,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Messages about devices: RTM_NEWLINK and its kin, {@code struct ifinfomsg} and IFLA_*. */
@@ -41,7 +45,7 @@ final class LinkCodec {
   }
 
   static MessageWriter createBridge(String name, int mtu) {
-    MessageWriter message = named(RTM_NEWLINK, CREATED, name).attributeU32(IFLA_MTU, mtu);
+    MessageWriter message = create(name, mtu);
     int info = message.begin(IFLA_LINKINFO);
     message.attributeString(IFLA_INFO_KIND, LinkState.BRIDGE);
     int data = message.begin(IFLA_INFO_DATA);
@@ -71,12 +75,12 @@ final class LinkCodec {
     message.attributeString(IFLA_INFO_SLAVE_KIND, LinkState.BRIDGE);
     int data = message.begin(IFLA_INFO_SLAVE_DATA);
     message.attributeU8(IFLA_BRPORT_LEARNING, settings.learning() ? 1 : 0);
+    message.attributeU8(IFLA_BRPORT_UNICAST_FLOOD, settings.unicastFlood() ? 1 : 0);
     return message.end(data).end(info);
   }
 
   static MessageWriter createVxlan(VxlanSpec spec) {
-    MessageWriter message =
-        named(RTM_NEWLINK, CREATED, spec.name()).attributeU32(IFLA_MTU, spec.mtu());
+    MessageWriter message = create(spec.name(), spec.mtu());
     int info = message.begin(IFLA_LINKINFO);
     message.attributeString(IFLA_INFO_KIND, LinkState.VXLAN);
     int data = message.begin(IFLA_INFO_DATA);
@@ -102,8 +106,7 @@ final class LinkCodec {
   }
 
   static MessageWriter createVeth(VethSpec spec) {
-    MessageWriter message =
-        named(RTM_NEWLINK, CREATED, spec.name()).attributeU32(IFLA_MTU, spec.mtu());
+    MessageWriter message = create(spec.name(), spec.mtu());
     int info = message.begin(IFLA_LINKINFO);
     message.attributeString(IFLA_INFO_KIND, LinkState.VETH);
     int data = message.begin(IFLA_INFO_DATA);
@@ -111,9 +114,7 @@ final class LinkCodec {
     info(message, AF_UNSPEC, 0, 0, 0);
     message.attributeString(IFLA_IFNAME, spec.peerName()).attributeU32(IFLA_MTU, spec.mtu());
     MacAddress mac = spec.peerMac();
-    if (mac != null) {
-      message.attribute(IFLA_ADDRESS, mac.octets());
-    }
+    message.attribute(IFLA_ADDRESS, mac != null ? mac.octets() : randomMac());
     if (spec.peerGsoBytes() > 0) {
       message.attributeU32(IFLA_GSO_MAX_SIZE, spec.peerGsoBytes());
     }
@@ -172,6 +173,23 @@ final class LinkCodec {
     return message.end(inet6).end(families);
   }
 
+  /** Sets a MAC, because udev's MACAddressPolicy replaces one that the kernel generated. */
+  private static MessageWriter create(String name, int mtu) {
+    // Outside its bridge, an endpoint's port would resolve the host's addresses.
+    int flags = DeviceNames.isPort(name) ? IFF_NOARP : 0;
+    return info(new MessageWriter(RTM_NEWLINK, CREATED), AF_UNSPEC, 0, flags, flags)
+        .attributeString(IFLA_IFNAME, name)
+        .attributeU32(IFLA_MTU, mtu)
+        .attribute(IFLA_ADDRESS, randomMac());
+  }
+
+  private static byte[] randomMac() {
+    byte[] mac = new byte[MacAddress.BYTES];
+    ThreadLocalRandom.current().nextBytes(mac);
+    mac[0] = (byte) 0xfe; // unicast, locally administered
+    return mac;
+  }
+
   private static MessageWriter named(int type, int flags, String name) {
     MessageWriter message = new MessageWriter(type, flags);
     return info(message, AF_UNSPEC, 0, 0, 0).attributeString(IFLA_IFNAME, name);
@@ -213,7 +231,10 @@ final class LinkCodec {
         all.string(IFLA_IFALIAS, ""),
         kind.equals(LinkState.VXLAN) ? vxlan(data) : null,
         kind.equals(LinkState.BRIDGE) ? bridge(data) : null,
-        bridgePort ? new PortSettings(port.u8(IFLA_BRPORT_LEARNING, 1) != 0) : null);
+        bridgePort
+            ? new PortSettings(
+                port.u8(IFLA_BRPORT_LEARNING, 1) != 0, port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0)
+            : null);
   }
 
   private static VxlanSettings vxlan(Attributes data) {

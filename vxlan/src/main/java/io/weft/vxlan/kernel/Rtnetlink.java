@@ -38,6 +38,7 @@ final class Rtnetlink {
   static final int NDMSG_BYTES = 12;
 
   static final int IFF_UP = 1;
+  static final int IFF_NOARP = 0x80;
 
   static final int IFLA_ADDRESS = 1;
   static final int IFLA_IFNAME = 3;
@@ -60,6 +61,7 @@ final class Rtnetlink {
   static final int IFLA_BR_MCAST_SNOOPING = 23;
   static final int IFLA_BR_VLAN_DEFAULT_PVID = 39;
   static final int IFLA_BRPORT_LEARNING = 8;
+  static final int IFLA_BRPORT_UNICAST_FLOOD = 9;
 
   static final int IFLA_VXLAN_ID = 1;
   static final int IFLA_VXLAN_LOCAL = 4;
@@ -86,6 +88,7 @@ final class Rtnetlink {
 
   static final int IFA_ADDRESS = 1;
   static final int IFA_LOCAL = 2;
+  static final int IFA_BROADCAST = 4;
   static final int IFA_FLAGS = 8;
   static final int IFA_F_NODAD = 0x02;
   static final int IFA_F_NOPREFIXROUTE = 0x200;
@@ -98,6 +101,7 @@ final class Rtnetlink {
   static final int RTA_DST = 1;
   static final int RTA_OIF = 4;
   static final int RTA_GATEWAY = 5;
+  static final int RTA_PRIORITY = 6;
 
   private Rtnetlink() {}
 }

@@ -55,7 +55,7 @@ final class EntryPlan {
     here.remove(MacAddress.ZERO);
     for (RemoteEndpoint remote : network.remotes()) {
       wantedPlaces.put(remote.mac(), remote.vtep());
-      remote.ips().forEach(ip -> wantedNeighbours.put(ip, remote.mac()));
+      remote.neighbourAddresses().forEach(ip -> wantedNeighbours.put(ip, remote.mac()));
     }
     for (InetAddress vtep : network.floodTo()) {
       wantedFdb.add(new FdbEntry(device, MacAddress.ZERO, vtep));

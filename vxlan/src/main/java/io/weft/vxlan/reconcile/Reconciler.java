@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reconciler {
 
-  /** The bridge learns nothing behind a VXLAN device: who is there is known (INV-NET-2). */
-  private static final PortSettings VXLAN_PORT = new PortSettings(false);
+  /** Remote MACs are programmed (INV-NET-2), so nothing is learned or flooded to find them. */
+  private static final PortSettings VXLAN_PORT = new PortSettings(false, false);
 
   private final int vxlanPort;
   private final boolean dontFragment;

@@ -142,7 +142,10 @@ public final class ModelKernel implements Kernel {
         if (!require(device).up()) {
           throw refused(Kind.OTHER, device + " is down");
         }
-        routes.removeIf(route -> route.destination().equals(c.route().destination()));
+        routes.removeIf(
+            route ->
+                route.destination().equals(c.route().destination())
+                    && route.metric() == c.route().metric());
         routes.add(c.route());
       }
       case KernelChange.RemoveRoute c -> routes.remove(c.route());
@@ -329,7 +332,7 @@ public final class ModelKernel implements Kernel {
       }
     }
     bridgeFdb.removeIf(entry -> entry.port().equals(device));
-    PortSettings port = bridge == null ? null : new PortSettings(true);
+    PortSettings port = bridge == null ? null : new PortSettings(true, true);
     links.put(device, new Draft(link).master(bridge).port(port).done());
   }
 

@@ -120,11 +120,11 @@ abstract class KernelContractTest {
     kernel().change(new KernelChange.CreateBridge("wfb7", 1400));
     kernel().createVxlan(SPEC);
     kernel().change(new KernelChange.SetMaster("wfx7", "wfb7"));
-    kernel().change(new KernelChange.TunePort("wfx7", new PortSettings(false)));
+    kernel().change(new KernelChange.TunePort("wfx7", new PortSettings(false, false)));
     kernel().change(new KernelChange.PutBridgeFdb("wfx7", MAC));
     LinkState port = kernel().link("wfx7").orElseThrow();
     assertThat(port.master()).isEqualTo("wfb7");
-    assertThat(port.port()).isEqualTo(new PortSettings(false));
+    assertThat(port.port()).isEqualTo(new PortSettings(false, false));
     assertThat(kernel().dump().bridgeFdb()).containsExactly(new BridgeFdbEntry("wfx7", MAC, true));
     kernel().change(new KernelChange.SetMaster("wfx7", null));
     assertThat(kernel().dump().bridgeFdb()).isEmpty();

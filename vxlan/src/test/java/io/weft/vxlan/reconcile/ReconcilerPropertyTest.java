@@ -233,7 +233,9 @@ class ReconcilerPropertyTest {
       for (RemoteEndpoint remote : network.remotes()) {
         fdb.add(new FdbEntry(device, remote.mac(), remote.vtep()));
         stations.add(new BridgeFdbEntry(device, remote.mac(), true));
-        remote.ips().forEach(ip -> neighbours.add(new Neighbour(device, ip, remote.mac())));
+        remote
+            .neighbourAddresses()
+            .forEach(ip -> neighbours.add(new Neighbour(device, ip, remote.mac())));
       }
       network.floodTo().forEach(vtep -> fdb.add(new FdbEntry(device, MacAddress.ZERO, vtep)));
     }

@@ -1,0 +1,76 @@
+package io.weft.vxlan.attach;
+
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Configures the interface inside an endpoint's namespace. */
+public final class EndpointInterface {
+
+  /** Multicast and limited broadcast, which would otherwise follow the default route or fail. */
+  public static final List<IpPrefix> DISCOVERY_ROUTES =
+      List.of(IpPrefix.parse("224.0.0.0/4"), IpPrefix.parse("255.255.255.255/32"));
+
+  /** Plus the interface index, so that each network has its own routes and the user's win. */
+  private static final int BASE_METRIC = 1000;
+
+  private static final int LINK_LOCAL_LENGTH = 64;
+
+  private EndpointInterface() {}
+
+  /**
+   * Brings a running endpoint's interface up to date. It is found by MAC, as runtimes rename it.
+   *
+   * @param mayRaise false to leave a lower MTU in place
+   * @return whether the namespace has the interface
+   */
+  public static boolean update(Path netns, MacAddress mac, int mtu, boolean mayRaise) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(netns);
+        Kernel inside = LinuxKernel.open(namespace)) {
+      LinkState link =
+          inside.links().stream()
+              .filter(l -> l.kind().equals(LinkState.VETH) && mac.equals(l.mac()))
+              .findFirst()
+              .orElse(null);
+      if (link == null) {
+        return false;
+      }
+      if (mtu < link.mtu() || (mayRaise && mtu > link.mtu())) {
+        inside.change(new KernelChange.SetMtu(link.name(), mtu));
+      }
+      if (link.up()) {
+        enableDiscovery(namespace, inside, link);
+      }
+      return true;
+    }
+  }
+
+  /** Adds what LAN discovery needs, except in the host's namespace, which has a LAN of its own. */
+  static void enableDiscovery(NetworkNamespace namespace, Kernel inside, LinkState link) {
+    try (NetworkNamespace host = NetworkNamespace.current()) {
+      if (host.sameAs(namespace)) {
+        return;
+      }
+    }
+    for (IpPrefix destination : DISCOVERY_ROUTES) {
+      inside.change(
+          new KernelChange.PutRoute(
+              new Route(destination, null, link.name(), BASE_METRIC + link.index())));
+    }
+    MacAddress mac = link.mac();
+    if (mac != null
+        && inside.addresses().stream()
+            .anyMatch(a -> a.device().equals(link.name()) && a.prefix().isIpv6())) {
+      inside.change(
+          new KernelChange.PutAddress(
+              link.name(), new IpPrefix(mac.linkLocal(), LINK_LOCAL_LENGTH)));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.weft.vxlan.kernel;
+
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.netlink.Attributes;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.vxlan.netlink.NetlinkSocket;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads the routes of every table and owner, in the calling thread's network namespace. */
+public final class RouteTables {
+
+  /** A destination, and the index of its device; 0 for a multipath route. */
+  public record Entry(IpPrefix destination, int device) {}
+
+  private static final int TYPE_OFFSET = 7;
+
+  /** About 60,000 routes; a full Internet table would not fit the heap. */
+  private static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
+
+  private RouteTables() {}
+
+  /**
+   * All unicast routes except default routes.
+   *
+   * @throws io.weft.vxlan.netlink.NetlinkException if there are too many
+   */
+  public static List<Entry> read() {
+    List<Entry> entries = new ArrayList<>();
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
+      for (NetlinkMessage message : socket.dump(EntryCodec.dumpRoutes(), MAX_DUMP_BYTES)) {
+        Attributes attributes = message.attributes(Rtnetlink.RTMSG_BYTES);
+        int family = message.payload().get(0);
+        InetAddress to = LinkCodec.address(attributes.octets(Rtnetlink.RTA_DST));
+        if (to != null
+            && family == (to instanceof Inet6Address ? Rtnetlink.AF_INET6 : Rtnetlink.AF_INET)
+            && message.payload().get(TYPE_OFFSET) == Rtnetlink.RTN_UNICAST) {
+          int length = Byte.toUnsignedInt(message.payload().get(1));
+          entries.add(new Entry(new IpPrefix(to, length), attributes.u32(Rtnetlink.RTA_OIF, 0)));
+        }
+      }
+    }
+    return entries;
+  }
+}
