@@ -13,10 +13,14 @@ import org.slf4j.LoggerFactory;
 public final class OwnTable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnTable.class);
 
-  private final String name;
+  private final Table name;
   private TableState written = TableState.NONE;
 
   public OwnTable(String name) {
+    this(Table.inet(name));
+  }
+
+  public OwnTable(Table name) {
     this.name = name;
   }
 
@@ -26,7 +30,7 @@ public final class OwnTable {
    * @throws NetlinkException why the kernel refused
    */
   public boolean stands() {
-    return !written.equals(TableState.NONE) && written.equals(TableState.read(name));
+    return !written.equals(TableState.NONE) && written.equals(TableState.read(name, 0));
   }
 
   /**
@@ -43,7 +47,7 @@ public final class OwnTable {
       delete();
       commit(new TableChange(name), fill);
     }
-    written = TableState.read(name);
+    written = TableState.read(name, 0);
   }
 
   private static void commit(TableChange change, Consumer<TableChange> fill) {
@@ -63,6 +67,11 @@ public final class OwnTable {
 
   /** Takes the table of that name away, if there is one. */
   public static void remove(String name) {
+    remove(Table.inet(name));
+  }
+
+  /** The same for a table of any family. */
+  public static void remove(Table name) {
     try {
       // Looked at first: a transaction takes the kernel's time, and wakes all who watch the rules.
       if (!TableCounters.read(name).isEmpty()) {

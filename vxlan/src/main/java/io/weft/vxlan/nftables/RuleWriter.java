@@ -4,6 +4,7 @@ import static io.weft.vxlan.nftables.TableChange.NESTED;
 
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,8 +18,8 @@ public final class RuleWriter {
   /** NFTA_RULE_USERDATA. */
   static final int USERDATA = 7;
 
-  private static final int REG_VERDICT = 0;
-  private static final int REG = 8;
+  private static final int REG = Expressions.REG;
+  private static final int META_MARK = 3;
   private static final int META_IIF = 4;
   private static final int META_OIF = 5;
   private static final int META_IIFNAME = 6;
@@ -37,8 +38,7 @@ public final class RuleWriter {
   private static final int NFPROTO_IPV4 = 2;
   private static final int NFPROTO_IPV6 = 10;
   private static final int TYPE_INTEGER = 4;
-  private static final int TYPE_IPV4 = 7;
-  private static final int TYPE_IPV6 = 8;
+
   private static final int CMP_EQ = 0;
   private static final int CMP_NEQ = 1;
   private static final int CMP_LT = 2;
@@ -61,15 +61,86 @@ public final class RuleWriter {
   private static final int DROP = 0;
   private static final int ACCEPT = 1;
   private static final int JUMP = -3;
+  private static final int RETURN = -5;
+  private static final int ETH_P_IP = 0x0800;
+  private static final int ETH_P_IPV6 = 0x86dd;
 
-  private final TableChange change;
+  private final RuleSink sink;
+  private final String chain;
   private final MessageWriter rule;
-  private final int expressions;
+  private final Expressions expressions;
+  private final int start;
 
-  RuleWriter(TableChange change, MessageWriter rule) {
-    this.change = change;
-    this.rule = rule;
-    this.expressions = rule.begin(4 | NESTED);
+  RuleWriter(RuleSink sink, String chain) {
+    this.sink = sink;
+    this.chain = chain;
+    rule =
+        sink.table()
+            .message(TableChange.NEWRULE, Netlink.CREATE | Netlink.APPEND)
+            .attributeString(2, chain);
+    expressions = new Expressions(rule);
+    start = rule.begin(4 | NESTED);
+  }
+
+  /** A field of one or two bytes has this value. */
+  public RuleWriter is(Field field, int value) {
+    expressions.load(List.of(field));
+    return compare(CMP_EQ, encode(field, value));
+  }
+
+  /** The masked bits of the mark, or of a field of one or two bytes, have this value. */
+  public RuleWriter has(Field field, int mask, int value) {
+    expressions.load(List.of(field));
+    expressions.bitwise(REG, encode(field, mask), encode(field, 0));
+    return compare(CMP_EQ, encode(field, value));
+  }
+
+  /** An address lies in the prefix and in none of the exceptions. */
+  public RuleWriter within(Field address, IpPrefix prefix, List<IpPrefix> except) {
+    expressions.load(List.of(address));
+    expressions.range(true, prefix);
+    except.forEach(hole -> expressions.range(false, hole));
+    return this;
+  }
+
+  /** The set contains the packet's key. */
+  public RuleWriter in(NamedSet set) {
+    sink.declare(set);
+    expressions.lookup(set, false);
+    return this;
+  }
+
+  /** The set does not contain the packet's key. */
+  public RuleWriter notIn(NamedSet set) {
+    sink.declare(set);
+    expressions.lookup(set, true);
+    return this;
+  }
+
+  /** Adds or refreshes the packet's key in a dynamic set; does not match if the set is full. */
+  public RuleWriter update(NamedSet set) {
+    sink.declare(set);
+    expressions.update(set, () -> {});
+    return this;
+  }
+
+  /** Matches up to this rate. */
+  public RuleWriter limit(int perSecond, int burst) {
+    expressions.limit(perSecond, burst);
+    return this;
+  }
+
+  /** Copies the packet's headers to an NFLOG group. */
+  public RuleWriter log(int group, String prefix) {
+    expressions.log(group, prefix);
+    return this;
+  }
+
+  /** Sets the masked bits of the packet mark. */
+  public RuleWriter setMark(int mask, int value) {
+    expressions.load(List.of(Field.MARK));
+    expressions.bitwise(REG, hostOrder(~mask), hostOrder(value));
+    return expression("meta", () -> rule.attributeBe32(2, META_MARK).attributeBe32(3, REG));
   }
 
   /** The packet came in by the device of this index. */
@@ -106,6 +177,9 @@ public final class RuleWriter {
 
   /** It is of IPv6, or else of IPv4. */
   public RuleWriter family(boolean ipv6) {
+    if (sink.table().isBridge()) {
+      return is(Field.ETHER_TYPE, ipv6 ? ETH_P_IPV6 : ETH_P_IP);
+    }
     return numbers("meta", REG, META_NFPROTO)
         .compare(CMP_EQ, octet(ipv6 ? NFPROTO_IPV6 : NFPROTO_IPV4));
   }
@@ -180,21 +254,19 @@ public final class RuleWriter {
 
   /** Its source lies in this prefix. */
   public RuleWriter from(IpPrefix prefix) {
-    byte[] first = prefix.address().getAddress();
-    byte[] last = first.clone();
-    for (int bit = prefix.length(); bit < first.length * 8; bit++) {
-      first[bit / 8] &= (byte) ~(0x80 >> (bit % 8));
-      last[bit / 8] |= (byte) (0x80 >> (bit % 8));
-    }
-    return source(prefix.isIpv6()).compare(CMP_GTE, first).compare(CMP_LTE, last);
+    return family(prefix.isIpv6()).within(Field.source(prefix.isIpv6()), prefix, List.of());
   }
 
   /** Its source is one of these addresses: at least one, and all of one family. */
   public RuleWriter from(List<InetAddress> addresses) {
     boolean ipv6 = addresses.getFirst() instanceof Inet6Address;
-    return source(ipv6)
-        .among(
-            ipv6 ? TYPE_IPV6 : TYPE_IPV4, addresses.stream().map(InetAddress::getAddress).toList());
+    return family(ipv6).oneOf(Field.source(ipv6), addresses);
+  }
+
+  /** An address is one of these: at least one, and all of the field's family. */
+  public RuleWriter oneOf(Field address, List<InetAddress> addresses) {
+    expressions.load(List.of(address));
+    return among(address.type(), addresses.stream().map(InetAddress::getAddress).toList());
   }
 
   /** Its destination is this. */
@@ -255,7 +327,7 @@ public final class RuleWriter {
 
   /** Sets the conntrack zone; the chain must run before connection tracking. */
   public RuleWriter setConntrackZone(int zone) {
-    load(
+    expressions.immediate(
         ByteBuffer.allocate(Short.BYTES)
             .order(ByteOrder.nativeOrder())
             .putShort((short) zone)
@@ -265,17 +337,27 @@ public final class RuleWriter {
 
   /** Ends the rule by translating the destination port of an IPv4 connection. */
   public void dnatToPort(int port) {
-    load(port(port));
+    expressions.immediate(port(port));
     expression(
         "nat",
         () -> rule.attributeBe32(1, NAT_DNAT).attributeBe32(2, NFPROTO_IPV4).attributeBe32(5, REG));
-    change.append(rule.end(expressions));
+    end();
   }
 
   /** Ends the rule by translating the source to an address of the output device. */
   public void masquerade() {
     numbers("masq");
-    change.append(rule.end(expressions));
+    end();
+  }
+
+  /** Ends the rule without a verdict. */
+  public void end() {
+    sink.append(chain, rule.end(start));
+  }
+
+  /** Returns to the calling chain. */
+  public void leave() {
+    verdict(() -> rule.attributeBe32(1, RETURN));
   }
 
   /** Lets it pass this table. */
@@ -316,10 +398,6 @@ public final class RuleWriter {
         "xfrm", () -> rule.attributeBe32(1, REG).attributeBe32(2, key).attributeU8(3, direction));
   }
 
-  private RuleWriter source(boolean ipv6) {
-    return family(ipv6).numbers("payload", REG, NETWORK_HEADER, sourceAt(ipv6), ipv6 ? 16 : 4);
-  }
-
   private static int sourceAt(boolean ipv6) {
     return ipv6 ? 8 : 12;
   }
@@ -330,7 +408,7 @@ public final class RuleWriter {
 
   /** Writes into a header, and mends the checksums; one of UDP that is 0, for none, stays so. */
   private RuleWriter set(int header, int offset, byte[] value, boolean inIpv4Header) {
-    load(value);
+    expressions.immediate(value);
     return expression(
         "payload",
         () -> {
@@ -342,21 +420,12 @@ public final class RuleWriter {
         });
   }
 
-  private void load(byte[] value) {
-    expression(
-        "immediate",
-        () -> {
-          rule.attributeBe32(1, REG);
-          nested(2, () -> rule.attribute(1, value));
-        });
-  }
-
   private RuleWriter amongSpis(List<Integer> spis) {
     return among(TYPE_INTEGER, spis.stream().map(RuleWriter::networkOrder).toList());
   }
 
   private RuleWriter among(int keyType, List<byte[]> keys) {
-    int set = change.set(keyType, keys);
+    int set = sink.anonymousSet(keyType, keys);
     return expression(
         "lookup",
         () ->
@@ -366,47 +435,29 @@ public final class RuleWriter {
   }
 
   private RuleWriter compare(int operation, byte[] value) {
-    return expression(
-        "cmp",
-        () -> {
-          rule.attributeBe32(1, REG).attributeBe32(2, operation);
-          nested(3, () -> rule.attribute(1, value));
-        });
-  }
-
-  private void verdict(Runnable code) {
-    expression(
-        "immediate",
-        () -> {
-          rule.attributeBe32(1, REG_VERDICT);
-          nested(2, () -> nested(2, code));
-        });
-    change.append(rule.end(expressions));
-  }
-
-  /** An expression whose attributes 1, 2, ... are these numbers. */
-  private RuleWriter numbers(String name, int... values) {
-    return expression(
-        name,
-        () -> {
-          for (int i = 0; i < values.length; i++) {
-            rule.attributeBe32(i + 1, values[i]);
-          }
-        });
-  }
-
-  private RuleWriter expression(String name, Runnable data) {
-    int element = rule.begin(1 | NESTED);
-    rule.attributeString(1, name);
-    nested(2, data);
-    rule.end(element);
+    expressions.compare(operation, value);
     return this;
   }
 
-  private void nested(int type, Runnable content) {
-    int mark = rule.begin(type | NESTED);
-    content.run();
-    rule.end(mark);
+  private void verdict(Runnable code) {
+    expressions.verdict(code);
+    end();
+  }
+
+  private RuleWriter numbers(String name, int... values) {
+    expressions.numbers(name, values);
+    return this;
+  }
+
+  private RuleWriter expression(String name, Runnable data) {
+    expressions.add(name, data);
+    return this;
+  }
+
+  private static byte[] encode(Field field, int value) {
+    return field.equals(Field.MARK)
+        ? hostOrder(value)
+        : field.bytes() == 1 ? octet(value) : port(value);
   }
 
   private static byte[] ascii(String text) {

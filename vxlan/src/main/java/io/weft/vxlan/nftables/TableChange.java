@@ -4,12 +4,13 @@ import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
- * Changes to one table of the family inet, of which all come about at once or none. Messages and
- * the numbers of their attributes are those of {@code linux/netfilter/nf_tables.h}.
+ * Changes to one table, of which all come about at once or none. Messages and the numbers of their
+ * attributes are those of {@code linux/netfilter/nf_tables.h}.
  */
-public final class TableChange {
+public final class TableChange extends RuleSink {
   /** The hook that sees all that comes in (NF_INET_PRE_ROUTING). */
   public static final int PREROUTING = 0;
 
@@ -31,33 +32,38 @@ public final class TableChange {
   /** The kernel puts a number of its own into it. */
   static final String SET_NAME = "__set%d";
 
-  private static final int MAX_ELEMENTS_A_MESSAGE = 400;
+  private static final int MAX_ELEMENTS_A_MESSAGE = 200;
   private static final int NFPROTO_UNSPEC = 0;
-  private static final int NFPROTO_INET = 1;
-  private static final int SUBSYS_NFTABLES = 10;
+
   private static final int BATCH_BEGIN = 16;
   private static final int BATCH_END = 17;
   private static final int NEWTABLE = 0;
   private static final int DELTABLE = 2;
   private static final int NEWCHAIN = 3;
-  private static final int NEWRULE = 6;
+  static final int NEWRULE = 6;
   private static final int DELRULE = 8;
   private static final int NEWSET = 9;
   private static final int NEWSETELEM = 12;
   private static final int NEWOBJ = 18;
   private static final int SET_ANONYMOUS_CONSTANT = 3;
+  private static final int SET_TIMEOUT_EVAL = 0x30;
 
-  private final String table;
+  private final Table table;
   private final int tableFlags;
   private final List<MessageWriter> messages = new ArrayList<>();
   private int sets;
 
   /** Begins with making the table if there is none, so that nothing fails for want of it. */
   public TableChange(String table) {
+    this(Table.inet(table));
+  }
+
+  /** The same for a table of any family. */
+  public TableChange(Table table) {
     this(table, 0);
   }
 
-  TableChange(String table, int tableFlags) {
+  TableChange(Table table, int tableFlags) {
     this.table = table;
     this.tableFlags = tableFlags;
     create();
@@ -121,8 +127,7 @@ public final class TableChange {
 
   /** Begins a rule, which its verdict appends to the chain. */
   public RuleWriter rule(String chain) {
-    return new RuleWriter(
-        this, message(NEWRULE, Netlink.CREATE | Netlink.APPEND, table).attributeString(2, chain));
+    return new RuleWriter(this, chain);
   }
 
   /**
@@ -143,8 +148,33 @@ public final class TableChange {
     return batch;
   }
 
-  /** Makes a set that nobody can change and that goes with its rule, and says its id. */
-  int set(int keyType, List<byte[]> keys) {
+  @Override
+  Table table() {
+    return table;
+  }
+
+  @Override
+  void declare(NamedSet set) {
+    MessageWriter message =
+        add(NEWSET, Netlink.CREATE)
+            .attributeString(2, set.name())
+            .attributeBe32(4, set.keyType())
+            .attributeBe32(5, set.keyBytes())
+            .attributeBe32(10, ++sets);
+    if (set.timeoutMillis() > 0) {
+      message
+          .attributeBe32(3, SET_TIMEOUT_EVAL)
+          .attribute(11, Expressions.be64(set.timeoutMillis()));
+    }
+    if (set.keyType() == Field.TYPE_IFNAME) {
+      // Without this note on the key's byte order, nft(8) prints the names as empty.
+      int userData = message.begin(13);
+      message.u8(0).u8(Integer.BYTES).u32(1).end(userData);
+    }
+  }
+
+  @Override
+  int anonymousSet(int keyType, List<byte[]> keys) {
     int id = ++sets;
     add(NEWSET, Netlink.CREATE)
         .attributeString(2, SET_NAME)
@@ -152,9 +182,15 @@ public final class TableChange {
         .attributeBe32(4, keyType)
         .attributeBe32(5, keys.getFirst().length)
         .attributeBe32(10, id);
+    elements(
+        () -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, SET_NAME).attributeBe32(4, id),
+        keys);
+    return id;
+  }
+
+  private static void elements(Supplier<MessageWriter> messages, List<byte[]> keys) {
     for (int from = 0; from < keys.size(); from += MAX_ELEMENTS_A_MESSAGE) {
-      MessageWriter message =
-          add(NEWSETELEM, Netlink.CREATE).attributeString(2, SET_NAME).attributeBe32(4, id);
+      MessageWriter message = messages.get();
       int list = message.begin(3 | NESTED);
       for (byte[] octets :
           keys.subList(from, Math.min(keys.size(), from + MAX_ELEMENTS_A_MESSAGE))) {
@@ -164,27 +200,19 @@ public final class TableChange {
       }
       message.end(list);
     }
-    return id;
   }
 
-  void append(MessageWriter rule) {
+  @Override
+  void append(String chain, MessageWriter rule) {
     messages.add(rule);
   }
 
   private MessageWriter add(int type, int flags) {
-    messages.add(message(type, flags, table));
+    messages.add(table.message(type, flags));
     return messages.getLast();
   }
 
-  static MessageWriter message(int type, int flags, String table) {
-    return new MessageWriter(SUBSYS_NFTABLES << 8 | type, flags)
-        .u8(NFPROTO_INET)
-        .u8(0)
-        .be16(0)
-        .attributeString(1, table);
-  }
-
   private static MessageWriter control(int type) {
-    return new MessageWriter(type, 0).u8(NFPROTO_UNSPEC).u8(0).be16(SUBSYS_NFTABLES);
+    return new MessageWriter(type, 0).u8(NFPROTO_UNSPEC).u8(0).be16(Table.SUBSYSTEM);
   }
 }

@@ -24,11 +24,17 @@ public final class TableCounters {
    * @throws io.weft.vxlan.netlink.NetlinkException why the kernel refused
    */
   public static SortedMap<String, Long> read(String table) {
+    return read(Table.inet(table));
+  }
+
+  /** The same for a table of any family. */
+  public static SortedMap<String, Long> read(Table table) {
     SortedMap<String, Long> counted = new TreeMap<>();
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
       for (NetlinkMessage message :
           socket.dump(
-              TableChange.message(GETOBJ, Netlink.DUMP, table)
+              table
+                  .message(GETOBJ, Netlink.DUMP)
                   .attributeBe32(OBJ_TYPE, TableChange.OBJECT_COUNTER))) {
         Attributes counter = message.attributes(TableState.FIXED_BYTES);
         byte[] packets = counter.nested(OBJ_DATA).octets(COUNTER_PACKETS);

@@ -24,7 +24,7 @@ public final class TableOwner implements AutoCloseable {
    * @throws io.weft.vxlan.ffi.LibcException if the kernel rejects it
    */
   public static TableOwner create(String name, Consumer<TableChange> fill) {
-    TableChange change = new TableChange(name, NFT_TABLE_F_OWNER);
+    TableChange change = new TableChange(Table.inet(name), NFT_TABLE_F_OWNER);
     fill.accept(change);
     return new TableOwner(NetfilterBatch.commitAndKeepSocket(change.batch()));
   }

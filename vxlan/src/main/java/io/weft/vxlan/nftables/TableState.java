@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A table of the family inet as the kernel has it: two are equal while nobody has changed a rule.
+ * A table as the kernel has it: two are equal while nobody has changed a rule.
  *
  * @param digest of the rules in the kernel's own words, which are too many to keep for each
  *     endpoint
@@ -56,13 +56,16 @@ public record TableState(String digest, List<String> comments) {
 
   /** The same with up to so many comments. */
   public static TableState read(String table, int mostComments) {
+    return read(Table.inet(table), mostComments);
+  }
+
+  /** The same for a table of any family. */
+  public static TableState read(Table table, int mostComments) {
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
-      NetlinkMessage head = socket.get(TableChange.message(GETTABLE, Netlink.ACK, table));
+      NetlinkMessage head = socket.get(table.message(GETTABLE, Netlink.ACK));
       return head.attributes(FIXED_BYTES).u32(TABLE_FLAGS, 0) != 0
           ? NONE
-          : of(
-              socket.dump(TableChange.message(GETRULE, Netlink.DUMP, table), MAX_DUMP_BYTES),
-              mostComments);
+          : of(socket.dump(table.message(GETRULE, Netlink.DUMP), MAX_DUMP_BYTES), mostComments);
     } catch (NetlinkException e) {
       if (e.errno() == Errno.ENOENT) {
         return NONE;
