@@ -12,6 +12,7 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,6 +69,9 @@ final class LocalStateFile {
         .put("slot", owner.slot());
     record.aliases().forEach(node.putArray("aliases")::add);
     record.ports().stream().map(PortRange::toString).forEach(node.putArray("ports")::add);
+    record.allowedAddresses().stream()
+        .map(IpPrefix::toString)
+        .forEach(node.putArray("allowedAddresses")::add);
     ArrayNode ips = node.putArray("ips");
     record.ips().forEach(ip -> ips.add(ip.getHostAddress()));
     ObjectNode labels = node.putObject("labels");
@@ -115,7 +119,11 @@ final class LocalStateFile {
             labels,
             node.path("fence").asLong(),
             node.path("aliases").valueStream().map(JsonNode::asText).toList(),
-            node.path("ports").valueStream().map(port -> PortRange.parse(port.asText())).toList());
+            node.path("ports").valueStream().map(port -> PortRange.parse(port.asText())).toList(),
+            node.path("allowedAddresses")
+                .valueStream()
+                .map(cidr -> IpPrefix.parse(cidr.asText()))
+                .toList());
     String network = node.path("network").asText();
     String netns = node.path("netns").asText();
     String ifName = node.path("ifName").asText();
@@ -133,7 +141,10 @@ final class LocalStateFile {
             Owner.Kind.valueOf(owner.path("runtime").asText()),
             owner.path("id").asText(),
             owner.path("slot").asText()),
-        new EndpointOptions(node.path("dns").asBoolean(), node.path("defaultRoute").asBoolean()));
+        new EndpointOptions(
+            node.path("dns").asBoolean(),
+            node.path("defaultRoute").asBoolean(),
+            record.allowedAddresses()));
   }
 
   /** Of the content without white space, which people may change. */

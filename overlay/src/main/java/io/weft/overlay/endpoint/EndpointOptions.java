@@ -1,12 +1,21 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.List;
+
 /**
  * What the host provides to an endpoint's namespace besides the interface.
  *
  * @param dns a resolver for the names on its networks
  * @param defaultRoute masqueraded outbound traffic
+ * @param allowedAddresses further addresses that it may use
  */
-public record EndpointOptions(boolean dns, boolean defaultRoute) {
+public record EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
+
+  /** Options without allowed addresses. */
+  public EndpointOptions(boolean dns, boolean defaultRoute) {
+    this(dns, defaultRoute, List.of());
+  }
 }

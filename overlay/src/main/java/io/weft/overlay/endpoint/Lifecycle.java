@@ -72,7 +72,12 @@ final class Lifecycle {
                   "the endpoint's addresses were released, or its network was removed; connect it again"));
       return;
     }
-    EndpointRecord record = merged(parts, request.mac());
+    Refusal refusal = AllowedAddresses.check(request.options().allowedAddresses(), host.registry());
+    if (refusal != null) {
+      request.reply().refused(refusal);
+      return;
+    }
+    EndpointRecord record = merged(parts, request.mac(), request.options());
     LocalEndpoint endpoint =
         new LocalEndpoint(
             record,
@@ -105,7 +110,8 @@ final class Lifecycle {
     return parts.size() == owners.size() && networks == 1 ? parts : List.of();
   }
 
-  private static EndpointRecord merged(List<LocalEndpoint> parts, @Nullable MacAddress mac) {
+  private static EndpointRecord merged(
+      List<LocalEndpoint> parts, @Nullable MacAddress mac, EndpointOptions options) {
     EndpointRecord first = parts.getFirst().record();
     return new EndpointRecord(
         first.id(),
@@ -117,7 +123,8 @@ final class Lifecycle {
         first.labels(),
         parts.stream().mapToLong(e -> e.record().fence()).max().orElseThrow(),
         first.aliases(),
-        first.ports());
+        first.ports(),
+        options.allowedAddresses());
   }
 
   private WireOrder wireOrder(LocalEndpoint endpoint, Network network) {

@@ -37,6 +37,16 @@ public record Metadata(
 
   EndpointRecord applyTo(EndpointRecord r) {
     return new EndpointRecord(
-        r.id(), name, r.networkId(), r.vni(), r.ips(), r.mac(), labels, r.fence(), aliases, ports);
+        r.id(),
+        name,
+        r.networkId(),
+        r.vni(),
+        r.ips(),
+        r.mac(),
+        labels,
+        r.fence(),
+        aliases,
+        ports,
+        r.allowedAddresses());
   }
 }

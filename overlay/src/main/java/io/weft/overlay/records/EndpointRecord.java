@@ -1,6 +1,7 @@
 package io.weft.overlay.records;
 
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  * @param fence the highest fence of the leases that its addresses came from
  * @param aliases further DNS names
  * @param ports what it listens on, for SRV records
+ * @param allowedAddresses further addresses that it may use, such as a floating IP
  */
 public record EndpointRecord(
     String id,
@@ -32,7 +34,8 @@ public record EndpointRecord(
     SortedMap<String, String> labels,
     long fence,
     List<String> aliases,
-    List<PortRange> ports) {
+    List<PortRange> ports,
+    List<IpPrefix> allowedAddresses) {
 
   /** What the keys of endpoint records begin with. */
   public static final String KEY_PREFIX = "ep/";
@@ -43,6 +46,22 @@ public record EndpointRecord(
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     aliases = List.copyOf(aliases);
     ports = List.copyOf(ports);
+    allowedAddresses = List.copyOf(allowedAddresses);
+  }
+
+  /** One that may use only its own addresses. */
+  public EndpointRecord(
+      String id,
+      String name,
+      String networkId,
+      int vni,
+      List<InetAddress> ips,
+      MacAddress mac,
+      SortedMap<String, String> labels,
+      long fence,
+      List<String> aliases,
+      List<PortRange> ports) {
+    this(id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, List.of());
   }
 
   /** One without aliases or ports. */
@@ -60,7 +79,8 @@ public record EndpointRecord(
 
   /** The same under another fence. */
   public EndpointRecord fencedBy(long other) {
-    return new EndpointRecord(id, name, networkId, vni, ips, mac, labels, other, aliases, ports);
+    return new EndpointRecord(
+        id, name, networkId, vni, ips, mac, labels, other, aliases, ports, allowedAddresses);
   }
 
   /** The key under which it is gossiped. */

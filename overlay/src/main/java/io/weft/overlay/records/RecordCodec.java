@@ -8,6 +8,7 @@ import io.weft.overlay.records.proto.Endpoint;
 import io.weft.overlay.records.proto.Host;
 import io.weft.overlay.records.proto.Label;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -43,6 +44,7 @@ public final class RecordCodec {
             .setFence(e.fence())
             .addAllAliases(e.aliases());
     e.ports().forEach(port -> proto.addPorts(port.toString()));
+    e.allowedAddresses().forEach(prefix -> proto.addAllowedAddresses(prefix.toString()));
     e.ips().forEach(ip -> proto.addIps(ByteString.copyFrom(ip.getAddress())));
     e.labels().forEach((k, v) -> proto.addLabels(Label.newBuilder().setKey(k).setValue(v)));
     return proto.build().toByteArray();
@@ -89,6 +91,16 @@ public final class RecordCodec {
       }
       ips.add(address.get());
     }
+    List<IpPrefix> allowed;
+    try {
+      allowed =
+          proto.getAllowedAddressesList().stream()
+              .limit(RecordLimits.MAX_ADDRESSES)
+              .map(IpPrefix::parseSubnet)
+              .toList();
+    } catch (IllegalArgumentException _) {
+      return new Malformed<>("an endpoint's allowed address is not a CIDR");
+    }
     SortedMap<String, String> labels = new TreeMap<>();
     proto.getLabelsList().forEach(l -> labels.put(l.getKey(), l.getValue()));
     return new Valid<>(
@@ -102,7 +114,8 @@ public final class RecordCodec {
             labels,
             proto.getFence(),
             proto.getAliasesList(),
-            ports(proto)));
+            ports(proto),
+            allowed));
   }
 
   private static List<PortRange> ports(Endpoint proto) {
