@@ -32,11 +32,16 @@ final class CliReference {
         .filter(line -> !line.matches(" +(-h, --help|-V, --version) .*"))
         .forEach(line -> page.append(line.stripTrailing()).append('\n'));
     page.append("```\n");
-    help.stream()
-        .dropWhile(line -> !line.equals("Commands:"))
-        .takeWhile(line -> !line.isBlank())
-        .filter(line -> line.matches(" {2}\\S.*"))
-        .forEach(line -> append(page, command + " " + line.strip().split("[ ,]", 2)[0]));
+    boolean inCommands = false;
+    for (String line : help) {
+      inCommands = line.matches("(C|\\w+ c)ommands:") || (inCommands && !line.isBlank());
+      String name = line.strip().split("[ ,]", 2)[0];
+      // 'weft members ls' only repeats 'weft members'.
+      boolean repeats = name.equals("ls") && command.endsWith("s");
+      if (inCommands && line.matches(" {2}\\S.*") && !repeats) {
+        append(page, command + " " + name);
+      }
+    }
   }
 
   private static List<String> help(String command) {

@@ -107,6 +107,11 @@ public final class Json {
     return read;
   }
 
+  /** Converts between a view and its JSON tree. */
+  public static <T> T convert(Object value, Class<T> type) {
+    return TOLERANT.convertValue(value, type);
+  }
+
   /** Reads an answer of an agent, which may know more keys than we do. */
   public static <T> T answer(byte[] json, Class<T> type) throws IOException {
     return TOLERANT.readValue(json, type);

@@ -2,9 +2,12 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.RegistryRead;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /**
  * A command that is one call of the agent's API and prints the answer.
@@ -15,6 +18,7 @@ abstract class AgentCall<T> implements Callable<Integer> {
   @Mixin private final SocketOption socket = new SocketOption();
   @Mixin private final OutputOption output = new OutputOption();
 
+  @Spec private @Nullable CommandSpec spec;
   private @Nullable HostNames names;
 
   abstract T ask(ApiClient client);
@@ -42,10 +46,20 @@ abstract class AgentCall<T> implements Callable<Integer> {
     return ExitCodes.DONE;
   }
 
+  private void print(T answer) {
+    for (CommandSpec mixin : Objects.requireNonNull(spec).mixins().values()) {
+      if (mixin.userObject() instanceof ListOptions list) {
+        list.print(answer, output, this::host, this::text);
+        return;
+      }
+    }
+    output.print(answer, () -> text(answer));
+  }
+
   @Override
   public final Integer call() {
     T answer = ask(socket.client());
-    output.print(answer, () -> text(answer));
+    print(answer);
     if (answer instanceof RegistryRead read && read.stale() && output.isForPeople()) {
       output
           .err()

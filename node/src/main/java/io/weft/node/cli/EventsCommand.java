@@ -1,11 +1,15 @@
 package io.weft.node.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.Json;
 import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.UserEventView;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,20 +38,28 @@ final class EventsCommand implements Callable<Integer> {
       description = "Start at this index (default: the oldest retained event).")
   private long fromIndex;
 
+  @Option(
+      names = "--filter",
+      paramLabel = "FILTER",
+      description =
+          "Filter by a JSON key, as in type=tunnel-down or subject!=host2. May be repeated.")
+  private List<String> filters = new ArrayList<>();
+
   @Override
   public Integer call() {
     PrintWriter out = output.out();
+    ItemFilter filter = new ItemFilter(ResourceType.EVENT, filters, UnaryOperator.identity());
     if (follow) {
       socket
           .client()
           .follow(
               fromIndex,
               event -> {
-                print(out, event);
+                print(out, filter, event);
                 return !out.checkError();
               });
     } else {
-      socket.client().events(fromIndex).events().forEach(event -> print(out, event));
+      socket.client().events(fromIndex).events().forEach(event -> print(out, filter, event));
     }
     return ExitCodes.DONE;
   }
@@ -67,7 +79,10 @@ final class EventsCommand implements Callable<Integer> {
         event.time() + "  " + event.type() + "  " + event.subject() + payload + cause);
   }
 
-  private void print(PrintWriter out, EventView event) {
+  private void print(PrintWriter out, ItemFilter filter, EventView event) {
+    if (!filter.test(Json.convert(event, JsonNode.class))) {
+      return;
+    }
     switch (output.format()) {
       case table -> out.println(line(event));
       case json -> out.println(Json.line(event));

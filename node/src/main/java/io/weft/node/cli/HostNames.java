@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class HostNames {
   private final SortedMap<String, String> byId = new TreeMap<>();
 
-  private HostNames(List<MemberView> members) {
+  HostNames(List<MemberView> members) {
     SortedMap<String, Integer> uses = new TreeMap<>();
     members.forEach(m -> uses.merge(m.name(), 1, Integer::sum));
     for (MemberView m : members) {

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
 /** {@code weft keys}. */
 @Command(
     name = "keys",
+    aliases = "key",
     description = {
       "Show the status of encryption keys. Never prints key material.",
       "Gossip: the epoch used to encrypt, the accepted epochs and rotation progress.",

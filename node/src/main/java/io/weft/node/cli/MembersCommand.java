@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
 /** {@code weft members}. */
 @Command(
     name = "members",
+    aliases = "member",
     description = {
       "Show the cluster's members and their state.",
       "With --watch, reprints the list with the cause when a member joins, is suspected,"
@@ -40,6 +41,7 @@ final class MembersCommand implements Callable<Integer> {
 
   @Mixin private final SocketOption socket = new SocketOption();
   @Mixin private final OutputOption output = new OutputOption();
+  @Mixin final ListOptions list = new ListOptions(ResourceType.MEMBER);
 
   @Option(
       names = {"-w", "--watch"},
@@ -53,7 +55,7 @@ final class MembersCommand implements Callable<Integer> {
       watch(client);
     } else {
       MembersView members = client.members();
-      output.print(members, () -> table(members));
+      list.print(members, output, new HostNames(members.members())::of, MembersCommand::table);
     }
     return ExitCodes.DONE;
   }
@@ -115,7 +117,11 @@ final class MembersCommand implements Callable<Integer> {
     if (output.format() == OutputFormat.yaml) {
       out.print("---\n");
     }
-    output.print(members, () -> (change.isEmpty() ? "" : "\n" + change) + table(members));
+    list.print(
+        members,
+        output,
+        new HostNames(members.members())::of,
+        shown -> (change.isEmpty() ? "" : "\n" + change) + table(shown));
   }
 
   private static String table(MembersView members) {

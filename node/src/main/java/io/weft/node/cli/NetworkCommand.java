@@ -5,7 +5,6 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.NetworksView;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "network",
     description = "Create, remove and list overlay networks.",
-    subcommands = {
-      NetworkCommand.Create.class,
-      NetworkCommand.Remove.class,
-      NetworkCommand.Ls.class
-    },
+    subcommands = {NetworkCommand.Create.class, NetworkCommand.Remove.class},
     footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16"})
 final class NetworkCommand extends CommandGroup {
   @Command(
@@ -113,22 +108,6 @@ final class NetworkCommand extends CommandGroup {
     @Override
     String text(NetworkView network) {
       return "network " + network.name() + " is removed\n";
-    }
-  }
-
-  @Command(
-      name = "ls",
-      description = "List the networks.",
-      footer = {"", "Example:", "  weft network ls"})
-  static final class Ls extends RegistryCall<NetworksView> {
-    @Override
-    NetworksView read(ApiClient client) {
-      return client.networks();
-    }
-
-    @Override
-    String text(NetworksView answer) {
-      return QueryCommands.networks(answer.networks());
     }
   }
 }

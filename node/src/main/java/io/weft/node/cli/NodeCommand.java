@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 /** {@code weft node remove|revoke}. */
 @Command(
     name = "node",
-    description = "Remove or revoke hosts.",
+    aliases = {"nodes", "host", "hosts"},
+    description = "Manage hosts.",
     subcommands = {NodeCommand.Remove.class, NodeCommand.Revoke.class},
     footer = {"", "Examples:", "  weft node remove h3", "  weft node revoke 3f2a91c07be4"})
 final class NodeCommand extends CommandGroup {

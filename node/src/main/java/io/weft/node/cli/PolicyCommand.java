@@ -11,11 +11,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code weft policy apply|ls|rm}. */
 @Command(
     name = "policy",
+    aliases = "policies",
     description = "Manage network policies.",
     subcommands = {PolicyCommand.Apply.class, PolicyCommand.Ls.class, PolicyCommand.Remove.class},
     footer = {"", "Example:", "  weft policy apply db.yaml"})
@@ -87,6 +89,8 @@ final class PolicyCommand extends CommandGroup {
       description = "List the policies.",
       footer = {"", "Example:", "  weft policy ls"})
   static final class Ls extends RegistryCall<PoliciesView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.POLICY);
+
     @Override
     PoliciesView read(ApiClient client) {
       return client.policies();

@@ -22,6 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** The commands that show what this node believes, each as a table. */
 final class QueryCommands {
@@ -142,9 +143,12 @@ final class QueryCommands {
 
   @Command(
       name = "peers",
+      aliases = "peer",
       description = "Show connectivity to each peer: datagrams, link and reconnect backoff.",
       footer = {"", "Example:", "  weft peers"})
   static final class Peers extends AgentCall<PeersView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.PEER);
+
     @Override
     PeersView ask(ApiClient client) {
       return client.peers();
@@ -169,9 +173,12 @@ final class QueryCommands {
 
   @Command(
       name = "tunnels",
+      aliases = "tunnel",
       description = "Show the encrypted tunnel to each peer.",
       footer = {"", "Example:", "  weft tunnels -o json"})
   static final class Tunnels extends AgentCall<TunnelsView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.TUNNEL);
+
     @Override
     TunnelsView ask(ApiClient client) {
       return client.tunnels();
@@ -230,6 +237,8 @@ final class QueryCommands {
       description = "Show the overlay networks.",
       footer = {"", "Example:", "  weft networks"})
   static final class Networks extends RegistryCall<NetworksView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.NETWORK);
+
     @Override
     NetworksView read(ApiClient client) {
       return client.networks();
@@ -243,9 +252,12 @@ final class QueryCommands {
 
   @Command(
       name = "endpoints",
+      aliases = "endpoint",
       description = "Show the endpoints of all hosts.",
       footer = {"", "Example:", "  weft endpoints"})
   static final class Endpoints extends AgentCall<EndpointsView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.ENDPOINT);
+
     @Override
     EndpointsView ask(ApiClient client) {
       return client.endpoints();
@@ -259,9 +271,12 @@ final class QueryCommands {
 
   @Command(
       name = "leases",
+      aliases = "lease",
       description = "Show the address blocks leased to each host.",
       footer = {"", "Example:", "  weft leases"})
   static final class Leases extends RegistryCall<LeasesView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.LEASE);
+
     @Override
     LeasesView read(ApiClient client) {
       return client.leases();

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code weft service create|rm|ls}. */
 @Command(
     name = "service",
+    aliases = "services",
     description = "Manage service addresses, which can move between hosts.",
     subcommands = {
       ServiceCommand.Create.class,
@@ -91,6 +93,8 @@ final class ServiceCommand extends CommandGroup {
       description = "List services and the hosts they run on.",
       footer = {"", "Example:", "  weft service ls"})
   static final class Ls extends RegistryCall<ServicesView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.SERVICE);
+
     @Override
     ServicesView read(ApiClient client) {
       return client.services();

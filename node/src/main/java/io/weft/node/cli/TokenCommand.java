@@ -8,12 +8,14 @@ import io.weft.node.api.view.TokensView;
 import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code weft token create|ls|revoke}. */
 @Command(
     name = "token",
+    aliases = "tokens",
     description = "Manage join tokens.",
     subcommands = {TokenCommand.Create.class, TokenCommand.Ls.class, TokenCommand.Revoke.class},
     footer = {"", "Example:", "  weft token create --ttl 1h --uses 3"})
@@ -55,6 +57,8 @@ final class TokenCommand extends CommandGroup {
       description = "List join tokens, without their secrets.",
       footer = {"", "Example:", "  weft token ls"})
   static final class Ls extends RegistryCall<TokensView> {
+    @Mixin final ListOptions list = new ListOptions(ResourceType.TOKEN);
+
     @Override
     TokensView read(ApiClient client) {
       return client.tokens();

@@ -11,12 +11,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code weft voters}, {@code weft voters set} and {@code weft voters auto}. */
 @Command(
     name = "voters",
+    aliases = "voter",
     description = {
       "Show the registry's voters.",
       "By default the cluster selects 1 voter for 1-2 hosts, 3 for 3-6 hosts and 5 for 7 or"
@@ -26,6 +28,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {VotersCommand.Pin.class, VotersCommand.Automatic.class},
     footer = {"", "Examples:", "  weft voters", "  weft voters set h1 h2 h3"})
 final class VotersCommand extends AgentCall<VotersView> {
+  @Mixin final ListOptions list = new ListOptions(ResourceType.VOTER);
+
   @Override
   VotersView ask(ApiClient client) {
     return client.voters();

@@ -71,13 +71,16 @@ public final class WeftMain extends CommandGroup {
             ServiceLoader.load(AgentLauncher.class).findFirst(),
             ServiceLoader.load(Bootstrap.class).findFirst());
     // To read the annotations of all commands takes longer than most of them do.
-    List<Object> named =
-        all.stream().filter(c -> args.length > 0 && args[0].equals(nameOf(c))).toList();
-    return commandLine(named.isEmpty() ? all : named).setOut(out).setErr(err).execute(args);
+    String first = GlobalFlags.firstCommand(args);
+    List<Object> named = all.stream().filter(command -> runsAlone(command, first)).toList();
+    CommandLine root = commandLine(named.isEmpty() ? all : named).setOut(out).setErr(err);
+    return root.execute(GlobalFlags.reorder(root.getCommandSpec(), args));
   }
 
-  private static String nameOf(Object command) {
-    return Objects.requireNonNull(command.getClass().getAnnotation(Command.class)).name();
+  private static boolean runsAlone(Object command, String word) {
+    Command declared = Objects.requireNonNull(command.getClass().getAnnotation(Command.class));
+    return !(command instanceof HelpCommand || command instanceof CompletionCommand)
+        && (declared.name().equals(word) || List.of(declared.aliases()).contains(word));
   }
 
   /** All commands, with what is found of the agent and what other modules add. */
@@ -114,6 +117,8 @@ public final class WeftMain extends CommandGroup {
         new RegistryCommand(),
         new DoctorCommand(),
         new ConfigCommand(),
+        new HelpCommand(),
+        new CompletionCommand(),
         new VersionCommand());
     ServiceLoader.load(CommandProvider.class).forEach(provider -> all.addAll(provider.commands()));
     return all;
@@ -122,6 +127,9 @@ public final class WeftMain extends CommandGroup {
   static CommandLine commandLine(List<Object> commands) {
     CommandLine root = new CommandLine(new WeftMain());
     commands.forEach(root::addSubcommand);
+    root.getSubcommands().values().stream().distinct().forEach(ResourceVerbs::addTo);
+    GlobalFlags.addTo(root);
+    GroupedHelp.install(root);
     addHelp(root);
     return root.setCaseInsensitiveEnumValuesAllowed(true)
         .setExpandAtFiles(false)
@@ -135,6 +143,6 @@ public final class WeftMain extends CommandGroup {
         .getCommandSpec()
         .mixinStandardHelpOptions(true)
         .versionProvider(() -> new String[] {VersionCommand.view().line()});
-    command.getSubcommands().values().forEach(WeftMain::addHelp);
+    command.getSubcommands().values().stream().distinct().forEach(WeftMain::addHelp);
   }
 }

@@ -3,7 +3,7 @@ package io.weft.overlay.config;
 import java.util.Collection;
 
 /** Finds what was probably meant by a word that is not known. */
-final class Nearest {
+public final class Nearest {
   /** A word is proposed when no more than one in so many of its letters differ. */
   private static final int LETTERS_PER_SLIP = 3;
 
@@ -12,7 +12,7 @@ final class Nearest {
   private Nearest() {}
 
   /** {@code "; did you mean 'x'?"}, or empty. */
-  static String hint(String word, Collection<String> known) {
+  public static String hint(String word, Collection<String> known) {
     String best = "";
     int bestDistance = Integer.MAX_VALUE;
     for (String candidate : known) {
@@ -31,11 +31,12 @@ final class Nearest {
     return path.substring(path.lastIndexOf('.') + 1);
   }
 
-  /** How many letters must be put in, taken out or changed (Levenshtein), without case. */
+  /** How many letters must be put in, taken out, changed or swapped, without case. */
   private static int distance(String a, String b) {
     if (a.length() > MAX_LENGTH || b.length() > MAX_LENGTH) {
       return Integer.MAX_VALUE / 2;
     }
+    int[] beforePrevious = new int[b.length() + 1];
     int[] previous = new int[b.length() + 1];
     for (int j = 0; j <= b.length(); j++) {
       previous[j] = j;
@@ -48,7 +49,14 @@ final class Nearest {
             Character.toLowerCase(a.charAt(i - 1)) == Character.toLowerCase(b.charAt(j - 1));
         current[j] =
             Math.min(previous[j - 1] + (same ? 0 : 1), 1 + Math.min(previous[j], current[j - 1]));
+        if (i > 1
+            && j > 1
+            && a.charAt(i - 1) == b.charAt(j - 2)
+            && a.charAt(i - 2) == b.charAt(j - 1)) {
+          current[j] = Math.min(current[j], beforePrevious[j - 2] + 1);
+        }
       }
+      beforePrevious = previous;
       previous = current;
     }
     return previous[b.length()];

@@ -1,0 +1,55 @@
+package io.weft.node.cli;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/** Lists the top-level commands by task. */
+final class GroupedHelp {
+  private record Group(String title, List<String> commands) {
+    Group(String title, String commands) {
+      this(title, List.of(commands.split(" ", -1)));
+    }
+  }
+
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group("Setup", "up down init join agent leave token config"),
+          new Group(
+              "Network",
+              "network networks endpoints attach detach expose unexpose service policy leases ipam"),
+          new Group(
+              "Troubleshooting",
+              "status top explain ping doctor tunnels peers rtt flows events report"),
+          new Group("Cluster", "members node labels event query voters registry keys ca"),
+          new Group("Testing", "demo lab sim chaos"));
+
+  private GroupedHelp() {}
+
+  static void install(CommandLine root) {
+    root.getCommandSpec().usageMessage().commandListHeading("");
+    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, GroupedHelp::render);
+  }
+
+  private static String render(Help help) {
+    Map<String, Help> remaining = new LinkedHashMap<>();
+    help.subcommands().values().forEach(sub -> remaining.put(sub.commandSpec().name(), sub));
+    StringBuilder text = new StringBuilder();
+    GROUPS.forEach(group -> text.append(section(help, group, remaining)));
+    return text + section(help, new Group("Other", List.copyOf(remaining.keySet())), remaining);
+  }
+
+  private static String section(Help help, Group group, Map<String, Help> remaining) {
+    Map<String, String> rows = new LinkedHashMap<>();
+    for (String name : group.commands()) {
+      Help command = remaining.remove(name);
+      if (command != null) {
+        rows.put("%-10s".formatted(name), command.commandSpec().usageMessage().description()[0]);
+      }
+    }
+    return rows.isEmpty() ? "" : "\n" + group.title() + " commands:\n" + help.createTextTable(rows);
+  }
+}
