@@ -51,6 +51,7 @@ import io.weft.vxlan.driver.PortTakenException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
@@ -172,7 +173,7 @@ final class AgentProcess implements AutoCloseable {
 
     AgentStart start = new AgentStart(settings, files, identity);
     EraEngine engine = opened(start.engine(inbox));
-    Kernel kernel = opened(LinuxKernel.open());
+    Kernel kernel = opened(CachedKernel.openForLinks());
     PortWiring wiring = new PortWiring(kernel);
     HostOptions options =
         start.options(underlay, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));

@@ -5,6 +5,9 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.PeerLookup;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkNews;
+import io.weft.vxlan.netlink.NetlinkWatch;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +33,9 @@ public final class AddressMonitor implements AutoCloseable {
   private final List<PeerAddress> peers;
   private final Consumer<InetAddress> moved;
   private final Thread thread;
+  private final NetlinkNews notifications =
+      new NetlinkNews(Netlink.PROTOCOL_ROUTE, NetlinkWatch.ADDRESSES);
+  private boolean confirmed;
 
   /**
    * Watches the calling thread's network namespace.
@@ -74,9 +80,15 @@ public final class AddressMonitor implements AutoCloseable {
   }
 
   private boolean isHere() {
+    // Listing addresses dumps every link, so it waits for a change.
+    if (notifications.take(() -> confirmed = false).isEmpty() && confirmed) {
+      return true;
+    }
+    confirmed = false;
     try {
-      return host.addresses().stream()
-          .anyMatch(address -> address.prefix().address().equals(local));
+      confirmed =
+          host.addresses().stream().anyMatch(address -> address.prefix().address().equals(local));
+      return confirmed;
     } catch (KernelException e) {
       return true; // nothing is known: no reason to give up what works
     }
@@ -90,6 +102,7 @@ public final class AddressMonitor implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    notifications.close();
     host.close();
   }
 }

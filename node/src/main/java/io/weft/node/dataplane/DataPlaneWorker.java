@@ -11,6 +11,8 @@ import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.TunnelStats;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkWatch;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +23,9 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,12 +33,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The one thread that changes the kernel. Plans that come while one is applied are merged: only the
- * newest counts, as each is whole. The last plan is applied again from time to time, so that what
- * somebody else broke is mended.
+ * newest counts, as each is whole. A pass runs for each plan and after rtnetlink notifications, and
+ * costs only as much as has changed. Tunnels and firewalls, whose state does not grow with the
+ * endpoints, are checked on a tick.
  */
 public final class DataPlaneWorker implements AutoCloseable {
-  /** The last plan is applied again so often. */
-  static final long RESYNC_MILLIS = 1_000;
+  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Notifications come in bursts, mostly from Weft's own changes. */
+  private static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** One who breaks the same thing again and again is told of so often. */
   private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -55,7 +62,10 @@ public final class DataPlaneWorker implements AutoCloseable {
   private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
   private final Map<InetAddress, Sent> told = new HashMap<>();
   private final Thread thread;
+  private final AtomicBoolean woken = new AtomicBoolean();
   private @Nullable Plan current;
+  private @Nullable NetlinkWatch watch;
+  private long resyncedNanos = System.nanoTime();
   private Set<InetAddress> keysPending = Set.of();
   private String lastFailure = "";
   private String lastMended = "";
@@ -78,7 +88,22 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   public void start() {
+    watch =
+        NetlinkWatch.open(
+            Netlink.PROTOCOL_ROUTE,
+            NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS,
+            () -> {
+              LockSupport.parkNanos(DEBOUNCE_NANOS);
+              wake();
+            });
     thread.start();
+  }
+
+  /** Requests a pass because the kernel has changed. Thread-safe. */
+  public void wake() {
+    if (woken.compareAndSet(false, true)) {
+      work.add(() -> {});
+    }
   }
 
   public void plan(long version, DesiredState desired) {
@@ -128,18 +153,19 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   private void work() {
+    long tickNanos = System.nanoTime() + TICK_NANOS;
     while (!closed) {
       try {
-        Runnable task = work.poll(RESYNC_MILLIS, TimeUnit.MILLISECONDS);
+        Runnable task = work.poll(tickNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         if (task != null) {
           task.run();
         }
-        Plan fresh = next.getAndSet(null);
-        if (fresh != null) {
-          current = fresh;
-          apply(fresh, true);
-        } else if (task == null && current != null) {
-          apply(current, false);
+        boolean tick = System.nanoTime() - tickNanos >= 0;
+        if (tick) {
+          tickNanos = System.nanoTime() + TICK_NANOS;
+        }
+        if (!pass(tick)) {
+          continue;
         }
         tellCarried();
         Optional<String> broken = plane.failure();
@@ -156,7 +182,32 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
   }
 
-  private void apply(Plan plan, boolean tell) {
+  /** Returns whether the tunnels were due for a check. */
+  private boolean pass(boolean tick) {
+    Plan before = current;
+    Plan fresh = next.getAndSet(null);
+    Plan plan = fresh != null ? fresh : before;
+    // A retry that fails may itself cause notifications, so it waits for the tick.
+    boolean notified = woken.getAndSet(false) && lastFailure.isEmpty();
+    if (plan == null || (fresh == null && !notified && !tick)) {
+      return tick;
+    }
+    if (System.nanoTime() - resyncedNanos >= DataPlane.RESYNC.toNanos()) {
+      resyncedNanos = System.nanoTime();
+      ports.resync();
+    }
+    current = plan;
+    boolean tunnels =
+        tick
+            || before == null
+            || !lastFailure.isEmpty()
+            || !keysPending.isEmpty()
+            || !plan.desired().differsOnlyInEndpoints(before.desired());
+    apply(plan, fresh != null, tunnels);
+    return tunnels;
+  }
+
+  private void apply(Plan plan, boolean tell, boolean tunnels) {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     Set<InetAddress> pendingBefore = keysPending;
@@ -167,7 +218,10 @@ public final class DataPlaneWorker implements AutoCloseable {
         tellMended(filtered.found());
       }
       ApplyReport report =
-          plane.apply(plan.desired()).and(ports.reconcileHostAccess()).and(filtered.failures());
+          (tunnels
+                  ? plane.apply(plan.desired()).and(ports.reconcileHostAccess())
+                  : plane.applyEndpoints(plan.desired()))
+              .and(filtered.failures());
       keysPending = report.keysPending();
       for (ApplyFailure failure : report.failures()) {
         lines.add(failure.text());
@@ -230,6 +284,9 @@ public final class DataPlaneWorker implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    if (watch != null) {
+      watch.close();
+    }
     work.add(() -> {});
     try {
       thread.join(TimeUnit.SECONDS.toMillis(5));

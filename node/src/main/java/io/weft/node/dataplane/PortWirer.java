@@ -17,4 +17,7 @@ public interface PortWirer {
 
   /** Reconciles default routes and exposed networks, once the bridges exist. */
   ApplyReport reconcileHostAccess();
+
+  /** Makes the next pass read everything from the kernel again. */
+  default void resync() {}
 }

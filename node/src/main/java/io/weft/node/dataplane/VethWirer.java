@@ -2,6 +2,7 @@ package io.weft.node.dataplane;
 
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
@@ -12,7 +13,6 @@ import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Makes endpoints' interfaces as veth pairs in this host's kernel, and keeps their filters. */
@@ -20,18 +20,17 @@ public final class VethWirer implements PortWirer {
   /** The agent's own namespace, by a path that stays valid across restarts. */
   public static final String HOST_NETNS = "/proc/self/ns/net";
 
-  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   private final PortWiring wiring;
+  private final PortMonitor monitor;
   private final PortFilters filters;
   private final HostAccess access;
   private final Consumer<HostInput> inputs;
   private List<ApplyFailure> told = List.of();
-  private long sweptNanos = System.nanoTime();
 
   public VethWirer(
       PortWiring wiring, PortFilters filters, HostAccess access, Consumer<HostInput> inputs) {
     this.wiring = wiring;
+    this.monitor = wiring.monitor();
     this.filters = filters;
     this.access = access;
     this.inputs = inputs;
@@ -99,7 +98,7 @@ public final class VethWirer implements PortWirer {
 
   @Override
   public ApplyReport filter(DesiredState desired) {
-    sweep(desired);
+    monitor.vanished(desired).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
     ApplyReport report = filters.apply(desired.filters(), desired.settled().byDefault());
     for (ApplyFailure failure : report.failures()) {
       if (!told.contains(failure)) {
@@ -110,18 +109,8 @@ public final class VethWirer implements PortWirer {
     return report;
   }
 
-  /** Reports endpoints whose veth pair went away with their namespace. */
-  private void sweep(DesiredState desired) {
-    long now = System.nanoTime();
-    if (now - sweptNanos < SWEEP_NANOS) {
-      return;
-    }
-    sweptNanos = now;
-    List<String> ids =
-        desired.networks().stream()
-            .flatMap(network -> network.ports().stream())
-            .map(LocalPort::endpointId)
-            .toList();
-    wiring.missing(ids).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
+  @Override
+  public void resync() {
+    monitor.resync();
   }
 }

@@ -10,6 +10,7 @@ import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
 import io.weft.vxlan.testing.ModelKernel;
@@ -44,6 +45,7 @@ final class HostKernel {
   private final FleetXfrm xfrm;
   private ModelKernel kernel = new ModelKernel();
   private ForeignDevices foreign;
+  private IncrementalReconciler networks = incremental();
   private @Nullable XfrmReconciler associations;
   private InetAddress local;
   private final SortedMap<String, Port> ports = new TreeMap<>();
@@ -74,9 +76,14 @@ final class HostKernel {
     }
   }
 
+  private IncrementalReconciler incremental() {
+    return new IncrementalReconciler(reconciler, kernel, VxlanFactory.IN_PLACE);
+  }
+
   /** The process opens the data plane. */
   void opened(InetAddress address) {
     local = address;
+    networks = incremental();
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
     if (kernel.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
@@ -102,7 +109,7 @@ final class HostKernel {
     }
     version++;
     if (desired.networks().isEmpty() && desired.tunnels().isEmpty()) {
-      ReconcileReport gone = reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired);
+      ReconcileReport gone = networks.reconcile(desired);
       if (gone.converged()) {
         ipsec.removeAll();
       }
@@ -115,11 +122,11 @@ final class HostKernel {
     ipsec.guard();
     XfrmReport _ = ipsec.reconcile(desired); // what fails there is tried again
     checkGuarded();
-    ReconcileReport devices = reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired);
+    ReconcileReport devices = networks.reconcile(desired);
     checkGuarded();
     KernelState after = dump();
     if (devices.converged()) {
-      var again = reconciler.plan(desired, after);
+      var again = reconciler.plan(desired, kernel.snapshot());
       if (!again.changes().isEmpty()) {
         watch.broken("INV-NET-3", "a second reconcile would change " + again.changes());
       }

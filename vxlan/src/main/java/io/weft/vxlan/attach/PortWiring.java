@@ -6,6 +6,7 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.kernel.ChangeFailure;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
@@ -16,7 +17,6 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -128,16 +128,9 @@ public final class PortWiring {
     }
   }
 
-  /** Those of these endpoints whose veth pair does not exist. */
-  public List<String> missing(List<String> endpointIds) {
-    if (endpointIds.isEmpty()) {
-      return List.of();
-    }
-    Set<String> present = Set.copyOf(attached());
-    // A dump can skip a link while others change, so each absence is confirmed.
-    return endpointIds.stream()
-        .filter(id -> !present.contains(id) && host.link(DeviceNames.port(id)).isEmpty())
-        .toList();
+  /** A new monitor of the attached ports. */
+  public PortMonitor monitor() {
+    return new PortMonitor(host);
   }
 
   private static void setUpInside(Kernel inside, String ifName, List<IpPrefix> prefixes) {
@@ -146,7 +139,14 @@ public final class PortWiring {
     changes.add(new KernelChange.NoIpv6Autoconf(ifName));
     prefixes.forEach(prefix -> changes.add(new KernelChange.PutAddress(ifName, prefix)));
     changes.add(new KernelChange.SetUp(ifName, true));
-    changes.forEach(inside::change);
+    applyAll(inside, changes);
+  }
+
+  private static void applyAll(Kernel kernel, List<KernelChange> changes) {
+    List<ChangeFailure> failures = kernel.apply(changes);
+    if (!failures.isEmpty()) {
+      throw failures.getFirst().error();
+    }
   }
 
   private void setUpHostSide(String port, int vni) {

@@ -3,6 +3,7 @@ package io.weft.vxlan.desired;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * All that one host's data plane should be: a pure function of membership, registry and endpoints
@@ -72,6 +73,17 @@ public record DesiredState(
   /** Whether an entry that leads to this host goes when nothing here asks for it. */
   public boolean isSettled(InetAddress vtep) {
     return settled.contains(vtep);
+  }
+
+  /** Whether the devices and tunnels are the same, whatever the endpoints and their policies. */
+  public boolean differsOnlyInEndpoints(DesiredState other) {
+    return localVtep.equals(other.localVtep)
+        && tunnels.equals(other.tunnels)
+        && settled.equals(other.settled)
+        && formerKeys == other.formerKeys
+        && networks.size() == other.networks.size()
+        && IntStream.range(0, networks.size())
+            .allMatch(i -> networks.get(i).differsOnlyInEndpoints(other.networks.get(i)));
   }
 
   /** Nothing at all: what a host looks like after Weft has left it. */

@@ -3,6 +3,8 @@ package io.weft.vxlan.driver;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.vxlan.netlink.NetlinkNews;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.File;
@@ -56,6 +58,8 @@ public final class BridgeFirewall implements AutoCloseable {
   private static final String PATIENCE = "5";
 
   private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final int NFGENMSG_BYTES = 4;
+  private static final int NFTA_TABLE = 1;
   private static final Path SWITCHES = Path.of("/proc/sys/net/bridge");
 
   private enum Family {
@@ -80,12 +84,12 @@ public final class BridgeFirewall implements AutoCloseable {
   private record Ended(int code, List<String> lines) {}
 
   private final NetworkNamespace host = NetworkNamespace.current();
-  private final @Nullable NetlinkWatch rules;
+  private final @Nullable NetlinkNews rules;
   private final String variant;
   private final List<Rule> accepted;
   private String legacy = "";
   private List<ApplyFailure> failures = List.of();
-  private volatile boolean changed = true;
+  private boolean changed = true;
   private boolean wanted;
   private long lookedNanos;
 
@@ -133,10 +137,9 @@ public final class BridgeFirewall implements AutoCloseable {
                 "weft-replies", "-o " + links + " -m conntrack --ctstate RELATED,ESTABLISHED")));
   }
 
-  private @Nullable NetlinkWatch watch() {
+  private @Nullable NetlinkNews watch() {
     try {
-      return NetlinkWatch.open(
-          Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES, () -> changed = true);
+      return new NetlinkNews(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES);
     } catch (LibcException e) {
       return null; // a kernel without nftables: then its rules are looked at from time to time
     }
@@ -149,6 +152,10 @@ public final class BridgeFirewall implements AutoCloseable {
    */
   public ApplyReport apply(boolean networks) {
     long now = System.nanoTime();
+    if (rules != null
+        && rules.take(() -> changed = true).stream().anyMatch(BridgeFirewall::isOfIptables)) {
+      changed = true;
+    }
     String legacyBefore = legacy;
     legacy = networks ? host.call(LegacyFilter::outlines) : "";
     if (!changed
@@ -180,6 +187,11 @@ public final class BridgeFirewall implements AutoCloseable {
     }
     failures = networks ? failed : List.of(); // a rule that is left over opens nothing
     return new ApplyReport(found, wantedBefore ? found : List.of(), failures);
+  }
+
+  /** Other tables, such as Weft's own, change too often to run iptables each time. */
+  private static boolean isOfIptables(NetlinkMessage notification) {
+    return notification.attributes(NFGENMSG_BYTES).string(NFTA_TABLE, "").equals("filter");
   }
 
   private void see(Family family, boolean networks, List<String> found) throws IOException {

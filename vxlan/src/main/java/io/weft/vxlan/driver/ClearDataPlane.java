@@ -2,8 +2,8 @@ package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +33,7 @@ final class ClearDataPlane implements DataPlane {
   }
 
   static ClearDataPlane open(DataPlaneConfig config, String why) {
-    Kernel host = LinuxKernel.open();
+    Kernel host = CachedKernel.open();
     try {
       PortCheck.vxlanPort(host, config.vxlanPort(), Setting.VXLAN_PORT);
       LOG.warn(
@@ -71,6 +71,11 @@ final class ClearDataPlane implements DataPlane {
     last = desired;
     mtu = innerMtu(networks.underlayMtu(config.local()));
     return networks.apply(desired).and(probes.apply(desired.tunnels()));
+  }
+
+  @Override
+  public ApplyReport applyEndpoints(DesiredState planned) {
+    return networks.reconcile(Setting.local(config, planned));
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,8 @@ import java.util.SortedMap;
  * <p>{@code apply} and {@code close} are for one thread at a time; the readers for any.
  */
 public interface DataPlane extends AutoCloseable {
+  /** How often everything is dumped and compared, in case a change came without a notification. */
+  Duration RESYNC = Duration.ofMinutes(1);
 
   /**
    * Chooses a driver, checks that its ports are free and takes them. No overlay frame moves before
@@ -50,6 +53,14 @@ public interface DataPlane extends AutoCloseable {
    * was (INV-SEC-2).
    */
   ApplyReport apply(DesiredState desired);
+
+  /**
+   * A cheaper {@link #apply} that leaves tunnels and firewalls alone, for a state that {@link
+   * DesiredState#differsOnlyInEndpoints} from the last one.
+   */
+  default ApplyReport applyEndpoints(DesiredState desired) {
+    return apply(desired);
+  }
 
   /** For how many processors it would have associations of their own; 0 where it cannot. */
   default int processors() {

@@ -6,8 +6,8 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
@@ -105,7 +105,7 @@ final class KernelDataPlane implements DataPlane {
   }
 
   static KernelDataPlane open(DataPlaneConfig config, String why) {
-    Kernel host = LinuxKernel.open();
+    Kernel host = CachedKernel.open();
     try {
       PortCheck.socketPort(host, config.local(), config.espUdpPort(), Setting.ESP_UDP_PORT);
       PortCheck.vxlanPort(host, config.vxlanPort(), Setting.VXLAN_PORT);
@@ -279,6 +279,11 @@ final class KernelDataPlane implements DataPlane {
         received.authDrops(),
         roaming.away(tunnel.peer()),
         lastError);
+  }
+
+  @Override
+  public ApplyReport applyEndpoints(DesiredState planned) {
+    return networks.reconcile(Setting.local(config, planned));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
 import io.weft.vxlan.roaming.KernelRoaming;
@@ -17,7 +18,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,27 +29,42 @@ final class NetworkApplier implements AutoCloseable {
   static final boolean DONT_FRAGMENT = true;
 
   private final Kernel host;
-  private final VxlanFactory factory;
-  private final Reconciler reconciler;
+  private final IncrementalReconciler reconciler;
   private final BridgeFirewall firewall = new BridgeFirewall();
-  private @Nullable DesiredState last;
+  private long resyncedNanos = System.nanoTime();
 
   NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort) {
     this.host = host;
-    this.factory = factory;
-    reconciler = new Reconciler(vxlanPort, DONT_FRAGMENT);
+
+    reconciler = new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT), host, factory);
   }
 
   ApplyReport apply(DesiredState desired) {
-    ReconcileReport report = reconciler.reconcile(host, factory, desired, last);
-    last = desired;
+    if (System.nanoTime() - resyncedNanos >= DataPlane.RESYNC.toNanos()) {
+      resyncedNanos = System.nanoTime();
+      reconciler.resync();
+    }
+    return reconcile(desired).and(firewall.apply(!desired.networks().isEmpty()));
+  }
+
+  /** Devices, ports and entries, without the firewall. */
+  ApplyReport reconcile(DesiredState desired) {
+    ReconcileReport report = reconciler.reconcile(desired);
+    if (LOG.isDebugEnabled()) {
+      report.damage().forEach(found -> LOG.debug("event=kernel-drift found=\"{}\"", found));
+      String cause = report.damage().isEmpty() ? "plan" : "drift";
+      report
+          .plan()
+          .changes()
+          .forEach(
+              change -> LOG.debug("event=kernel-change cause={} change=\"{}\"", cause, change));
+    }
     List<ApplyFailure> failures = new ArrayList<>();
     report.plan().conflicts().forEach(c -> failures.add(new ApplyFailure(c.device(), c.text())));
     report
         .failures()
         .forEach(f -> failures.add(new ApplyFailure(f.change().device(), f.toString())));
-    return new ApplyReport(report.found(), report.damage(), failures)
-        .and(firewall.apply(!desired.networks().isEmpty()));
+    return new ApplyReport(report.found(), report.damage(), failures);
   }
 
   /** Deletes VXLAN devices of a former run, when they cannot be adopted. */

@@ -9,6 +9,7 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
@@ -61,7 +62,7 @@ final class UserDataPlane implements DataPlane {
   }
 
   static UserDataPlane open(DataPlaneConfig config, String why) {
-    Kernel host = LinuxKernel.open();
+    Kernel host = CachedKernel.open();
     try {
       if (!config.tuning().crypto().equals(Tuning.FASTEST)) {
         AeadProvider _ = DriverProbe.crypto(config);
@@ -155,6 +156,11 @@ final class UserDataPlane implements DataPlane {
     last = desired;
     mtu = innerMtu(networks.underlayMtu(config.local()));
     return networks.apply(desired).and(probes.apply(desired.tunnels()));
+  }
+
+  @Override
+  public ApplyReport applyEndpoints(DesiredState planned) {
+    return networks.reconcile(Setting.local(config, planned));
   }
 
   @Override

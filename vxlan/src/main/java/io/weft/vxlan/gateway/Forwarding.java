@@ -1,11 +1,19 @@
 package io.weft.vxlan.gateway;
 
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.vxlan.netlink.NetlinkNews;
+import io.weft.vxlan.netlink.NetlinkWatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enables forwarding on single interfaces, so that replies reach endpoints, and undoes that.
@@ -14,7 +22,15 @@ import java.util.List;
  * the IPv4 one off, and the IPv6 one makes the host ignore router advertisements.
  */
 final class Forwarding {
+  private static final int NETCONFMSG_BYTES = 4;
+  private static final int NETCONFA_IFINDEX = 1;
+
   private final Path stateFile;
+
+  /** Indexes of the gateway links that are known to forward. */
+  private final Set<Integer> enabled = new HashSet<>();
+
+  private @Nullable NetlinkNews notifications;
 
   /** The file tells the next agent which switches are Weft's. */
   Forwarding(Path stateFile) {
@@ -45,7 +61,7 @@ final class Forwarding {
    *
    * @return the owned switches, for the caller to turn on once a filter guards them
    */
-  List<Sysctl> claim(List<Sysctl> needed) {
+  List<Sysctl> claim(List<Sysctl> needed, boolean gateways) {
     try {
       List<Sysctl> before = read();
       List<Sysctl> owned =
@@ -58,7 +74,7 @@ final class Forwarding {
           previous.set(false);
         }
       }
-      if (needed.isEmpty()) {
+      if (!gateways) {
         Files.deleteIfExists(stateFile);
       } else if (!owned.equals(before) || !inUse()) {
         write(owned);
@@ -66,6 +82,37 @@ final class Forwarding {
       return owned;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot update " + stateFile + ": " + e, e);
+    }
+  }
+
+  /** Touches only new links and those whose switches have changed. These go with their links. */
+  void enableOnGateways(List<LinkState> gateways, List<Boolean> families) {
+    if (notifications == null) {
+      notifications = new NetlinkNews(Netlink.PROTOCOL_ROUTE, NetlinkWatch.NETCONF);
+    }
+    for (NetlinkMessage message : notifications.take(enabled::clear)) {
+      int index = message.attributes(NETCONFMSG_BYTES).u32(NETCONFA_IFINDEX, -1);
+      if (index < 0) {
+        enabled.clear(); // a global switch
+      } else {
+        enabled.remove(index);
+      }
+    }
+    for (LinkState link : gateways) {
+      if (!enabled.contains(link.index())) {
+        families.stream()
+            .filter(ipv6 -> !isGlobal(ipv6))
+            .forEach(ipv6 -> of(ipv6, link.name()).set(true));
+        enabled.add(link.index());
+      }
+    }
+  }
+
+  void stopWatching() {
+    enabled.clear();
+    if (notifications != null) {
+      notifications.close();
+      notifications = null;
     }
   }
 

@@ -14,6 +14,7 @@ import io.weft.vxlan.nftables.OwnTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,7 @@ public final class HostAccess implements AutoCloseable {
     if (!gateway) {
       removeIptablesRules();
     }
-    List<Sysctl> owned = forwarding.claim(neededForwarding(links));
+    List<Sysctl> owned = forwarding.claim(neededForwarding(links), gateway);
     if (!gateway && links.exposed().isEmpty()) {
       OwnTable.remove(TABLE);
       written = null;
@@ -98,6 +99,9 @@ public final class HostAccess implements AutoCloseable {
       written = rules;
     }
     owned.forEach(sysctl -> sysctl.set(true));
+    if (gateway) {
+      forwarding.enableOnGateways(links.gateways(), families(links));
+    }
     links.exposed().forEach(HostAccess::configureExposed);
     ApplyReport accepted = gateway ? iptables().apply(true) : UNCHANGED;
     repaired.addAll(accepted.damage());
@@ -107,9 +111,11 @@ public final class HostAccess implements AutoCloseable {
   /** Deletes the gateway links of detached endpoints. */
   private HostLinks readWithoutOrphans() {
     HostLinks links = new HostLinks(host.links(), host.addresses());
+    Map<String, LinkState> cached = host.snapshot().links();
     List<KernelChange.DeleteLink> orphans =
         links.gateways().stream()
             .map(LinkState::name)
+            .filter(name -> !cached.containsKey(DeviceNames.portOfGateway(name)))
             .filter(name -> host.link(DeviceNames.portOfGateway(name)).isEmpty())
             .map(KernelChange.DeleteLink::new)
             .toList();
@@ -132,13 +138,13 @@ public final class HostAccess implements AutoCloseable {
     }
   }
 
+  private static List<Boolean> families(HostLinks links) {
+    return links.hasIpv6Gateway() ? List.of(false, true) : List.of(false);
+  }
+
   private static List<Sysctl> neededForwarding(HostLinks links) {
-    List<LinkState> routed = new ArrayList<>(links.gateways());
-    if (!routed.isEmpty()) {
-      routed.addAll(links.uplinks());
-    }
-    List<Boolean> families = links.hasIpv6Gateway() ? List.of(false, true) : List.of(false);
-    return families.stream()
+    List<LinkState> routed = links.gateways().isEmpty() ? List.of() : links.uplinks();
+    return families(links).stream()
         .flatMap(ipv6 -> routed.stream().map(link -> Forwarding.of(ipv6, link.name())))
         .toList();
   }
@@ -177,6 +183,7 @@ public final class HostAccess implements AutoCloseable {
   /** Stops watching iptables; the kernel's settings stay. */
   @Override
   public void close() {
+    forwarding.stopWatching();
     if (iptables != null) {
       iptables.close();
       iptables = null;

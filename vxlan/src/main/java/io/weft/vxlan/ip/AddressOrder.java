@@ -1,5 +1,6 @@
 package io.weft.vxlan.ip;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,6 +16,10 @@ public final class AddressOrder {
   private AddressOrder() {}
 
   private static int compare(InetAddress a, InetAddress b) {
+    if (a instanceof Inet4Address && b instanceof Inet4Address) {
+      // An IPv4 address hashes to itself, and getAddress() allocates.
+      return Integer.compareUnsigned(a.hashCode(), b.hashCode());
+    }
     byte[] first = a.getAddress();
     byte[] second = b.getAddress();
     return first.length != second.length

@@ -39,6 +39,16 @@ final class EntryCodec {
         .u8(0);
   }
 
+  /** Without strict checking, the kernel takes this filter only as a {@code struct ifinfomsg}. */
+  static MessageWriter dumpFdb(int index) {
+    return new MessageWriter(RTM_GETNEIGH, Netlink.DUMP).u8(AF_BRIDGE).zeros(3).u32(index).zeros(8);
+  }
+
+  /** The device that an entry or an address is on. */
+  static int index(NetlinkMessage message) {
+    return message.payload().getInt(4);
+  }
+
   static MessageWriter putNeighbour(int index, InetAddress ip, MacAddress mac) {
     return nd(RTM_NEWNEIGH, PUT, family(ip), index, NUD_PERMANENT, 0)
         .attribute(NDA_DST, ip.getAddress())
@@ -88,8 +98,13 @@ final class EntryCodec {
         .u8(0);
   }
 
-  /** A VXLAN device's own entry; empty for any other. */
+  /** A VXLAN device's own entry; empty for any other, and for one that it learned. */
   static Optional<FdbEntry> decodeFdb(NetlinkMessage message, Map<Integer, String> names) {
+    boolean fixed = (message.payload().getShort(8) & (NUD_PERMANENT | NUD_NOARP)) != 0;
+    return decodeAnyFdb(message, names).filter(e -> fixed || e.mac().equals(MacAddress.ZERO));
+  }
+
+  static Optional<FdbEntry> decodeAnyFdb(NetlinkMessage message, Map<Integer, String> names) {
     Attributes all = message.attributes(NDMSG_BYTES);
     String device = names.get(message.payload().getInt(4));
     byte[] mac = all.octets(NDA_LLADDR);
@@ -171,15 +186,18 @@ final class EntryCodec {
 
   static Optional<InterfaceAddress> decodeAddress(
       NetlinkMessage message, Map<Integer, String> names) {
+    String device = names.get(index(message));
+    return device == null
+        ? Optional.empty()
+        : decodePrefix(message).map(prefix -> new InterfaceAddress(device, prefix));
+  }
+
+  static Optional<IpPrefix> decodePrefix(NetlinkMessage message) {
     Attributes all = message.attributes(IFADDRMSG_BYTES);
-    String device = names.get(message.payload().getInt(4));
     byte[] local = all.octets(IFA_LOCAL);
     InetAddress ip = LinkCodec.address(local != null ? local : all.octets(IFA_ADDRESS));
-    if (device == null || ip == null) {
-      return Optional.empty();
-    }
     int length = Byte.toUnsignedInt(message.payload().get(1));
-    return Optional.of(new InterfaceAddress(device, new IpPrefix(ip, length)));
+    return ip == null ? Optional.empty() : Optional.of(new IpPrefix(ip, length));
   }
 
   static MessageWriter dumpRoutes() {

@@ -15,6 +15,14 @@ public interface Kernel extends AutoCloseable {
    */
   KernelState dump();
 
+  /** All devices, and at least the entries of Weft's VXLAN devices. */
+  default KernelSnapshot snapshot() {
+    return KernelSnapshot.of(dump());
+  }
+
+  /** Discards anything cached, so that the next read goes to the kernel. */
+  default void resync() {}
+
   /** All devices. */
   List<LinkState> links();
 

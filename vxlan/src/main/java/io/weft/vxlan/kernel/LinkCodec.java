@@ -37,11 +37,19 @@ final class LinkCodec {
   private LinkCodec() {}
 
   static MessageWriter dump() {
-    return info(new MessageWriter(RTM_GETLINK, Netlink.DUMP), AF_UNSPEC, 0, 0, 0);
+    return withoutStats(info(new MessageWriter(RTM_GETLINK, Netlink.DUMP), AF_UNSPEC, 0, 0, 0));
   }
 
   static MessageWriter get(String name) {
-    return named(RTM_GETLINK, ACKED, name);
+    return withoutStats(named(RTM_GETLINK, ACKED, name));
+  }
+
+  static MessageWriter get(int index) {
+    return withoutStats(info(new MessageWriter(RTM_GETLINK, ACKED), AF_UNSPEC, index, 0, 0));
+  }
+
+  private static MessageWriter withoutStats(MessageWriter request) {
+    return request.attributeU32(Rtnetlink.IFLA_EXT_MASK, Rtnetlink.RTEXT_FILTER_SKIP_STATS);
   }
 
   static MessageWriter createBridge(String name, int mtu) {
@@ -92,8 +100,8 @@ final class LinkCodec {
     } else {
       message.attribute(IFLA_VXLAN_LOCAL, spec.local().getAddress());
     }
-    message.attributeU8(IFLA_VXLAN_LEARNING, 0);
-    message.attributeU8(IFLA_VXLAN_PROXY, 1);
+    message.attributeU8(IFLA_VXLAN_LEARNING, spec.learning() ? 1 : 0);
+    message.attributeU8(IFLA_VXLAN_PROXY, spec.learning() ? 0 : 1);
     message.attributeBe16(IFLA_VXLAN_PORT, spec.port());
     message.attribute(IFLA_VXLAN_PORT_RANGE, SOURCE_PORTS);
     message.attributeU8(IFLA_VXLAN_UDP_CSUM, 0);
@@ -202,6 +210,10 @@ final class LinkCodec {
 
   static int index(NetlinkMessage message) {
     return message.payload().getInt(4);
+  }
+
+  static int master(NetlinkMessage message) {
+    return message.attributes(IFINFOMSG_BYTES).u32(IFLA_MASTER, 0);
   }
 
   static String name(NetlinkMessage message) {

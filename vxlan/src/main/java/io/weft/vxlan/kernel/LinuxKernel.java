@@ -1,5 +1,6 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.netlink.MalformedMessageException;
@@ -72,7 +73,53 @@ public final class LinuxKernel implements Kernel {
 
   @Override
   public Optional<LinkState> link(String name) {
-    return links().stream().filter(link -> link.name().equals(name)).findFirst();
+    if (name.isEmpty() || name.length() > DeviceNames.MAX_LENGTH) {
+      return Optional.empty();
+    }
+    return find(LinkCodec.get(name)).map(link -> link.read(this::withMaster));
+  }
+
+  private LinkState withMaster(NetlinkMessage link) {
+    int master = LinkCodec.master(link);
+    Optional<NetlinkMessage> bridge = master == 0 ? Optional.empty() : find(LinkCodec.get(master));
+    return LinkCodec.decode(link, names(bridge.stream().toList()));
+  }
+
+  Optional<NetlinkMessage> find(MessageWriter request) {
+    return asking(
+        "read a device",
+        () -> {
+          try {
+            return Optional.of(socket.get(request));
+          } catch (NetlinkException refused) {
+            if (absent(refused)) {
+              return Optional.empty();
+            }
+            throw refused;
+          }
+        });
+  }
+
+  /** Filters in the kernel: an unfiltered dump walks a bridge's FDB once for each port. */
+  DeviceEntries entriesOf(LinkState link) {
+    Map<Integer, String> names = Map.of(link.index(), link.name());
+    DeviceEntries entries = DeviceEntries.NONE;
+    List<NetlinkMessage> forwarding =
+        dumpOf("dump forwarding entries", EntryCodec.dumpFdb(link.index()));
+    for (FdbEntry entry : decode(forwarding, m -> EntryCodec.decodeFdb(m, names))) {
+      entries = entries.withFdb(entry, true);
+    }
+    for (BridgeFdbEntry entry : decode(forwarding, m -> EntryCodec.decodeBridgeFdb(m, names))) {
+      entries = entries.withBridgeFdb(entry.mac(), entry.fixed());
+    }
+    MessageWriter request =
+        EntryCodec.dumpNeighbours(Rtnetlink.AF_UNSPEC)
+            .attributeU32(Rtnetlink.NDA_IFINDEX, link.index());
+    for (Neighbour entry :
+        decode(dumpOf("dump neighbours", request), m -> EntryCodec.decodeNeighbour(m, names))) {
+      entries = entries.withNeighbour(entry.ip(), entry.mac());
+    }
+    return entries;
   }
 
   @Override
@@ -91,7 +138,7 @@ public final class LinuxKernel implements Kernel {
         message -> EntryCodec.decodeRoute(message, names));
   }
 
-  private List<NetlinkMessage> dumpOf(String doing, MessageWriter request) {
+  List<NetlinkMessage> dumpOf(String doing, MessageWriter request) {
     return asking(doing, () -> socket.dump(request));
   }
 

@@ -49,6 +49,8 @@ final class Rtnetlink {
   static final int IFLA_AF_SPEC = 26;
   static final int IFLA_GSO_MAX_SIZE = 41;
   static final int IFLA_NET_NS_FD = 28;
+  static final int IFLA_EXT_MASK = 29;
+  static final int RTEXT_FILTER_SKIP_STATS = 1 << 3;
   static final int IFLA_INFO_KIND = 1;
   static final int IFLA_INFO_DATA = 2;
   static final int IFLA_INFO_SLAVE_KIND = 4;
@@ -84,6 +86,7 @@ final class Rtnetlink {
   static final int NTF_STICKY = 0x40;
   static final int NDA_DST = 1;
   static final int NDA_LLADDR = 2;
+  static final int NDA_IFINDEX = 8;
   static final int NDA_MASTER = 9;
 
   static final int IFA_ADDRESS = 1;

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.Objects;
 
 /**
- * A VXLAN device to create: learning off, ARP and ND proxied, outer UDP checksums zero (the payload
- * is protected by ESP; RFC 6935 for IPv6). The family of {@code local} is the underlay's.
+ * A VXLAN device to create: outer UDP checksums zero (the payload is protected by ESP; RFC 6935 for
+ * IPv6). The family of {@code local} is the underlay's.
  *
  * @param name device name
  * @param vni VXLAN network identifier
@@ -13,9 +13,22 @@ import java.util.Objects;
  * @param port UDP port
  * @param mtu octets of the largest inner IP packet
  * @param dontFragment whether outer IPv4 headers have DF set
+ * @param learning whether it learns MACs and floods ARP and ND, instead of proxying them
  */
 public record VxlanSpec(
-    String name, int vni, InetAddress local, int port, int mtu, boolean dontFragment) {
+    String name,
+    int vni,
+    InetAddress local,
+    int port,
+    int mtu,
+    boolean dontFragment,
+    boolean learning) {
+
+  /** One that proxies ARP and ND. */
+  public VxlanSpec(
+      String name, int vni, InetAddress local, int port, int mtu, boolean dontFragment) {
+    this(name, vni, local, port, mtu, dontFragment, false);
+  }
 
   /** Checks what must be there. */
   public VxlanSpec {
@@ -25,6 +38,6 @@ public record VxlanSpec(
 
   /** What the kernel must report of a device made from this, or it has to be made anew. */
   public VxlanSettings settings() {
-    return new VxlanSettings(vni, local, port, false, true, dontFragment, true);
+    return new VxlanSettings(vni, local, port, learning, !learning, dontFragment, true);
   }
 }

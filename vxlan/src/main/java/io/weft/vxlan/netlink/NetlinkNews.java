@@ -13,21 +13,22 @@ import java.util.List;
 
 /**
  * What the kernel tells a multicast group, kept in a socket until somebody asks. What finds no room
- * there is lost: this is for news that come again. For one thread at a time.
+ * there is lost. For one thread at a time.
  */
 public final class NetlinkNews implements AutoCloseable {
-  private static final int RECEIVE_BYTES = 4096;
+  private static final int RECEIVE_BYTES = 16_384;
 
   /** More than the socket holds; a kernel that goes on telling must not keep the asker for ever. */
   private static final int MOST_A_TIME = 8192;
 
   private final MemorySegment buffer = Arena.ofAuto().allocate(RECEIVE_BYTES, 8);
   private final int fd;
+  private boolean closed;
 
   /**
    * Hears the calling thread's network namespace from now on.
    *
-   * @param groups a bit each; of messages that are no longer than 4,096 octets
+   * @param groups a bit each
    * @throws LibcException EPROTONOSUPPORT when the kernel lacks the protocol
    */
   public NetlinkNews(int protocol, int groups) {
@@ -36,24 +37,39 @@ public final class NetlinkNews implements AutoCloseable {
 
   /** What has come since the last time, the oldest first. Does not wait. */
   public List<NetlinkMessage> take() {
+    return take(() -> {});
+  }
+
+  /** The same, calling {@code lost} if the result is incomplete. */
+  public List<NetlinkMessage> take(Runnable lost) {
+    if (closed) {
+      throw new IllegalStateException("the netlink socket is closed");
+    }
     List<NetlinkMessage> news = new ArrayList<>();
     for (int i = 0; i < MOST_A_TIME; i++) {
       long length =
-          Sockets.tryRecvfrom(fd, buffer, RECEIVE_BYTES, Sockets.MSG_DONTWAIT, null, null);
+          Sockets.tryRecvfrom(
+              fd, buffer, RECEIVE_BYTES, Sockets.MSG_DONTWAIT | Sockets.MSG_TRUNC, null, null);
       if (length == -Errno.EAGAIN) {
-        break;
+        return news;
       }
-      if (length >= 0) {
+      if (length == -Errno.ENOBUFS || length > RECEIVE_BYTES) {
+        lost.run();
+      } else if (length >= 0) {
         news.addAll(NetlinkMessage.split(buffer.asSlice(0, length).toArray(JAVA_BYTE)));
-      } else if (length != -Errno.ENOBUFS && length != -Errno.EINTR) {
+      } else if (length != -Errno.EINTR) {
         throw new LibcException("receive from netlink", (int) -length);
       }
     }
+    lost.run();
     return news;
   }
 
   @Override
   public void close() {
-    Descriptors.close(fd);
+    if (!closed) {
+      closed = true;
+      Descriptors.close(fd);
+    }
   }
 }

@@ -24,6 +24,18 @@ public final class NetlinkWatch implements AutoCloseable {
    */
   public static final int NFTABLES = 1 << 6;
 
+  /** RTNLGRP_LINK of {@code linux/rtnetlink.h}, as a bit. */
+  public static final int LINKS = 1;
+
+  /** RTNLGRP_NEIGH, which includes forwarding entries. */
+  public static final int NEIGHBOURS = 1 << 2;
+
+  /** RTNLGRP_IPV4_IFADDR and RTNLGRP_IPV6_IFADDR. */
+  public static final int ADDRESSES = 1 << 4 | 1 << 8;
+
+  /** RTNLGRP_IPV4_NETCONF and RTNLGRP_IPV6_NETCONF: per-interface forwarding switches. */
+  public static final int NETCONF = 1 << 23 | 1 << 24;
+
   private static final int LOOK_UP_SECONDS = 1;
   private static final int RECEIVE_BYTES = 4096; // the rest of a longer message is of no interest
   private static final int ADDRESS_BYTES = 12;

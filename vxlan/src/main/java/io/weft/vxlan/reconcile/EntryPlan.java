@@ -1,147 +1,142 @@
 package io.weft.vxlan.reconcile;
 
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.desired.RemoteEndpoint;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.kernel.BridgeFdbEntry;
+import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelChange;
-import io.weft.vxlan.kernel.KernelState;
-import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Neighbour;
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The difference in the entries of one network: neighbours and both forwarding databases. Nearly
- * all entries are as they should be, so they are found by hash and kept in the order they came in.
- */
+/** Compares one network's neighbours and both forwarding databases, key by key. */
 final class EntryPlan {
+  private final DesiredNetwork network;
   private final String device;
-  private final Predicate<InetAddress> settled;
-  private final Set<FdbEntry> wantedFdb = new LinkedHashSet<>();
-  private final Set<FdbEntry> actualFdb = new LinkedHashSet<>();
+  private final boolean learning;
+  private final DeviceEntries actual;
+  private final Settled settled;
+  private final DirtySet unresolved;
+  private final List<KernelChange> changes = new ArrayList<>();
+  private @Nullable Set<MacAddress> localMacs;
 
-  /** One station is in one place: of two claims to a MAC, the last one planned stands. */
-  private final Map<MacAddress, InetAddress> wantedPlaces = new LinkedHashMap<>();
-
-  /** Stations whose former place the kernel drops by itself, as it is told the new one. */
-  private final Set<MacAddress> moved = new TreeSet<>();
-
-  /** Stations that are on this host now, wherever they were before. */
-  private final Set<MacAddress> here = new TreeSet<>();
-
-  private final Set<BridgeFdbEntry> actualStations = new LinkedHashSet<>();
-  private final Map<InetAddress, MacAddress> wantedNeighbours = new LinkedHashMap<>();
-  private final Map<InetAddress, MacAddress> actualNeighbours = new LinkedHashMap<>();
-
-  /**
-   * Gathers both sides.
-   *
-   * @param fresh the device is made anew, so what was dumped of it is gone
-   * @param settled the hosts to which entries go when they are not wanted
-   */
+  /** Entries that stay only because their host is not settled are added to {@code unresolved}. */
   EntryPlan(
-      DesiredNetwork network, KernelState actual, boolean fresh, Predicate<InetAddress> settled) {
+      DesiredNetwork network,
+      boolean learning,
+      DeviceEntries actual,
+      Settled settled,
+      DirtySet unresolved) {
+    this.network = network;
+    this.learning = learning;
+    this.device = network.vxlanName();
+    this.actual = actual;
     this.settled = settled;
-    device = network.vxlanName();
-    network.ports().forEach(port -> here.add(port.mac()));
-    here.remove(MacAddress.ZERO);
-    for (RemoteEndpoint remote : network.remotes()) {
-      wantedPlaces.put(remote.mac(), remote.vtep());
-      remote.neighbourAddresses().forEach(ip -> wantedNeighbours.put(ip, remote.mac()));
-    }
-    for (InetAddress vtep : network.floodTo()) {
-      wantedFdb.add(new FdbEntry(device, MacAddress.ZERO, vtep));
-    }
-    wantedPlaces.forEach((mac, vtep) -> wantedFdb.add(new FdbEntry(device, mac, vtep)));
-    if (!fresh) {
-      actual.link(device).ifPresent(link -> gather(actual, link, network.bridgeName()));
+    this.unresolved = unresolved;
+  }
+
+  List<KernelChange> compareAll() {
+    DirtySet all = new DirtySet();
+    Set<MacAddress> macs = all.macs(device);
+    macs.add(MacAddress.ZERO);
+    macs.addAll(network.fdb().keySet());
+    macs.addAll(actual.fdb().keySet());
+    macs.addAll(actual.bridgeFdb().keySet());
+    all.ips(device).addAll(network.neighbours().keySet());
+    all.ips(device).addAll(actual.neighbours().keySet());
+    return compare(all);
+  }
+
+  List<KernelChange> compare(DirtySet dirty) {
+    dirty.ips(device).forEach(this::putNeighbour);
+    dirty.macs(device).forEach(this::putFdb);
+    dirty.macs(device).forEach(this::removeFdb);
+    dirty.ips(device).forEach(this::removeNeighbour);
+    return changes;
+  }
+
+  private void putNeighbour(InetAddress ip) {
+    MacAddress mac = network.neighbours().get(ip);
+    if (mac != null && !mac.equals(actual.neighbours().get(ip))) {
+      changes.add(new KernelChange.PutNeighbour(new Neighbour(device, ip, mac)));
     }
   }
 
-  private void gather(KernelState actual, LinkState link, String bridge) {
-    for (FdbEntry entry : actual.fdb()) {
-      if (entry.device().equals(device)) {
-        actualFdb.add(entry);
-      }
+  private void putFdb(MacAddress mac) {
+    for (InetAddress vtep : except(wanted(mac), actual.destinations(mac))) {
+      changes.add(new KernelChange.PutFdb(new FdbEntry(device, mac, vtep)));
     }
-    if (bridge.equals(link.master())) { // else it becomes its port anew, without entries
-      for (BridgeFdbEntry entry : actual.bridgeFdb()) {
-        if (entry.port().equals(device)) {
-          actualStations.add(entry);
-        }
-      }
-    }
-    for (Neighbour entry : actual.neighbours()) {
-      if (entry.device().equals(device)) {
-        actualNeighbours.put(entry.ip(), entry.mac());
-      }
+    if (network.fdb().containsKey(mac) && !actual.bridgeFdb().getOrDefault(mac, false)) {
+      changes.add(new KernelChange.PutBridgeFdb(device, mac));
     }
   }
 
-  void addTo(List<KernelChange> changes) {
-    put(changes);
-    remove(changes);
-  }
-
-  private void put(List<KernelChange> changes) {
-    wantedNeighbours.forEach(
-        (ip, mac) -> {
-          if (!mac.equals(actualNeighbours.get(ip))) {
-            changes.add(new KernelChange.PutNeighbour(new Neighbour(device, ip, mac)));
-          }
-        });
-    for (FdbEntry entry : wantedFdb) {
-      if (!actualFdb.contains(entry)) {
-        changes.add(new KernelChange.PutFdb(entry));
-        if (!entry.mac().equals(MacAddress.ZERO)) {
-          moved.add(entry.mac());
-        }
-      }
+  private void removeFdb(MacAddress mac) {
+    if (network.fdb().containsKey(mac)) {
+      return; // a put replaces the former destination
     }
-    for (MacAddress mac : wantedPlaces.keySet()) {
-      if (!actualStations.contains(new BridgeFdbEntry(device, mac, true))) {
-        changes.add(new KernelChange.PutBridgeFdb(device, mac));
+    Boolean fixed = actual.bridgeFdb().get(mac);
+    if (fixed != null && (fixed || !learning) && !isInherited(mac)) {
+      changes.add(new KernelChange.RemoveBridgeFdb(device, mac));
+    }
+    for (InetAddress vtep : except(actual.destinations(mac), wanted(mac))) {
+      if (isInherited(mac, vtep)) {
+        unresolved.macs(device).add(mac);
+      } else {
+        changes.add(new KernelChange.RemoveFdb(new FdbEntry(device, mac, vtep)));
       }
     }
   }
 
-  private void remove(List<KernelChange> changes) {
-    Set<MacAddress> left = new TreeSet<>(); // stations of hosts that nothing is known of yet
-    for (FdbEntry entry : actualFdb) {
-      if (isLeft(entry)) {
-        left.add(entry.mac());
-      }
+  private void removeNeighbour(InetAddress ip) {
+    MacAddress mac = actual.neighbours().get(ip);
+    if (mac == null || network.neighbours().containsKey(ip)) {
+      return;
     }
-    for (BridgeFdbEntry entry : actualStations) {
-      if (!wantedPlaces.containsKey(entry.mac()) && !left.contains(entry.mac())) {
-        changes.add(new KernelChange.RemoveBridgeFdb(device, entry.mac()));
-      }
+    if (isInherited(mac)) {
+      unresolved.ips(device).add(ip);
+    } else {
+      changes.add(new KernelChange.RemoveNeighbour(device, ip));
     }
-    for (FdbEntry entry : actualFdb) {
-      if (!wantedFdb.contains(entry) && !moved.contains(entry.mac()) && !isLeft(entry)) {
-        changes.add(new KernelChange.RemoveFdb(entry));
-      }
-    }
-    actualNeighbours.forEach(
-        (ip, mac) -> {
-          if (!wantedNeighbours.containsKey(ip) && !left.contains(mac)) {
-            changes.add(new KernelChange.RemoveNeighbour(device, ip));
-          }
-        });
   }
 
-  /** Whether it leads to a host that nothing is known of yet, and nothing says otherwise. */
-  private boolean isLeft(FdbEntry entry) {
-    return !settled.test(entry.vtep())
-        && !wantedPlaces.containsKey(entry.mac())
-        && !here.contains(entry.mac());
+  private List<InetAddress> wanted(MacAddress mac) {
+    if (mac.equals(MacAddress.ZERO)) {
+      return network.floodTo();
+    }
+    InetAddress vtep = network.fdb().get(mac);
+    return vtep == null ? List.of() : List.of(vtep);
+  }
+
+  private static Collection<InetAddress> except(List<InetAddress> all, List<InetAddress> others) {
+    if (all.equals(others)) {
+      return List.of();
+    }
+    Set<InetAddress> rest = new LinkedHashSet<>(all);
+    others.forEach(rest::remove);
+    return rest;
+  }
+
+  private boolean isInherited(MacAddress mac) {
+    return actual.destinations(mac).stream().anyMatch(vtep -> isInherited(mac, vtep));
+  }
+
+  /** Whether it leads to a host that is not settled, and the MAC is nowhere else (INV-NET-4). */
+  private boolean isInherited(MacAddress mac, InetAddress vtep) {
+    if (settled.contains(vtep) || network.fdb().containsKey(mac)) {
+      return false;
+    }
+    if (localMacs == null) {
+      localMacs = new TreeSet<>(network.ports().stream().map(LocalPort::mac).toList());
+    }
+    return mac.equals(MacAddress.ZERO) || !localMacs.contains(mac);
   }
 }

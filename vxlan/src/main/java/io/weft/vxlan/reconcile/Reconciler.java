@@ -3,16 +3,19 @@ package io.weft.vxlan.reconcile;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.kernel.BridgeSettings;
 import io.weft.vxlan.kernel.ChangeFailure;
+import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.KernelSnapshot;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.kernel.VxlanSettings;
 import io.weft.vxlan.kernel.VxlanSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +24,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a host's bridges, VXLAN devices, forwarding entries and neighbours to what is desired.
@@ -38,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * desired, so that no endpoint sees a network that it is not in.
  */
 public final class Reconciler {
-
-  /** Remote MACs are programmed (INV-NET-2), so nothing is learned or flooded to find them. */
-  private static final PortSettings VXLAN_PORT = new PortSettings(false, false);
 
   private final int vxlanPort;
   private final boolean dontFragment;
@@ -62,22 +61,11 @@ public final class Reconciler {
    * @throws KernelException when the kernel does not answer at all
    */
   public ReconcileReport reconcile(Kernel kernel, VxlanFactory factory, DesiredState desired) {
-    return reconcile(kernel, factory, desired, null);
+    ReconcilePlan plan = plan(desired, kernel.snapshot());
+    return new ReconcileReport(plan, apply(kernel, factory, plan), List.of());
   }
 
-  /**
-   * The same, and tells damage from what is merely new.
-   *
-   * @param before what the kernel was last brought to; null when that is not known
-   */
-  public ReconcileReport reconcile(
-      Kernel kernel, VxlanFactory factory, DesiredState desired, @Nullable DesiredState before) {
-    KernelState actual = kernel.dump();
-    ReconcilePlan plan = plan(desired, actual);
-    List<String> damage =
-        before == null || plan.changes().isEmpty()
-            ? List.of()
-            : Damage.inBoth(plan(before, actual).changes(), plan.changes());
+  static List<ChangeFailure> apply(Kernel kernel, VxlanFactory factory, ReconcilePlan plan) {
     List<ChangeFailure> failures = new ArrayList<>();
     List<KernelChange> run = new ArrayList<>();
     for (KernelChange change : plan.changes()) {
@@ -94,31 +82,55 @@ public final class Reconciler {
       }
     }
     failures.addAll(kernel.apply(run));
-    return new ReconcileReport(plan, failures, damage);
+    return failures;
   }
 
   /** What has to change so that what was dumped becomes what is desired. */
   public ReconcilePlan plan(DesiredState desired, KernelState actual) {
+    return plan(desired, KernelSnapshot.of(actual));
+  }
+
+  /** The same for a snapshot. */
+  public ReconcilePlan plan(DesiredState desired, KernelSnapshot actual) {
+    return plan(desired, actual, DirtySet.everything(desired, actual), new DirtySet());
+  }
+
+  /** Compares each network's two devices, and whatever else is dirty. */
+  ReconcilePlan plan(
+      DesiredState desired, KernelSnapshot actual, DirtySet dirty, DirtySet unresolved) {
     List<KernelChange> changes = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     List<Conflict> conflicts = new ArrayList<>();
-    removeUndesired(desired, actual, changes);
+    removeUndesired(
+        desired,
+        dirty.links.stream().map(actual.links()::get).filter(Objects::nonNull).toList(),
+        changes);
     for (DesiredNetwork network : desired.networks()) {
       if (conflict(network.bridgeName(), LinkState.BRIDGE, actual, conflicts)
           || conflict(network.vxlanName(), LinkState.VXLAN, actual, conflicts)) {
+        unresolved.networks.add(network.vni());
         continue;
       }
+      int before = changes.size();
       bridge(network, actual, changes);
-      boolean fresh = vxlan(desired, network, actual, changes);
-      ports(network, actual, changes, missing);
-      new EntryPlan(network, actual, fresh, desired::isSettled).addTo(changes);
+      boolean learning = learns(desired, network, actual);
+      DeviceEntries kept = vxlan(desired, network, learning, actual, changes);
+      boolean whole = changes.size() > before || dirty.networks.contains(network.vni());
+      ports(
+          network,
+          whole ? network.portsByDevice().keySet() : dirty.links,
+          actual,
+          changes,
+          missing);
+      EntryPlan entries = new EntryPlan(network, learning, kept, desired.settled(), unresolved);
+      changes.addAll(whole ? entries.compareAll() : entries.compare(dirty));
     }
     return new ReconcilePlan(changes, missing, conflicts);
   }
 
   private static boolean conflict(
-      String name, String kind, KernelState actual, List<Conflict> conflicts) {
-    LinkState link = actual.link(name).orElse(null);
+      String name, String kind, KernelSnapshot actual, List<Conflict> conflicts) {
+    LinkState link = actual.links().get(name);
     if (link == null || link.kind().equals(kind)) {
       return false;
     }
@@ -132,16 +144,12 @@ public final class Reconciler {
   }
 
   private static void removeUndesired(
-      DesiredState desired, KernelState actual, List<KernelChange> changes) {
+      DesiredState desired, List<LinkState> links, List<KernelChange> changes) {
     Set<Integer> vnis = new HashSet<>();
-    Set<String> ports = new HashSet<>();
-    for (DesiredNetwork network : desired.networks()) {
-      vnis.add(network.vni());
-      network.ports().forEach(port -> ports.add(port.deviceName()));
-    }
+    desired.networks().forEach(network -> vnis.add(network.vni()));
     Set<String> vxlans = new TreeSet<>();
     Set<String> bridges = new TreeSet<>();
-    for (LinkState link : actual.links()) {
+    for (LinkState link : links) {
       String name = link.name();
       if (link.kind().equals(LinkState.VXLAN) && stale(DeviceNames.vniOfVxlan(name), vnis)) {
         vxlans.add(name);
@@ -151,11 +159,11 @@ public final class Reconciler {
       }
     }
     vxlans.forEach(name -> changes.add(new KernelChange.DeleteLink(name)));
-    for (LinkState link : actual.links()) {
+    for (LinkState link : links) {
       String master = link.master();
       if (master != null
           && isEndpointDevice(link)
-          && !ports.contains(link.name())
+          && desired.networks().stream().noneMatch(n -> n.portsByDevice().containsKey(link.name()))
           && DeviceNames.vniOfBridge(master).isPresent()) {
         changes.add(new KernelChange.SetMaster(link.name(), null));
       }
@@ -172,9 +180,9 @@ public final class Reconciler {
   }
 
   private static void bridge(
-      DesiredNetwork network, KernelState actual, List<KernelChange> changes) {
+      DesiredNetwork network, KernelSnapshot actual, List<KernelChange> changes) {
     String name = network.bridgeName();
-    LinkState link = actual.link(name).orElse(null);
+    LinkState link = actual.links().get(name);
     if (link == null) {
       changes.add(new KernelChange.CreateBridge(name, network.mtu()));
       changes.add(new KernelChange.NoIpv6Autoconf(name));
@@ -202,11 +210,21 @@ public final class Reconciler {
     }
   }
 
-  /** Plans the VXLAN device; true when its entries are lost, as it is made anew. */
-  private boolean vxlan(
+  /** After a restart, the endpoint that needs learning may not be known yet (INV-NET-4). */
+  private static boolean learns(
+      DesiredState desired, DesiredNetwork network, KernelSnapshot actual) {
+    LinkState link = actual.links().get(network.vxlanName());
+    VxlanSettings settings = link == null ? null : link.vxlan();
+    return network.floodAndLearn()
+        || (settings != null && !settings.proxy() && !desired.settled().equals(Settled.ALL));
+  }
+
+  /** Plans the VXLAN device, and returns the entries that survive its changes. */
+  private DeviceEntries vxlan(
       DesiredState desired,
       DesiredNetwork network,
-      KernelState actual,
+      boolean learning,
+      KernelSnapshot actual,
       List<KernelChange> changes) {
     VxlanSpec spec =
         new VxlanSpec(
@@ -215,8 +233,11 @@ public final class Reconciler {
             desired.localVtep(),
             vxlanPort,
             network.mtu(),
-            dontFragment);
-    LinkState link = actual.link(spec.name()).orElse(null);
+            dontFragment,
+            learning);
+    // Remote MACs are programmed (INV-NET-2), so normally nothing is learned or flooded.
+    PortSettings port = new PortSettings(learning, learning);
+    LinkState link = actual.links().get(spec.name());
     if (link != null && !spec.settings().equals(link.vxlan())) {
       changes.add(new KernelChange.DeleteLink(spec.name()));
       link = null;
@@ -224,36 +245,43 @@ public final class Reconciler {
     if (link == null) {
       changes.add(new KernelChange.CreateVxlan(spec));
       changes.add(new KernelChange.NoIpv6Autoconf(spec.name()));
-      attachVxlan(network, changes);
+      attachVxlan(network, port, changes);
       changes.add(new KernelChange.SetUp(spec.name(), true));
-      return true;
+      return DeviceEntries.NONE;
     }
     common(link, network.mtu(), changes);
+    DeviceEntries entries = actual.entriesOf(spec.name());
     if (!network.bridgeName().equals(link.master())) {
-      attachVxlan(network, changes);
-    } else if (!VXLAN_PORT.equals(link.port())) {
-      changes.add(new KernelChange.TunePort(link.name(), VXLAN_PORT));
+      entries = entries.withoutBridgeFdb();
+      attachVxlan(network, port, changes);
+    } else if (!port.equals(link.port())) {
+      changes.add(new KernelChange.TunePort(link.name(), port));
     }
     if (!link.up()) {
       changes.add(new KernelChange.SetUp(spec.name(), true));
     }
-    return false;
+    return entries;
   }
 
-  private static void attachVxlan(DesiredNetwork network, List<KernelChange> changes) {
+  private static void attachVxlan(
+      DesiredNetwork network, PortSettings port, List<KernelChange> changes) {
     changes.add(new KernelChange.SetMaster(network.vxlanName(), network.bridgeName()));
-    changes.add(new KernelChange.TunePort(network.vxlanName(), VXLAN_PORT));
+    changes.add(new KernelChange.TunePort(network.vxlanName(), port));
   }
 
   private static void ports(
       DesiredNetwork network,
-      KernelState actual,
+      Set<String> devices,
+      KernelSnapshot actual,
       List<KernelChange> changes,
       List<String> missing) {
-    for (LocalPort port : network.ports()) {
-      LinkState link = actual.link(port.deviceName()).orElse(null);
+    for (String device : devices) {
+      if (!network.portsByDevice().containsKey(device)) {
+        continue;
+      }
+      LinkState link = actual.links().get(device);
       if (link == null || !isEndpointDevice(link)) {
-        missing.add(port.deviceName());
+        missing.add(device);
         continue;
       }
       common(link, network.mtu(), changes);

@@ -1,15 +1,18 @@
 package io.weft.vxlan.testing;
 
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.BridgeSettings;
 import io.weft.vxlan.kernel.ChangeFailure;
+import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.KernelException.Kind;
+import io.weft.vxlan.kernel.KernelSnapshot;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Neighbour;
@@ -17,14 +20,11 @@ import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanSpec;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +38,10 @@ public final class ModelKernel implements Kernel {
   /** Longest device name, as the kernel has it. */
   private static final int MAX_NAME_LENGTH = 15;
 
-  private final Map<String, LinkState> links = new TreeMap<>();
+  private PersistentMap<String, LinkState> links = PersistentMap.empty();
+  private PersistentMap<String, DeviceEntries> entries = PersistentMap.empty();
   private final Map<String, Far> farEnds = new TreeMap<>();
-  private final TreeSet<FdbEntry> fdb = new TreeSet<>();
-  private final TreeSet<BridgeFdbEntry> bridgeFdb = new TreeSet<>();
-  private final TreeSet<Neighbour> neighbours = new TreeSet<>();
+
   private final List<InterfaceAddress> addresses = new ArrayList<>();
   private final List<Route> routes = new ArrayList<>();
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
@@ -59,13 +58,28 @@ public final class ModelKernel implements Kernel {
   /** Puts a device there as somebody else would, with any kind and settings. */
   public void putForeign(LinkState link) {
     lastIndex = Math.max(lastIndex, link.index());
-    links.put(link.name(), link);
+    links = links.with(link.name(), link);
   }
 
   @Override
   public KernelState dump() {
-    return new KernelState(
-        links(), List.copyOf(fdb), List.copyOf(bridgeFdb), List.copyOf(neighbours));
+    List<FdbEntry> fdb = new ArrayList<>();
+    List<BridgeFdbEntry> bridgeFdb = new ArrayList<>();
+    List<Neighbour> neighbours = new ArrayList<>();
+    entries.forEach(
+        (device, own) -> {
+          own.fdb()
+              .forEach((mac, vteps) -> vteps.forEach(to -> fdb.add(new FdbEntry(device, mac, to))));
+          own.bridgeFdb()
+              .forEach((mac, fixed) -> bridgeFdb.add(new BridgeFdbEntry(device, mac, fixed)));
+          own.neighbours().forEach((ip, mac) -> neighbours.add(new Neighbour(device, ip, mac)));
+        });
+    return new KernelState(links(), fdb, bridgeFdb, neighbours);
+  }
+
+  @Override
+  public KernelSnapshot snapshot() {
+    return new KernelSnapshot(links, entries);
   }
 
   @Override
@@ -149,41 +163,43 @@ public final class ModelKernel implements Kernel {
         routes.add(c.route());
       }
       case KernelChange.RemoveRoute c -> routes.remove(c.route());
-      case KernelChange.PutNeighbour c -> {
+      case KernelChange.PutNeighbour _ -> {
         require(device);
-        forget(device, c.neighbour().ip());
-        neighbours.add(c.neighbour());
+        applyToEntries(change);
       }
-      case KernelChange.RemoveNeighbour c -> forget(device, c.ip());
-      case KernelChange.PutFdb c -> putFdb(c.entry());
-      case KernelChange.RemoveFdb c -> fdb.remove(c.entry());
-      case KernelChange.PutBridgeFdb c -> {
-        if (require(device).master() == null) {
-          throw refused(Kind.UNSUPPORTED, device + " is not a bridge's port");
-        }
-        bridgeFdb.removeIf(entry -> entry.mac().equals(c.mac()) && sameBridge(entry, device));
-        bridgeFdb.add(new BridgeFdbEntry(device, c.mac(), true));
+      case KernelChange.PutFdb _ -> {
+        requireKind(device, LinkState.VXLAN);
+        applyToEntries(change);
       }
-      case KernelChange.RemoveBridgeFdb c ->
-          bridgeFdb.removeIf(entry -> entry.port().equals(device) && entry.mac().equals(c.mac()));
+      case KernelChange.PutBridgeFdb c -> putBridgeFdb(c);
+      case KernelChange.RemoveNeighbour _,
+          KernelChange.RemoveFdb _,
+          KernelChange.RemoveBridgeFdb _ ->
+          applyToEntries(change);
     }
   }
 
-  private boolean sameBridge(BridgeFdbEntry entry, String device) {
-    return Objects.equals(require(entry.port()).master(), require(device).master());
-  }
-
-  private void forget(String device, InetAddress ip) {
-    neighbours.removeIf(entry -> entry.device().equals(device) && entry.ip().equals(ip));
-  }
-
-  private void putFdb(FdbEntry entry) {
-    requireKind(entry.device(), LinkState.VXLAN);
-    if (!entry.mac().equals(MacAddress.ZERO)) {
-      fdb.removeIf(
-          former -> former.device().equals(entry.device()) && former.mac().equals(entry.mac()));
+  private void putBridgeFdb(KernelChange.PutBridgeFdb change) {
+    String bridge = require(change.device()).master();
+    if (bridge == null) {
+      throw refused(Kind.UNSUPPORTED, change.device() + " is not a bridge's port");
     }
-    fdb.add(entry);
+    entries.forEach(
+        (port, own) -> {
+          if (own.bridgeFdb().containsKey(change.mac()) && bridge.equals(require(port).master())) {
+            applyToEntries(new KernelChange.RemoveBridgeFdb(port, change.mac()));
+          }
+        });
+    applyToEntries(change);
+  }
+
+  private void applyToEntries(KernelChange change) {
+    editEntries(change.device(), own -> own.after(change));
+  }
+
+  private void editEntries(String device, UnaryOperator<DeviceEntries> change) {
+    DeviceEntries edited = change.apply(entries.getOrDefault(device, DeviceEntries.NONE));
+    entries = entries.with(device, edited.equals(DeviceEntries.NONE) ? null : edited);
   }
 
   private LinkState require(String device) {
@@ -205,7 +221,7 @@ public final class ModelKernel implements Kernel {
   }
 
   private void edit(String device, UnaryOperator<LinkState> change) {
-    links.put(device, change.apply(require(device)));
+    links = links.with(device, change.apply(require(device)));
   }
 
   private void create(
@@ -219,21 +235,22 @@ public final class ModelKernel implements Kernel {
     checkName(name);
     lastIndex++;
     MacAddress made = mac != null ? mac : new MacAddress(0x0200_0000_0000L + lastIndex);
-    links.put(
-        name,
-        new LinkState(
-            lastIndex,
+    links =
+        links.with(
             name,
-            kind,
-            mtu,
-            made,
-            false,
-            null,
-            true,
-            alias,
-            vxlan == null ? null : vxlan.settings(),
-            bridge,
-            null));
+            new LinkState(
+                lastIndex,
+                name,
+                kind,
+                mtu,
+                made,
+                false,
+                null,
+                true,
+                alias,
+                vxlan == null ? null : vxlan.settings(),
+                bridge,
+                null));
   }
 
   private void checkName(String name) {
@@ -277,9 +294,10 @@ public final class ModelKernel implements Kernel {
   }
 
   private void delete(String device) {
-    if (links.remove(device) == null) {
+    if (!links.containsKey(device)) {
       return;
     }
+    links = links.without(device);
     dropEntries(device);
     for (LinkState link : links()) {
       if (device.equals(link.master())) {
@@ -294,9 +312,7 @@ public final class ModelKernel implements Kernel {
   }
 
   private void dropEntries(String device) {
-    fdb.removeIf(entry -> entry.device().equals(device));
-    bridgeFdb.removeIf(entry -> entry.port().equals(device));
-    neighbours.removeIf(entry -> entry.device().equals(device));
+    entries = entries.without(device);
     addresses.removeIf(entry -> entry.device().equals(device));
     routes.removeIf(route -> route.device().equals(device));
   }
@@ -306,7 +322,7 @@ public final class ModelKernel implements Kernel {
     if (!up) {
       // Going down empties the neighbour table, also of what is permanent; the zero MAC's and the
       // stations' forwarding entries stay.
-      neighbours.removeIf(entry -> entry.device().equals(device));
+      editEntries(device, DeviceEntries::withoutNeighbours);
       routes.removeIf(route -> route.device().equals(device));
     }
   }
@@ -314,8 +330,8 @@ public final class ModelKernel implements Kernel {
   private void rename(String device, String to) {
     LinkState link = require(device);
     checkName(to);
-    links.remove(device);
-    links.put(to, new Draft(link).name(to).done());
+    links = links.without(device);
+    links = links.with(to, new Draft(link).name(to).done());
     Far far = farEnds.remove(device);
     if (far != null) {
       farEnds.put(to, far);
@@ -331,9 +347,9 @@ public final class ModelKernel implements Kernel {
         return;
       }
     }
-    bridgeFdb.removeIf(entry -> entry.port().equals(device));
+    editEntries(device, DeviceEntries::withoutBridgeFdb);
     PortSettings port = bridge == null ? null : new PortSettings(true, true);
-    links.put(device, new Draft(link).master(bridge).port(port).done());
+    links = links.with(device, new Draft(link).master(bridge).port(port).done());
   }
 
   private void move(String device, int fd) {
@@ -342,11 +358,12 @@ public final class ModelKernel implements Kernel {
     if (other.links.containsKey(device)) {
       throw refused(Kind.EXISTS, "there is already a device " + device);
     }
-    links.remove(device);
+    links = links.without(device);
     dropEntries(device);
     other.lastIndex = Math.max(other.lastIndex, link.index());
-    other.links.put(
-        device, new Draft(link).up(false).master(null).port(null).autoconf(true).done());
+    other.links =
+        other.links.with(
+            device, new Draft(link).up(false).master(null).port(null).autoconf(true).done());
     Far far = farEnds.remove(device);
     if (far != null) {
       other.farEnds.put(device, far);

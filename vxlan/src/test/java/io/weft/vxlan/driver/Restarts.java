@@ -63,7 +63,8 @@ final class Restarts {
   /** What a host plans before it has heard of anybody. */
   private static DesiredState alone(DesiredState state) {
     DesiredNetwork n = state.networks().getFirst();
-    DesiredNetwork network = new DesiredNetwork(n.vni(), n.mtu(), n.ports(), List.of(), List.of());
+    DesiredNetwork network =
+        new DesiredNetwork(n.vni(), n.mtu(), List.copyOf(n.ports()), List.of(), List.of());
     return new DesiredState(state.localVtep(), List.of(network), List.of(), state.settled());
   }
 }

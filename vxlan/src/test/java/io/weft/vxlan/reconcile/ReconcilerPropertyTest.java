@@ -12,21 +12,29 @@ import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.FdbEntry;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.Neighbour;
+import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.kernel.VxlanSpec;
+import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** INV-NET-2 and INV-NET-3 on the model kernel, from any state to any other. */
@@ -100,6 +108,102 @@ class ReconcilerPropertyTest {
     }
   }
 
+  @PropertyTest(tries = 200)
+  void anIncrementalPassMakesTheChangesOfAFullOne(Inputs inputs) {
+    ModelKernel kernel = new ModelKernel();
+    compareWithFullPasses(kernel, kernel, new Random(inputs.get("history", Gen.seeds())), 40);
+  }
+
+  @Test
+  void notificationsOfTheRealKernelRevealAllThatADumpDoes() {
+    try (NetworkNamespace namespace = Namespaces.create();
+        Kernel cached = namespace.call(CachedKernel::open);
+        Kernel other = LinuxKernel.open(namespace)) {
+      compareWithFullPasses(cached, other, new Random(1), 80);
+    }
+  }
+
+  @Test
+  void changesAreNotMissedWhenNotificationsOverflow() {
+    try (NetworkNamespace namespace = Namespaces.create();
+        Kernel cached = namespace.call(CachedKernel::open);
+        Kernel other = LinuxKernel.open(namespace)) {
+      var incremental = new IncrementalReconciler(reconciler, cached, VxlanFactory.IN_PLACE);
+      DesiredState desired = one(List.of(), List.of(), Settled.ALL);
+      incremental.reconcile(desired);
+      assertThat(incremental.reconcile(desired).plan().changes()).isEmpty();
+      other.apply(
+          IntStream.range(0, 5_000)
+              .mapToObj(i -> new KernelChange.PutFdb(new FdbEntry("wfx1", mac(i), HERE)))
+              .toList());
+
+      assertThat(incremental.reconcile(desired).damage()).hasSize(5_000);
+      assertThat(other.dump().fdb()).isEmpty();
+    }
+  }
+
+  private void compareWithFullPasses(Kernel kernel, Kernel other, Random random, int passes) {
+    foreign(other);
+    endpoints(other);
+    var incremental = new IncrementalReconciler(reconciler, kernel, VxlanFactory.IN_PLACE);
+    DesiredState desired = desired(random);
+    for (int pass = 0; pass < passes; pass++) {
+      switch (random.nextInt(10)) {
+        case 0 -> desired = desired(random);
+        case 1 -> damage(other, random);
+        case 2 -> desired = desired.settled(Settled.allBut(List.of(vtep(random))));
+        case 3, 4, 5 -> desired = withOtherEndpoints(desired, random);
+        default -> damageOneEntry(other, random);
+      }
+      List<KernelChange> full = reconciler.plan(desired, other.dump()).changes();
+      assertThat(incremental.reconcile(desired).plan().changes())
+          .as("pass %d", pass)
+          .isEqualTo(full);
+    }
+  }
+
+  private static DesiredState withOtherEndpoints(DesiredState before, Random random) {
+    TreeMap<Integer, DesiredNetwork> networks = new TreeMap<>();
+    before.networks().forEach(network -> networks.put(network.vni(), network));
+    for (DesiredNetwork n : desired(random).networks()) {
+      networks.computeIfPresent(
+          n.vni(),
+          (vni, old) ->
+              new DesiredNetwork(
+                  vni,
+                  old.mtu(),
+                  n.portsByDevice(),
+                  n.fdb(),
+                  n.neighbours(),
+                  n.floodTo(),
+                  old.floodAndLearn() ^ (random.nextInt(8) == 0)));
+    }
+    return new DesiredState(HERE, List.copyOf(networks.values()), List.of(), before.settled());
+  }
+
+  private static void damageOneEntry(Kernel kernel, Random random) {
+    List<KernelChange> choices = new ArrayList<>();
+    KernelState state = kernel.dump();
+    for (FdbEntry entry : state.fdb()) {
+      choices.add(new KernelChange.RemoveFdb(entry));
+      choices.add(new KernelChange.PutFdb(new FdbEntry(entry.device(), entry.mac(), vtep(random))));
+      choices.add(new KernelChange.RemoveBridgeFdb(entry.device(), entry.mac()));
+      choices.add(
+          new KernelChange.PutBridgeFdb(port(1 + random.nextInt(3)).deviceName(), entry.mac()));
+    }
+    for (Neighbour entry : state.neighbours()) {
+      choices.add(new KernelChange.RemoveNeighbour(entry.device(), entry.ip()));
+      choices.add(
+          new KernelChange.PutNeighbour(
+              new Neighbour(entry.device(), entry.ip(), mac(1 + random.nextInt(8)))));
+    }
+    for (int i = 1; i <= 3; i++) {
+      choices.add(new KernelChange.SetUp(port(i).deviceName(), false));
+      choices.add(new KernelChange.TunePort("wfx" + i, new PortSettings(true, true)));
+    }
+    var _ = kernel.apply(List.of(choices.get(random.nextInt(choices.size()))));
+  }
+
   /** An address that its service took along: its MAC is here now, whoever had it before. */
   @Test
   void whatIsHereIsNotLookedForAtAHostThatIsNotHeardOfYet_INV_NET_4() {
@@ -127,7 +231,7 @@ class ReconcilerPropertyTest {
     return new DesiredState(HERE, List.of(network), List.of()).settled(settled);
   }
 
-  private static void foreign(ModelKernel kernel) {
+  private static void foreign(Kernel kernel) {
     kernel.change(new KernelChange.CreateBridge("docker0", 1500));
     kernel.change(new KernelChange.CreateBridge("wfb007", 1500));
     kernel.change(new KernelChange.CreateBridge("wfx99999999", 1500));
@@ -137,7 +241,7 @@ class ReconcilerPropertyTest {
             new FdbEntry("vxlan100", mac(1), InetAddress.ofLiteral("10.99.0.9"))));
   }
 
-  private static void endpoints(ModelKernel kernel) {
+  private static void endpoints(Kernel kernel) {
     for (int i = 1; i <= 3; i++) {
       kernel.change(
           new KernelChange.CreateVeth(
@@ -189,7 +293,7 @@ class ReconcilerPropertyTest {
   }
 
   /** What administrators and accidents do. */
-  private static void damage(ModelKernel kernel, RandomGenerator random) {
+  private static void damage(Kernel kernel, RandomGenerator random) {
     for (int i = random.nextInt(12); i > 0; i--) {
       int vni = 1 + random.nextInt(3);
       String vxlan = "wfx" + vni;

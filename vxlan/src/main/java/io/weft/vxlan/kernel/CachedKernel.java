@@ -1,0 +1,245 @@
+package io.weft.vxlan.kernel;
+
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.vxlan.netlink.NetlinkNews;
+import io.weft.vxlan.netlink.NetlinkSocket;
+import io.weft.vxlan.netlink.NetlinkWatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A kernel whose reads come from a cache that rtnetlink notifications keep current. Each read first
+ * drains the notifications, so it reflects every change that has completed. The kernel is dumped
+ * only at first, after an overflow of the socket, and on {@link #resync}.
+ *
+ * <p>A link notification only marks the link for reading: the bridge sends partial ones, and a link
+ * that is down changes some attributes silently.
+ */
+public final class CachedKernel implements Kernel {
+  private static final Logger LOG = LoggerFactory.getLogger(CachedKernel.class);
+
+  private final LinuxKernel kernel;
+  private final NetlinkNews notifications;
+  private final boolean withEntries;
+  private final Map<Integer, String> names = new HashMap<>();
+  private final Map<Integer, Set<IpPrefix>> addresses = new TreeMap<>();
+  private final Set<Integer> staleLinks = new LinkedHashSet<>();
+  private final EntryCache entries = new EntryCache(names);
+  private PersistentMap<String, LinkState> links = PersistentMap.empty();
+  private @Nullable String dumpCause = "start";
+
+  private CachedKernel(boolean withEntries) {
+    this.withEntries = withEntries;
+    kernel = LinuxKernel.open();
+    try {
+      int groups = NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES;
+      notifications =
+          new NetlinkNews(
+              Netlink.PROTOCOL_ROUTE, groups | (withEntries ? NetlinkWatch.NEIGHBOURS : 0));
+    } catch (RuntimeException e) {
+      kernel.close();
+      throw e;
+    }
+  }
+
+  /** Opens it on the calling thread's namespace. */
+  public static CachedKernel open() {
+    return new CachedKernel(true);
+  }
+
+  /** As {@link #open}, but snapshots have no entries. */
+  public static CachedKernel openForLinks() {
+    return new CachedKernel(false);
+  }
+
+  @Override
+  public KernelSnapshot snapshot() {
+    refresh();
+    return new KernelSnapshot(links, entries.snapshot());
+  }
+
+  @Override
+  public void resync() {
+    dumpCause = "resync";
+  }
+
+  @Override
+  public KernelState dump() {
+    return kernel.dump();
+  }
+
+  @Override
+  public List<LinkState> links() {
+    return List.copyOf(snapshot().links().values());
+  }
+
+  @Override
+  public Optional<LinkState> link(String name) {
+    return kernel.link(name);
+  }
+
+  @Override
+  public List<InterfaceAddress> addresses() {
+    refresh();
+    List<InterfaceAddress> all = new ArrayList<>();
+    addresses.forEach(
+        (index, prefixes) -> {
+          String name = names.get(index);
+          if (name != null) {
+            prefixes.forEach(prefix -> all.add(new InterfaceAddress(name, prefix)));
+          }
+        });
+    return all;
+  }
+
+  @Override
+  public List<Route> routes() {
+    return kernel.routes();
+  }
+
+  /** Works in batches, so that its own notifications do not overflow the socket. */
+  @Override
+  public List<ChangeFailure> apply(List<? extends KernelChange> changes) {
+    List<ChangeFailure> failures = new ArrayList<>();
+    for (int from = 0; from < changes.size(); from += NetlinkSocket.MAX_BATCH_MESSAGES) {
+      var batch =
+          changes.subList(from, Math.min(changes.size(), from + NetlinkSocket.MAX_BATCH_MESSAGES));
+      drain();
+      List<ChangeFailure> refused = kernel.apply(batch);
+      for (KernelChange change : batch) {
+        if (refused.stream().noneMatch(failure -> failure.change().equals(change))) {
+          writeThrough(change);
+        }
+      }
+      failures.addAll(refused);
+    }
+    return failures;
+  }
+
+  /** Covers the changes whose notification comes late or never. */
+  private void writeThrough(KernelChange change) {
+    switch (change) {
+      case KernelChange.PutFdb _,
+          KernelChange.RemoveFdb _,
+          KernelChange.PutBridgeFdb _,
+          KernelChange.RemoveBridgeFdb _,
+          KernelChange.PutNeighbour _,
+          KernelChange.RemoveNeighbour _ ->
+          entries.applied(change);
+      case KernelChange.PutAddress put ->
+          kernel.link(put.device()).ifPresent(link -> addressesOf(link.index()).add(put.prefix()));
+      default -> {
+        LinkState link = links.get(change.device());
+        if (link != null) {
+          staleLinks.add(link.index());
+        }
+      }
+    }
+  }
+
+  private void refresh() {
+    try {
+      drain();
+      if (dumpCause == null && !staleLinks.isEmpty()) {
+        readStaleLinks();
+      }
+      if (dumpCause != null) {
+        readAll();
+      }
+    } catch (RuntimeException e) {
+      dumpCause = "error";
+      throw e;
+    }
+  }
+
+  private void drain() {
+    for (NetlinkMessage message : notifications.take(() -> dumpCause = "overflow")) {
+      switch (message.type()) {
+        case Rtnetlink.RTM_NEWLINK, Rtnetlink.RTM_DELLINK ->
+            staleLinks.add(LinkCodec.index(message));
+        case Rtnetlink.RTM_NEWADDR, Rtnetlink.RTM_DELADDR -> addressChanged(message);
+        case Rtnetlink.RTM_NEWNEIGH, Rtnetlink.RTM_DELNEIGH -> entries.notified(message);
+        default -> {}
+      }
+    }
+  }
+
+  private void addressChanged(NetlinkMessage message) {
+    int index = EntryCodec.index(message);
+    Set<IpPrefix> prefixes = addressesOf(index);
+    EntryCodec.decodePrefix(message)
+        .ifPresent(message.type() == Rtnetlink.RTM_NEWADDR ? prefixes::add : prefixes::remove);
+    staleLinks.add(index); // a new link-local address is the only sign that autoconf was enabled
+  }
+
+  private Set<IpPrefix> addressesOf(int index) {
+    return addresses.computeIfAbsent(index, _ -> new LinkedHashSet<>());
+  }
+
+  private void readStaleLinks() {
+    List<NetlinkMessage> found = new ArrayList<>();
+    for (int index : staleLinks) {
+      NetlinkMessage message = kernel.find(LinkCodec.get(index)).orElse(null);
+      String name = message == null ? null : LinkCodec.name(message);
+      String former = name == null ? names.remove(index) : names.put(index, name);
+      if (former != null && !former.equals(name)) {
+        LinkState old = links.get(former);
+        if (name != null && old != null && old.kind().equals(LinkState.BRIDGE)) {
+          dumpCause = "bridge-renamed"; // its ports refer to it by name
+        }
+        links = links.without(former);
+        entries.replace(former, null);
+      }
+      if (message == null) {
+        addresses.remove(index);
+      } else {
+        found.add(message);
+      }
+    }
+    staleLinks.clear();
+    found.forEach(message -> put(LinkCodec.decode(message, names)));
+  }
+
+  private void readAll() {
+    LOG.debug("event=kernel-dump cause={}", dumpCause);
+    staleLinks.clear();
+    names.clear();
+    addresses.clear();
+    entries.clear();
+    links = PersistentMap.empty();
+    for (LinkState link : kernel.links()) {
+      names.put(link.index(), link.name());
+      put(link);
+    }
+    for (NetlinkMessage message : kernel.dumpOf("dump addresses", EntryCodec.dumpAddresses())) {
+      EntryCodec.decodePrefix(message).ifPresent(addressesOf(EntryCodec.index(message))::add);
+    }
+    dumpCause = null;
+  }
+
+  private void put(LinkState link) {
+    links = links.with(link.name(), link);
+    if (withEntries && link.vxlan() != null && DeviceNames.vniOfVxlan(link.name()).isPresent()) {
+      entries.replace(link.name(), kernel.entriesOf(link));
+    }
+  }
+
+  @Override
+  public void close() {
+    notifications.close();
+    kernel.close();
+  }
+}
