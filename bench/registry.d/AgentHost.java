@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.signing.IdentitySigner;
@@ -178,7 +179,7 @@ final class AgentHost {
   private static void register(ControlLoop loop, NodeId self, String name) {
     loop.put(
         new HostInput.Submit(
-            new RegistryCommand.RegisterHost(self, name),
+            new HostCommands.RegisterHost(self, name),
             new Reply<CommandResult.Answer>() {
               @Override
               public void done(CommandResult.Answer answer) {

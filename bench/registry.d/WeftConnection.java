@@ -1,3 +1,4 @@
+import io.weft.overlay.registry.HostCommands;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
@@ -44,7 +45,7 @@ final class WeftConnection implements Load.Connection, TransportListener {
   static byte[] command(NodeIdentity identity, long key) {
     return RegistryCodec.encode(
         ByteBuffer.allocate(16).putLong(key).array(),
-        new RegistryCommand.RegisterHost(identity.id(), "host-%06d".formatted(key % 1_000_000)));
+        new HostCommands.RegisterHost(identity.id(), "host-%06d".formatted(key % 1_000_000)));
   }
 
   @Override

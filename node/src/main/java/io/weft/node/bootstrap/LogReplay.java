@@ -2,9 +2,9 @@ package io.weft.node.bootstrap;
 
 import io.weft.overlay.agent.HostOptions.SavedRegistry;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.atomix.EraLogs;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class LogReplay {
         byte[] command = entry.command().toByteArray();
         index = entry.index();
         // This host has not come to believe that CA, and so none has a certificate of it yet.
-        if (!(RegistryCodec.decode(command).command() instanceof RegistryCommand.RotateCa)) {
+        if (!(RegistryCodec.decode(command).command() instanceof CaCommands.RotateCa)) {
           byte[] _ = state.apply(index, entry.timeMillis(), command);
         }
       }

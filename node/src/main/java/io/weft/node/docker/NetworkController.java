@@ -6,6 +6,7 @@ import io.weft.node.docker.Bindings.Binding;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
@@ -175,7 +176,7 @@ final class NetworkController {
       throw noQuorum();
     }
     RegistryCommand create =
-        new RegistryCommand.CreateNetwork(
+        new NetworkCommands.CreateNetwork(
                 name,
                 ranges.getFirst(),
                 ranges.size() > 1 ? ranges.getLast() : null,

@@ -21,6 +21,8 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
@@ -258,7 +260,7 @@ class AgentStartTest {
 
   @Test
   void aHostThatHasLeftDoesNotStartAgain() throws Exception {
-    knowsOfItself(RegistryCommand.ReleaseHost::new);
+    knowsOfItself(HostCommands.ReleaseHost::new);
     assertThatThrownBy(this::started)
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("this host has left its cluster")
@@ -267,7 +269,7 @@ class AgentStartTest {
 
   @Test
   void aHostThatIsShutOutDoesNotStartAgain() throws Exception {
-    knowsOfItself(RegistryCommand.RevokeHost::new);
+    knowsOfItself(HostCommands.RevokeHost::new);
     assertThatThrownBy(this::started)
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("this host has been revoked from its cluster")
@@ -282,8 +284,8 @@ class AgentStartTest {
     RegistryState state = new RegistryState();
     List<RegistryCommand> log =
         List.of(
-            new RegistryCommand.CreateGenesis("weft", blob, other, "two", blob, 10_000),
-            new RegistryCommand.RegisterHost(self, "one"),
+            new ClusterCommands.CreateGenesis("weft", blob, other, "two", blob, 10_000),
+            new HostCommands.RegisterHost(self, "one"),
             last.apply(self));
     for (int i = 0; i < log.size(); i++) {
       byte[] key = ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putInt(i + 1).array();

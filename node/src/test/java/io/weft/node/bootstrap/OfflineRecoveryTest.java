@@ -14,10 +14,12 @@ import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.KeyCommands;
 import io.weft.overlay.registry.NewEra;
 import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.security.identity.NodeId;
@@ -95,7 +97,7 @@ class OfflineRecoveryTest {
             1_000,
             RegistryCodec.encode(
                 new byte[RegistryLimits.IDEMPOTENCY_KEY_BYTES],
-                new RegistryCommand.CreateGenesis(
+                new ClusterCommands.CreateGenesis(
                     identity.cluster(),
                     Blob.of(identity.caCertificate().getEncoded()),
                     identity.id(),
@@ -169,13 +171,13 @@ class OfflineRecoveryTest {
     try (EraEngine engine = start.engine(new Unheard())) {
       engine.restart().get();
       byte[] key = Arrays.copyOf(secret(1), RegistryLimits.IDEMPOTENCY_KEY_BYTES);
-      engine.submit(RegistryCodec.encode(key, new RegistryCommand.BeginTunnelEpoch())).get();
+      engine.submit(RegistryCodec.encode(key, new KeyCommands.BeginTunnelEpoch())).get();
       // A CA that this host does not believe yet must not stand in the way.
       Blob other = Blob.of(secret(2));
       var keys = new TreeMap<>(Map.of(files.loadIdentity().id(), other));
       key[0]++;
       engine
-          .submit(RegistryCodec.encode(key, new RegistryCommand.RotateCa(1, other, other, keys)))
+          .submit(RegistryCodec.encode(key, new CaCommands.RotateCa(1, other, other, keys)))
           .get();
     }
 

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.CaRotation;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.ClusterCa;
@@ -124,7 +124,7 @@ final class CaDesk {
     if (!telling) {
       telling = true;
       registrar.submit(
-          new RegistryCommand.FollowCa(rotation.number(), context.self, renewed),
+          new CaCommands.FollowCa(rotation.number(), context.self, renewed),
           new Ignored<>(() -> telling = false));
     }
   }

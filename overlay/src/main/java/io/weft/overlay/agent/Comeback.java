@@ -5,10 +5,10 @@ import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
@@ -134,7 +134,7 @@ final class Comeback {
     }
     asked = true;
     registrar.submit(
-        new RegistryCommand.RegisterHost(context.self, context.options.identity().name()),
+        new HostCommands.RegisterHost(context.self, context.options.identity().name()),
         new Ignored<CommandResult.Answer>(
             () -> {
               asked = false;

@@ -4,8 +4,8 @@ import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.endpoint.Detachments;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -135,7 +135,7 @@ final class Departure {
     phase = Phase.RELEASING;
     doubt.asked();
     registrar.submit(
-        new RegistryCommand.ReleaseHost(context.self),
+        new HostCommands.ReleaseHost(context.self),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {

@@ -2,9 +2,10 @@ package io.weft.overlay.agent;
 
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
@@ -176,7 +177,7 @@ final class EngineKeeper {
     genesisAsked = true;
     var identity = context.options.identity();
     registrar.submit(
-        new RegistryCommand.CreateGenesis(
+        new ClusterCommands.CreateGenesis(
             identity.cluster(),
             Blob.of(Pem.der(identity.caCertificate())),
             context.self,
@@ -277,7 +278,7 @@ final class EngineKeeper {
       if (key != null) {
         asked = true;
         registrar.submit(
-            new RegistryCommand.StoreWrappedCaKey(voter, key, view.caRotation().number()),
+            new CaCommands.StoreWrappedCaKey(voter, key, view.caRotation().number()),
             new Ignored<>(() -> asked = false));
         return;
       }

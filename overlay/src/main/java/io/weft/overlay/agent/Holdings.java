@@ -4,7 +4,9 @@ import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
@@ -13,7 +15,6 @@ import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -80,8 +81,8 @@ final class Holdings {
             asked = false;
             // The rest is told at once: there is no more time for it than the registry rests.
             lookNanos = context.now();
-            if (command instanceof RegistryCommand.ReclaimBlocks claim) {
-              List<IpPrefix> others = ofOthers(claim, answer);
+            if (command instanceof LeaseCommands.ReclaimBlocks claim) {
+              List<IpPrefix> others = claim.refused(answer);
               others.forEach(block -> refused.add(key(claim.networkId(), block)));
               others.removeIf(block -> mayComeFree(claim.networkId(), block));
               giveUp(claim, others);
@@ -100,15 +101,6 @@ final class Holdings {
     return networkId + " " + block;
   }
 
-  /** What was claimed and not given: it is another's. */
-  static List<IpPrefix> ofOthers(RegistryCommand.ReclaimBlocks claim, CommandResult.Answer answer) {
-    List<IpPrefix> refused = new ArrayList<>(claim.blocks());
-    if (answer instanceof CommandResult.LeaseAnswer held) {
-      held.leases().forEach(lease -> refused.remove(lease.block()));
-    }
-    return refused;
-  }
-
   /**
    * Whether what is said to be another's may be a reserved address that it had before, and that
    * went from host to host since: it gives back what it does not have, as soon as it is in this
@@ -122,7 +114,7 @@ final class Holdings {
   }
 
   /** The holder gives the same addresses to others (INV-IPAM-1). */
-  private void giveUp(RegistryCommand.ReclaimBlocks claim, List<IpPrefix> lost) {
+  private void giveUp(LeaseCommands.ReclaimBlocks claim, List<IpPrefix> lost) {
     Network network = mirror.view().networkById(claim.networkId()).orElse(null);
     if (network == null || lost.isEmpty()) {
       return;
@@ -140,7 +132,7 @@ final class Holdings {
   /** What the registry should be told next, or null. */
   private @Nullable RegistryCommand missing(RegistryView view) {
     if (view.host(context.self).isEmpty()) {
-      return new RegistryCommand.RegisterHost(context.self, context.options.identity().name());
+      return new HostCommands.RegisterHost(context.self, context.options.identity().name());
     }
     for (Network network : view.networks()) {
       List<IpPrefix> own =
@@ -157,7 +149,7 @@ final class Holdings {
         }
       }
       if (!lost.isEmpty()) {
-        return new RegistryCommand.ReclaimBlocks(
+        return new LeaseCommands.ReclaimBlocks(
             context.self,
             network.id(),
             lost.stream().limit(RegistryLimits.MAX_RECLAIMED).toList(),

@@ -1,7 +1,7 @@
 package io.weft.overlay.agent;
 
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;

@@ -20,7 +20,10 @@ import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CommandOutcome;
+import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
@@ -160,7 +163,13 @@ public final class HostCore {
             new RegistryFeed.Listener() {
               @Override
               public void applied(RegistryMirror.Applied applied) {
-                RegistryEvents.tell(context, applied);
+                if (applied.result() instanceof CommandResult.Done done) {
+                  applied
+                      .command()
+                      .announce(
+                          new CommandOutcome(
+                              done.answer(), applied.changedHosts(), context::event));
+                }
                 registrar.applied(applied);
               }
 
@@ -298,7 +307,7 @@ public final class HostCore {
 
   /** What only a host knows of a request, and the registry does not. */
   private RegistryCommand completed(RegistryCommand command) {
-    return command instanceof RegistryCommand.CreateNetwork network
+    return command instanceof NetworkCommands.CreateNetwork network
         ? HostAddresses.avoid(network, directory.addresses(context.options.address().ip()))
         : command;
   }

@@ -3,11 +3,14 @@ package io.weft.overlay.agent;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.VoterCommands;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -58,13 +61,13 @@ final class HostOrders {
   void setVoterPolicy(VoterPolicy policy, Reply<CommandResult.Answer> reply) {
     String wrong = noVoter("can set the voters");
     wrong = wrong != null ? wrong : noMajority(policy.pinned());
-    submit(wrong, new RegistryCommand.SetVoterPolicy(policy), reply);
+    submit(wrong, new VoterCommands.SetVoterPolicy(policy), reply);
   }
 
   void remove(NodeId host, Reply<CommandResult.Answer> reply) {
     String wrong = noVoter("can remove hosts");
     wrong = wrong != null ? wrong : notGone(host);
-    submit(wrong, new RegistryCommand.FenceHost(host), reply);
+    submit(wrong, new HostCommands.FenceHost(host), reply);
   }
 
   void revoke(NodeId host, Reply<CommandResult.Answer> reply) {
@@ -73,7 +76,7 @@ final class HostOrders {
             ? "a host cannot revoke itself: use 'weft leave', or revoke it from another voter"
             : noVoter("can revoke hosts");
     wrong = wrong != null ? wrong : needed(host);
-    submit(wrong, new RegistryCommand.RevokeHost(host), reply);
+    submit(wrong, new HostCommands.RevokeHost(host), reply);
   }
 
   /**
@@ -113,7 +116,7 @@ final class HostOrders {
     view.wantedVoters()
         .forEach(voter -> keys.computeIfAbsent(voter, id -> authority.sealed(next, id)));
     registrar.submit(
-        new RegistryCommand.RotateCa(
+        new CaCommands.RotateCa(
             view.caRotation().number() + 1,
             Blob.of(Pem.der(next.certificate())),
             Blob.of(present.vouch(CaDesk.endorsement(next.certificate()))),

@@ -15,7 +15,7 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.TokenCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.CertificateRequest;
@@ -216,7 +216,7 @@ final class JoinDesk {
     }
     underWay++;
     registrar.submit(
-        new RegistryCommand.UseToken(
+        new TokenCommands.UseToken(
             request.getTokenId(), Blob.of(hash), csr.nodeId(), request.getName()),
         new Reply<CommandResult.Answer>() {
           @Override

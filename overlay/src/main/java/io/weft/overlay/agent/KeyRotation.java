@@ -7,6 +7,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.KeyCommands;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -147,15 +148,15 @@ final class KeyRotation {
         lostSince = held(other) ? NEVER : Math.min(lostSince, context.now());
         if (lostSince != NEVER) {
           if (past(lostSince, ABSENT_MILLIS)) {
-            ask(new RegistryCommand.RemoveGossipKey(other));
+            ask(new KeyCommands.RemoveGossipKey(other));
           }
         } else if (readySince != NEVER) {
-          ask(new RegistryCommand.UseGossipKey(other));
+          ask(new KeyCommands.UseGossipKey(other));
         }
       }
       case RETIRING -> {
         if (readySince != NEVER && past(readySince, SETTLE_MILLIS)) {
-          ask(new RegistryCommand.RemoveGossipKey(other));
+          ask(new KeyCommands.RemoveGossipKey(other));
         }
       }
     }

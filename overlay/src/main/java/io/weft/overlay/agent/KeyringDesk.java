@@ -8,7 +8,7 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.KeyCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -325,8 +325,7 @@ final class KeyringDesk {
       return;
     }
     registrar.submit(
-        new RegistryCommand.InstallGossipKey(
-            epoch, Blob.of(GossipKeys.fingerprint(epoch, proposed))),
+        new KeyCommands.InstallGossipKey(epoch, Blob.of(GossipKeys.fingerprint(epoch, proposed))),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {

@@ -6,6 +6,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RefusalCode;
@@ -150,7 +151,7 @@ final class Registrar {
    */
   void probe(Runnable answered, Consumer<Refusal> unanswered) {
     submit(
-        new RegistryCommand.Barrier(),
+        new ClusterCommands.Barrier(),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {
@@ -353,7 +354,7 @@ final class Registrar {
     String within = "within %d s: %s".formatted(REQUEST_MILLIS / 1_000, request.lastError);
     return request.sent
         ? "the outcome is unknown: the registry did not confirm this %s%s; it may still take effect: %s"
-            .formatted(within, unreachable(), OpenOutcome.advice(request.command))
+            .formatted(within, unreachable(), request.command.retryAdvice())
         : "nothing was changed: the registry could not be reached %s%s; retry when a quorum of"
                 .formatted(within, unreachable())
             + " voters can be reached";

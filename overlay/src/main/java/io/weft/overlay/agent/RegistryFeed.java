@@ -7,9 +7,9 @@ import io.weft.overlay.agent.proto.Entry;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.NewEra;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import java.util.List;
@@ -142,7 +142,7 @@ final class RegistryFeed {
     context.out().registryNews(news);
     applied.ifPresent(listener::applied);
     boolean read =
-        applied.isPresent() && applied.get().command() instanceof RegistryCommand.Barrier;
+        applied.isPresent() && applied.get().command() instanceof ClusterCommands.Barrier;
     if (read && news.changes().isEmpty()) {
       tellWatchers(); // no host writes its copy because somebody reads
     } else {

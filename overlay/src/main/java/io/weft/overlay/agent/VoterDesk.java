@@ -6,8 +6,8 @@ import io.weft.overlay.agent.VoterChoice.Candidate;
 import io.weft.overlay.agent.VoterChoice.Standing;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.VoterCommands;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ final class VoterDesk {
     if (!chosen.equals(wanted)) {
       asked = true;
       registrar.submit(
-          new RegistryCommand.SetWantedVoters(chosen), new Ignored<>(() -> asked = false));
+          new VoterCommands.SetWantedVoters(chosen), new Ignored<>(() -> asked = false));
     }
   }
 

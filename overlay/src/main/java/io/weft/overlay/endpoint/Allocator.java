@@ -7,8 +7,8 @@ import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.ip.IpAddress;
@@ -56,13 +56,13 @@ final class Allocator {
         return;
       }
       host.submit(
-          new RegistryCommand.LeaseAddress(network.name(), host.self(), wanted),
+          new LeaseCommands.LeaseAddress(network.name(), host.self(), wanted),
           afterLease(request, true, reserved.during(request.id(), network, wanted, reply)));
     } else if (wanted != null
         && request.owner().isEngine()
         && leases(network).stream().noneMatch(lease -> lease.block().contains(wanted))) {
       host.submit(
-          new RegistryCommand.LeaseBlockAt(network.name(), host.self(), wanted),
+          new LeaseCommands.LeaseBlockAt(network.name(), host.self(), wanted),
           afterLease(request, true, reply));
     } else if (holdsBlocks(network, request.families())) {
       choose(request, network, true, reply);

@@ -1,7 +1,7 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class BlockRequests {
       return;
     }
     host.submit(
-        new RegistryCommand.LeaseBlock(network, host.self(), List.of(), additional),
+        new LeaseCommands.LeaseBlock(network, host.self(), List.of(), additional),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {

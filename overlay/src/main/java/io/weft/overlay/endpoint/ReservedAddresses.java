@@ -3,9 +3,9 @@ package io.weft.overlay.endpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -152,7 +152,7 @@ public final class ReservedAddresses {
     }
     asked = true;
     host.submit(
-        new RegistryCommand.ReleaseAddress(
+        new LeaseCommands.ReleaseAddress(
             host.self(), left.networkId(), left.block().base(), left.fence()),
         new Reply<CommandResult.Answer>() {
           @Override

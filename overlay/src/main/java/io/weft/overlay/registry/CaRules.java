@@ -1,10 +1,10 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.CaCommands.FollowCa;
+import io.weft.overlay.registry.CaCommands.RotateCa;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.FollowCa;
-import io.weft.overlay.registry.RegistryCommand.RotateCa;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.Objects;

@@ -2,12 +2,10 @@ package io.weft.overlay.registry;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
-import io.weft.overlay.registry.RegistryCommand.RaiseFeatureLevel;
 import io.weft.overlay.registry.proto.Snapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,28 +24,21 @@ public final class FeatureLevel {
   /** The highest level that this build supports. */
   public static final int SUPPORTED = 2;
 
-  private record Requirement(int level, String feature) {}
+  /** The level that a command needs, and the name of the feature for error messages. */
+  public record Requirement(int level, String feature) {}
+
+  static final Requirement NONE = new Requirement(BASE, "this command");
 
   private FeatureLevel() {}
 
-  /** Every new command, field, enum value or raised limit needs a case here. */
-  private static Requirement requirement(RegistryCommand command) {
-    return switch (command) {
-      case CreateNetwork c when c.kind() != NetworkKind.OVERLAY ->
-          new Requirement(2, "network kind '" + c.kind().text() + "'");
-      case LeaseBlockAt _ -> new Requirement(2, "an address outside this host's blocks");
-      default -> new Requirement(BASE, "this command");
-    };
-  }
-
   /** The lowest cluster level that allows the command. */
   public static int requiredBy(RegistryCommand command) {
-    return requirement(command).level();
+    return command.requirement().level();
   }
 
   /** Why a cluster at this level does not allow the command, or null if it does. */
   public static @Nullable String refusal(RegistryCommand command, int clusterLevel) {
-    Requirement required = requirement(command);
+    Requirement required = command.requirement();
     return required.level() <= clusterLevel
         ? null
         : "%s requires feature level %d, but the cluster is at level %d"

@@ -1,14 +1,14 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.ClusterCommands.CreateGenesis;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.HostAnswer;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
-import io.weft.overlay.registry.RegistryCommand.FenceHost;
-import io.weft.overlay.registry.RegistryCommand.RegisterHost;
-import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
-import io.weft.overlay.registry.RegistryCommand.RevokeHost;
+import io.weft.overlay.registry.HostCommands.FenceHost;
+import io.weft.overlay.registry.HostCommands.RegisterHost;
+import io.weft.overlay.registry.HostCommands.ReleaseHost;
+import io.weft.overlay.registry.HostCommands.RevokeHost;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;

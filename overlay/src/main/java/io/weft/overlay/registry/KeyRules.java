@@ -3,9 +3,9 @@ package io.weft.overlay.registry;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
-import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
-import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
+import io.weft.overlay.registry.KeyCommands.InstallGossipKey;
+import io.weft.overlay.registry.KeyCommands.RemoveGossipKey;
+import io.weft.overlay.registry.KeyCommands.UseGossipKey;
 import java.util.Objects;
 
 /**

@@ -1,6 +1,6 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.registry.RegistryCommand.RestoreState;
+import io.weft.overlay.registry.ClusterCommands.RestoreState;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -116,7 +116,7 @@ public record NewEra(
     if (known == null) {
       HostRules.put(data, host, host.shortForm(), HostState.REVOKED);
     } else if (known.state() != HostState.REVOKED && !host.equals(voter)) {
-      CommandResult result = HostRules.revoke(data, new RegistryCommand.RevokeHost(host));
+      CommandResult result = HostRules.revoke(data, new HostCommands.RevokeHost(host));
       if (result instanceof CommandResult.Refused refused) {
         throw new IllegalStateException(refused.message());
       }

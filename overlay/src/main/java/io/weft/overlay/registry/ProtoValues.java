@@ -87,4 +87,12 @@ final class ProtoValues {
           "a registry " + what + " has a field that this build does not know");
     }
   }
+
+  static List<IpPrefix> blocks(List<Block> encoded) throws MalformedRegistryException {
+    List<IpPrefix> blocks = new ArrayList<>();
+    for (Block block : encoded) {
+      blocks.add(block(block));
+    }
+    return blocks;
+  }
 }

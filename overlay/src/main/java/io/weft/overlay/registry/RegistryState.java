@@ -1,40 +1,13 @@
 package io.weft.overlay.registry;
 
 import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.ClusterCommands.Barrier;
+import io.weft.overlay.registry.ClusterCommands.CreateGenesis;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.ClusterCommands.RestoreState;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
-import io.weft.overlay.registry.RegistryCommand.Barrier;
-import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
-import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.CreateService;
-import io.weft.overlay.registry.RegistryCommand.CreateToken;
-import io.weft.overlay.registry.RegistryCommand.FenceHost;
-import io.weft.overlay.registry.RegistryCommand.FollowCa;
-import io.weft.overlay.registry.RegistryCommand.InstallGossipKey;
-import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
-import io.weft.overlay.registry.RegistryCommand.RaiseFeatureLevel;
-import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
-import io.weft.overlay.registry.RegistryCommand.RegisterHost;
-import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
-import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
-import io.weft.overlay.registry.RegistryCommand.RemoveGossipKey;
-import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
-import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
-import io.weft.overlay.registry.RegistryCommand.RemoveService;
-import io.weft.overlay.registry.RegistryCommand.RestoreState;
-import io.weft.overlay.registry.RegistryCommand.RevokeHost;
-import io.weft.overlay.registry.RegistryCommand.RevokeToken;
-import io.weft.overlay.registry.RegistryCommand.RotateCa;
-import io.weft.overlay.registry.RegistryCommand.SetVoterPolicy;
-import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
-import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
-import io.weft.overlay.registry.RegistryCommand.UseGossipKey;
-import io.weft.overlay.registry.RegistryCommand.UseToken;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
 import java.security.MessageDigest;
@@ -113,45 +86,13 @@ public final class RegistryState implements RegistryView {
       return new Refused(
           RefusalCode.WRONG_PHASE, "the cluster is not initialized; run 'weft init'");
     }
-    return switch (command) {
-      case Barrier c -> new Done(new Nothing());
-      case CreateGenesis c -> HostRules.genesis(data, c);
-      case RaiseFeatureLevel c -> FeatureLevel.raise(data, c);
-      case RegisterHost c -> HostRules.register(data, c);
-      case CreateNetwork c -> NetworkRules.create(data, c);
-      case RemoveNetwork c -> NetworkRules.remove(data, c);
-      case ApplyPolicy c -> PolicyRules.apply(data, c.policy());
-      case RemovePolicy c -> PolicyRules.remove(data, c.name());
-      case LeaseBlock c -> LeaseRules.lease(data, c);
-      case LeaseBlockAt c -> LeaseRules.leaseAt(data, c);
-      case LeaseAddress c -> ReservedRules.lease(data, c);
-      case ReleaseAddress c -> ReservedRules.release(data, c);
-      case ReleaseHost c -> HostRules.release(data, c);
-      case FenceHost c -> HostRules.fence(data, c);
-      case CreateToken c -> TokenRules.create(data, c);
-      case UseToken c -> TokenRules.use(data, c);
-      case RevokeToken c -> TokenRules.revoke(data, c);
-      case SetWantedVoters c -> VoterRules.setVoters(data, c);
-      case SetVoterPolicy c -> VoterRules.setPolicy(data, c);
-      case StoreWrappedCaKey c -> VoterRules.storeCaKey(data, c);
-      case RotateCa c -> CaRules.rotate(data, c);
-      case FollowCa c -> CaRules.follow(data, c);
-      case CreateService c -> ServiceRules.create(data, c);
-      case RemoveService c -> ServiceRules.remove(data, c);
-      case RevokeHost c -> HostRules.revoke(data, c);
-      case InstallGossipKey c -> KeyRules.install(data, c);
-      case UseGossipKey c -> KeyRules.use(data, c);
-      case RemoveGossipKey c -> KeyRules.remove(data, c);
-      case BeginTunnelEpoch _ -> KeyRules.beginTunnelEpoch(data);
-      case ReclaimBlocks c -> LeaseRules.reclaim(data, c);
-      case RestoreState c -> restore(c);
-    };
+    CommandResult result = command.apply(data);
+    return command instanceof RestoreState part && result instanceof Done
+        ? finishRestore(part)
+        : result;
   }
 
-  private CommandResult restore(RestoreState part) {
-    if (!NewEra.take(data, part)) {
-      return Refusals.invalid("the snapshot chunk is out of order");
-    }
+  private CommandResult finishRestore(RestoreState part) {
     if (data.restoring.size() == part.totalBytes()) {
       try {
         RegistryData begun = NewEra.begun(data);

@@ -1,11 +1,11 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.CaCommands.StoreWrappedCaKey;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.SetVoterPolicy;
-import io.weft.overlay.registry.RegistryCommand.SetWantedVoters;
-import io.weft.overlay.registry.RegistryCommand.StoreWrappedCaKey;
+import io.weft.overlay.registry.VoterCommands.SetVoterPolicy;
+import io.weft.overlay.registry.VoterCommands.SetWantedVoters;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.TreeSet;

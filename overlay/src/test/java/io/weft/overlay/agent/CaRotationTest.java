@@ -3,10 +3,10 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands.RotateCa;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand.FenceHost;
-import io.weft.overlay.registry.RegistryCommand.RegisterHost;
-import io.weft.overlay.registry.RegistryCommand.RotateCa;
+import io.weft.overlay.registry.HostCommands.FenceHost;
+import io.weft.overlay.registry.HostCommands.RegisterHost;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.Pem;

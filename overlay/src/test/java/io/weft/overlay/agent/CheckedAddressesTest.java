@@ -7,7 +7,8 @@ import io.weft.overlay.check.AddressCheck;
 import io.weft.overlay.check.AddressFinding;
 import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.check.CheckInput;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.NetworkCommands;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +45,7 @@ class CheckedAddressesTest {
   void nothingIsFoundWhileAllIsWellAndThenEachThingIsUntilItIsMended() {
     world = new HostWorld(41, directory);
     world.grown(3);
-    world.submit(1, RegistryCommand.CreateNetwork.named("blue"));
+    world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
     for (int host = 1; host <= 3; host++) {
       int current = host;
       world.until(
@@ -62,8 +63,8 @@ class CheckedAddressesTest {
     }
 
     String id = world.get(3).core().localEndpoints().getFirst().record().id();
-    world.submit(1, RegistryCommand.CreateNetwork.named("red"));
-    world.submit(1, new RegistryCommand.RemoveNetwork("blue"));
+    world.submit(1, NetworkCommands.CreateNetwork.named("red"));
+    world.submit(1, new NetworkCommands.RemoveNetwork("blue"));
     assertThat(kinds(found(1))).containsOnly(Kind.NO_NETWORK).hasSize(3);
     world.await(world.detaching(3, id)).granted();
     world.until("host 1 hears of that", () -> found(1).size() == 2);
@@ -77,7 +78,7 @@ class CheckedAddressesTest {
             world.get(1).core().members().stream()
                 .anyMatch(m -> m.id().equals(world.get(3).id) && m.state() == MemberState.FAILED));
     assertThat(kinds(found(1))).containsExactly(Kind.NO_NETWORK, Kind.NO_NETWORK, Kind.ORPHAN);
-    world.submit(1, new RegistryCommand.RevokeHost(world.get(3).id));
+    world.submit(1, new HostCommands.RevokeHost(world.get(3).id));
     assertThat(kinds(found(1))).containsOnly(Kind.NO_NETWORK).hasSize(2);
   }
 }

@@ -6,12 +6,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -269,9 +271,9 @@ class DepartureTest {
     world.network.filter =
         (from, to, channel, bytes) -> {
           RegistryCommand asked = from == 2 ? submitted(channel, bytes) : null;
-          boolean question = asked instanceof RegistryCommand.Barrier;
+          boolean question = asked instanceof ClusterCommands.Barrier;
           lose[1] |= question && lose[0];
-          return !(asked instanceof RegistryCommand.ReleaseHost || (question && lose[0]));
+          return !(asked instanceof HostCommands.ReleaseHost || (question && lose[0]));
         };
     world.await(world.leaving(2)).refusal();
     lose[0] = true;

@@ -7,8 +7,8 @@ import io.weft.overlay.endpoint.Detachments;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import java.util.List;
@@ -467,7 +467,7 @@ class EndpointTest {
     assertThat(world.await(world.detaching(1, "none")).refusal().kind())
         .isEqualTo(Refusal.Kind.NOT_FOUND);
     assertThat(
-            world.await(world.begin(1, new RegistryCommand.RemoveNetwork("none"))).refusal().kind())
+            world.await(world.begin(1, new NetworkCommands.RemoveNetwork("none"))).refusal().kind())
         .isEqualTo(Refusal.Kind.NOT_FOUND);
   }
 

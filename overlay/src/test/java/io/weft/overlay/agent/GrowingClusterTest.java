@@ -3,7 +3,7 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.consensus.EngineStatus;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.VoterPolicy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +65,7 @@ class GrowingClusterTest {
             world.live().stream()
                 .allMatch(h -> world.get(1).registry().wrappedCaKey(h.id).isPresent()));
     assertThat(world.get(1).registry().wantedVoters()).hasSize(3);
-    world.submit(3, RegistryCommand.CreateNetwork.named("blue"));
+    world.submit(3, NetworkCommands.CreateNetwork.named("blue"));
     world.until(
         "all have the same registry",
         () -> world.live().stream().map(h -> h.registry().stateHash()).distinct().count() == 1);
@@ -82,7 +82,7 @@ class GrowingClusterTest {
   @Test
   void aClusterThatWasStoppedAltogetherGoesOnFromDisk() {
     world.grown(3);
-    world.submit(1, RegistryCommand.CreateNetwork.named("blue"));
+    world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
     world.run(6_000);
     world.live().forEach(SimHost::crash);
     world.run(5_000);
@@ -94,7 +94,7 @@ class GrowingClusterTest {
         () ->
             world.live().stream()
                 .allMatch(h -> h.core().links().stream().filter(l -> l.up()).count() == 2));
-    world.submit(2, RegistryCommand.CreateNetwork.named("red"));
+    world.submit(2, NetworkCommands.CreateNetwork.named("red"));
     assertThat(world.get(2).core().registry().network("blue")).isPresent();
   }
 

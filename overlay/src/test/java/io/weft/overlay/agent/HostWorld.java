@@ -13,6 +13,7 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.TokenCommands;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
@@ -164,7 +165,7 @@ final class HostWorld {
     JoinToken token = JoinToken.create(Keys.CA.fingerprint(), new SecureRandom());
     submit(
         onHost,
-        new RegistryCommand.CreateToken(
+        new TokenCommands.CreateToken(
             token.id(), Blob.of(token.secretHash()), clock.wallMillis() + 600_000, uses));
     return token;
   }

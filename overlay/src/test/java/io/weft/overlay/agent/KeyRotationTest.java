@@ -8,7 +8,8 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.KeyCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.security.keyring.KeyringFile;
@@ -240,8 +241,8 @@ class KeyRotationTest {
   @Test
   void aKeyWhoseMakerIsGoneBeforeAnybodyHasItIsGivenUp() {
     world.grown(4);
-    RegistryCommand.InstallGossipKey lost =
-        new RegistryCommand.InstallGossipKey(
+    KeyCommands.InstallGossipKey lost =
+        new KeyCommands.InstallGossipKey(
             2, io.weft.overlay.registry.Blob.of(GossipKeys.fingerprint(2, secret(9))));
     world.submit(1, lost);
     assertThat(epochs(1).phase()).isEqualTo(GossipEpochs.Phase.INSTALLING);
@@ -256,7 +257,7 @@ class KeyRotationTest {
   @Test
   void aRevokedHostIsNotGivenTheNextKeyINVSEC3() {
     world.grown(4);
-    world.submit(1, new RegistryCommand.RevokeHost(world.get(4).id));
+    world.submit(1, new HostCommands.RevokeHost(world.get(4).id));
     rotated(1, 2);
     world.until(
         "the three hold only 2",

@@ -18,9 +18,9 @@ import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
@@ -179,7 +179,7 @@ class LifecycleTest {
   void aSelectedPortStaysClosedUntilItsFilterCanBeInstalled() {
     world.submit(
         1,
-        new RegistryCommand.ApplyPolicy(
+        new PolicyCommands.ApplyPolicy(
             new Policy("db", "blue", new LabelSelector(DB.labels()), List.of())));
     created();
     granted(join(Stage.JOINING));

@@ -3,10 +3,19 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.KeyCommands;
+import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.TokenCommands;
+import io.weft.overlay.registry.VoterCommands;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
@@ -45,10 +54,10 @@ class PermissionTest {
 
   @BeforeEach
   void cluster() {
-    apply(new RegistryCommand.CreateGenesis("blue", BLOB, VOTER, "one", BLOB, 10_000));
-    apply(new RegistryCommand.RegisterHost(CLIENT, "two"));
-    apply(new RegistryCommand.RegisterHost(LEFT, "three"));
-    apply(new RegistryCommand.ReleaseHost(LEFT));
+    apply(new ClusterCommands.CreateGenesis("blue", BLOB, VOTER, "one", BLOB, 10_000));
+    apply(new HostCommands.RegisterHost(CLIENT, "two"));
+    apply(new HostCommands.RegisterHost(LEFT, "three"));
+    apply(new HostCommands.ReleaseHost(LEFT));
     assertThat(state.wantedVoters()).containsExactly(VOTER);
   }
 
@@ -60,17 +69,17 @@ class PermissionTest {
   }
 
   private static RegistryCommand lease(NodeId holder) {
-    return new RegistryCommand.LeaseBlock("blue", holder, List.of(), false);
+    return new LeaseCommands.LeaseBlock("blue", holder, List.of(), false);
   }
 
   @Test
   void aHostsOwnAffairsAreForItselfAlone() {
-    assertThat(whoMay(new RegistryCommand.RegisterHost(CLIENT, "x"))).containsExactly(CLIENT);
-    assertThat(whoMay(new RegistryCommand.RegisterHost(STRANGER, "x")))
+    assertThat(whoMay(new HostCommands.RegisterHost(CLIENT, "x"))).containsExactly(CLIENT);
+    assertThat(whoMay(new HostCommands.RegisterHost(STRANGER, "x")))
         .as("only by a token")
         .isEmpty();
-    assertThat(whoMay(new RegistryCommand.ReleaseHost(CLIENT))).containsExactly(CLIENT);
-    assertThat(whoMay(new RegistryCommand.FollowCa(1, CLIENT, true))).containsExactly(CLIENT);
+    assertThat(whoMay(new HostCommands.ReleaseHost(CLIENT))).containsExactly(CLIENT);
+    assertThat(whoMay(new CaCommands.FollowCa(1, CLIENT, true))).containsExactly(CLIENT);
     assertThat(whoMay(lease(CLIENT))).containsExactly(CLIENT);
     assertThat(whoMay(lease(LEFT))).as("a host that has left leases nothing").isEmpty();
     assertThat(whoMay(lease(STRANGER))).isEmpty();
@@ -78,29 +87,28 @@ class PermissionTest {
 
   @Test
   void whatOperatorsAskForIsForAnyActiveHost() {
-    assertThat(whoMay(RegistryCommand.CreateNetwork.named("red"))).containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.RemoveNetwork("red"))).containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.CreateToken("t", BLOB, 5_000, 1)))
+    assertThat(whoMay(NetworkCommands.CreateNetwork.named("red"))).containsExactly(VOTER, CLIENT);
+    assertThat(whoMay(new NetworkCommands.RemoveNetwork("red"))).containsExactly(VOTER, CLIENT);
+    assertThat(whoMay(new TokenCommands.CreateToken("t", BLOB, 5_000, 1)))
         .containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.RemovePolicy("db"))).containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.RevokeToken("t"))).containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.InstallGossipKey(2, BLOB)))
-        .containsExactly(VOTER, CLIENT);
+    assertThat(whoMay(new PolicyCommands.RemovePolicy("db"))).containsExactly(VOTER, CLIENT);
+    assertThat(whoMay(new TokenCommands.RevokeToken("t"))).containsExactly(VOTER, CLIENT);
+    assertThat(whoMay(new KeyCommands.InstallGossipKey(2, BLOB))).containsExactly(VOTER, CLIENT);
   }
 
   @Test
   void whoIsLetInWhoVotesAndWhoIsShutOutIsForVotersAlone() {
     for (RegistryCommand command :
         List.of(
-            new RegistryCommand.UseToken("t", BLOB, STRANGER, "x"),
-            new RegistryCommand.SetWantedVoters(List.of(CLIENT)),
-            new RegistryCommand.SetVoterPolicy(VoterPolicy.AUTOMATIC),
-            new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB, 0),
-            new RegistryCommand.FenceHost(CLIENT),
-            new RegistryCommand.RotateCa(1, BLOB, BLOB, new TreeMap<>()),
-            new RegistryCommand.UseGossipKey(2),
-            new RegistryCommand.RemoveGossipKey(1),
-            new RegistryCommand.RevokeHost(CLIENT))) {
+            new TokenCommands.UseToken("t", BLOB, STRANGER, "x"),
+            new VoterCommands.SetWantedVoters(List.of(CLIENT)),
+            new VoterCommands.SetVoterPolicy(VoterPolicy.AUTOMATIC),
+            new CaCommands.StoreWrappedCaKey(CLIENT, BLOB, 0),
+            new HostCommands.FenceHost(CLIENT),
+            new CaCommands.RotateCa(1, BLOB, BLOB, new TreeMap<>()),
+            new KeyCommands.UseGossipKey(2),
+            new KeyCommands.RemoveGossipKey(1),
+            new HostCommands.RevokeHost(CLIENT))) {
       assertThat(whoMay(command)).as(command.toString()).containsExactly(VOTER);
     }
   }
@@ -108,20 +116,20 @@ class PermissionTest {
   /** Nobody else could pass it on (random seed 903376). */
   @Test
   void whoVotesNoMoreButHoldsTheKeyOfTheCaLetsHostsInAndPassesItOn() {
-    apply(new RegistryCommand.SetWantedVoters(List.of(CLIENT)));
-    assertThat(whoMay(new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB, 0)))
+    apply(new VoterCommands.SetWantedVoters(List.of(CLIENT)));
+    assertThat(whoMay(new CaCommands.StoreWrappedCaKey(CLIENT, BLOB, 0)))
         .containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.UseToken("t", BLOB, STRANGER, "x")))
+    assertThat(whoMay(new TokenCommands.UseToken("t", BLOB, STRANGER, "x")))
         .containsExactly(VOTER, CLIENT);
-    assertThat(whoMay(new RegistryCommand.FenceHost(VOTER))).containsExactly(CLIENT);
-    apply(new RegistryCommand.StoreWrappedCaKey(CLIENT, BLOB, 0));
-    assertThat(whoMay(new RegistryCommand.UseToken("t", BLOB, STRANGER, "x")))
+    assertThat(whoMay(new HostCommands.FenceHost(VOTER))).containsExactly(CLIENT);
+    apply(new CaCommands.StoreWrappedCaKey(CLIENT, BLOB, 0));
+    assertThat(whoMay(new TokenCommands.UseToken("t", BLOB, STRANGER, "x")))
         .containsExactly(CLIENT);
   }
 
   @Test
   void nobodyFoundsTheClusterAgain() {
-    assertThat(whoMay(new RegistryCommand.CreateGenesis("red", BLOB, CLIENT, "two", BLOB, 10_000)))
+    assertThat(whoMay(new ClusterCommands.CreateGenesis("red", BLOB, CLIENT, "two", BLOB, 10_000)))
         .isEmpty();
   }
 

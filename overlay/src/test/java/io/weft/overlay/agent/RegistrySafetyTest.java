@@ -3,8 +3,8 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.NetworkCommands.RemoveNetwork;
 import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class RemovedHostTest {
   /** Three voters, of whom the third has an endpoint and then fails. */
   private void thirdHasFailed() {
     world.grown(3);
-    world.submit(1, RegistryCommand.CreateNetwork.named("blue"));
+    world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
     world.until("it is known", () -> world.get(3).registry().network("blue").isPresent());
     world.attached(3, "blue");
   }

@@ -3,8 +3,9 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryCommand.BeginTunnelEpoch;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.KeyCommands.BeginTunnelEpoch;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -123,7 +124,7 @@ class TunnelTest {
   void neitherACrashNorARestartTakesAwayWhatTheKernelsCarryFramesWith_INV_NET_4() {
     world.founded().joined(2, 1);
     bothKeyed();
-    world.submit(1, new RegistryCommand.CreateNetwork("blue", null, null, 0, 0, 0));
+    world.submit(1, new NetworkCommands.CreateNetwork("blue", null, null, 0, 0, 0));
     world.attached(1, "blue");
     world.attached(2, "blue");
     SimHost one = world.get(1);
@@ -152,7 +153,7 @@ class TunnelTest {
     SimHost two = world.get(2);
     two.crash();
     world.get(4).crash();
-    world.submit(1, new RegistryCommand.RevokeHost(world.get(3).id));
+    world.submit(1, new HostCommands.RevokeHost(world.get(3).id));
     two.restart();
     world.run(2 * Takeover.LOOK_MILLIS);
     DesiredState plan = Objects.requireNonNull(two.plan);

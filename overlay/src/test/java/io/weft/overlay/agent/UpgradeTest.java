@@ -8,11 +8,13 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
 import io.weft.overlay.registry.proto.Snapshot;
 import io.weft.security.token.JoinToken;
 import io.weft.vxlan.ip.IpAddress;
@@ -108,11 +110,11 @@ class UpgradeTest {
             world
                 .await(
                     world.begin(
-                        4, new RegistryCommand.LeaseBlockAt("back", world.get(1).id, address)))
+                        4, new LeaseCommands.LeaseBlockAt("back", world.get(1).id, address)))
                 .refusal()
                 .message())
         .contains("LeaseBlockAt");
-    world.submit(4, new RegistryCommand.LeaseBlockAt("back", world.get(4).id, address));
+    world.submit(4, new LeaseCommands.LeaseBlockAt("back", world.get(4).id, address));
   }
 
   @Test
@@ -123,7 +125,7 @@ class UpgradeTest {
     SimHost old = world.get(3);
     old.crash();
     world.run(20_000);
-    world.submit(1, new RegistryCommand.FenceHost(old.id));
+    world.submit(1, new HostCommands.FenceHost(old.id));
     awaitLevel2();
     world.submit(1, INTERNAL);
 
@@ -219,7 +221,7 @@ class UpgradeTest {
   @Test
   void aLaggingReplicaIsComparedAtTheCheckpoint() throws Exception {
     SimHost host = divergedHost();
-    world.submit(2, new RegistryCommand.Barrier()); // the first entry of its minute
+    world.submit(2, new ClusterCommands.Barrier()); // the first entry of its minute
     assertThat(host.core().registryDiverged()).isFalse();
     world.network.filter =
         (from, to, channel, bytes) -> kind(channel, bytes) != RegistryMessage.BodyCase.ENTRIES;

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.check.AddressFinding.Kind;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
@@ -51,7 +52,7 @@ class AddressCheckTest {
   @Test
   void bothFamiliesOfANetworkAreCountedEachForItself() {
     cluster.run(
-        new RegistryCommand.CreateNetwork(
+        new NetworkCommands.CreateNetwork(
             "dual",
             IpPrefix.parseSubnet("10.40.0.0/16"),
             IpPrefix.parseSubnet("fd00::/64"),
@@ -98,7 +99,7 @@ class AddressCheckTest {
 
   @Test
   void oneAddressInTwoNetworksIsNoConflict() {
-    cluster.run(new RegistryCommand.RemoveNetwork("blue"));
+    cluster.run(new NetworkCommands.RemoveNetwork("blue"));
     cluster.network("red", "10.32.0.0/28").lease("red", 2);
     cluster.endpoint(2, "red", "10.32.0.1");
     cluster.endpointIn(1, "net-gone", 1, "10.32.0.1");
@@ -122,7 +123,7 @@ class AddressCheckTest {
 
   @Test
   void anAddressInABlockThatRestsOrThatNobodyHoldsOrOutsideIsAStray() {
-    cluster.run(new RegistryCommand.ReleaseHost(host(2)));
+    cluster.run(new HostCommands.ReleaseHost(host(2)));
     cluster.endpoint(2, "blue", "10.32.0.5");
     assertThat(only().wrong()).endsWith("in a block that host2 no longer holds");
     cluster.endpoints.clear();
@@ -150,7 +151,7 @@ class AddressCheckTest {
   void anEndpointOfANetworkThatIsNoMoreIsFound() {
     String blue = cluster.registry.networks().getFirst().id();
     cluster.endpoint(2, "blue", "10.32.0.5");
-    cluster.run(new RegistryCommand.RemoveNetwork("blue"));
+    cluster.run(new NetworkCommands.RemoveNetwork("blue"));
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.NO_NETWORK);
     assertThat(finding.network()).isEqualTo(blue);
@@ -179,14 +180,14 @@ class AddressCheckTest {
     assertThat(finding.mend())
         .contains("'weft node remove 020000000000'", "on a voter", "after 600 s");
     // And this does mend it.
-    cluster.run(new RegistryCommand.RevokeHost(host(2)));
+    cluster.run(new HostCommands.RevokeHost(host(2)));
     assertThat(found()).isEmpty();
     assertThat(blue().fenced()).isEqualTo(1);
   }
 
   @Test
   void aBlockThatRestsIsNoFindingAndCountsAsFreeOnceItsTimeIsOver() {
-    cluster.run(new RegistryCommand.ReleaseHost(host(2)));
+    cluster.run(new HostCommands.ReleaseHost(host(2)));
     cluster.is(2, MemberState.LEFT);
     cluster.nowMillis += Cluster.QUARANTINE_MILLIS - 1;
     assertThat(found()).isEmpty();
@@ -241,8 +242,8 @@ class AddressCheckTest {
   @Test
   void aFullNetworkSaysWhenTheNextBlockIsFreeAndIsFullNoMoreFromThenOn() {
     cluster.lease("blue", 3);
-    cluster.run(new RegistryCommand.ReleaseHost(host(2)));
-    cluster.run(new RegistryCommand.RegisterHost(host(2), "host2"));
+    cluster.run(new HostCommands.ReleaseHost(host(2)));
+    cluster.run(new HostCommands.RegisterHost(host(2), "host2"));
     cluster.lease("blue", 2);
     cluster.nowMillis += 1_500;
     assertThat(only().wrong()).endsWith("host3 holds 1, 1 in quarantine");

@@ -6,8 +6,12 @@ import io.weft.gossip.PeerAddress;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
@@ -34,9 +38,9 @@ final class Cluster {
   /** Hosts 1 to {@code hosts} are registered and alive. */
   Cluster(int hosts) {
     Blob blob = Blob.of(new byte[] {1});
-    run(new RegistryCommand.CreateGenesis("mesh", blob, host(1), "host1", blob, QUARANTINE_MILLIS));
+    run(new ClusterCommands.CreateGenesis("mesh", blob, host(1), "host1", blob, QUARANTINE_MILLIS));
     for (int i = 1; i <= hosts; i++) {
-      run(new RegistryCommand.RegisterHost(host(i), "host" + i));
+      run(new HostCommands.RegisterHost(host(i), "host" + i));
       is(i, MemberState.ALIVE);
     }
   }
@@ -61,18 +65,18 @@ final class Cluster {
   /** A network in which a host's block is a /30: of four addresses, or three at either end. */
   Cluster network(String name, String subnet) {
     run(
-        new RegistryCommand.CreateNetwork(
+        new NetworkCommands.CreateNetwork(
             name, IpPrefix.parseSubnet(subnet), null, 0, 0, RegistryLimits.MAX_HOST_BLOCK_LENGTH));
     return this;
   }
 
   Cluster lease(String network, int host) {
-    run(new RegistryCommand.LeaseBlock(network, host(host), List.of(), false));
+    run(new LeaseCommands.LeaseBlock(network, host(host), List.of(), false));
     return this;
   }
 
   Cluster leaseFurther(String network, int host) {
-    run(new RegistryCommand.LeaseBlock(network, host(host), List.of(), true));
+    run(new LeaseCommands.LeaseBlock(network, host(host), List.of(), true));
     return this;
   }
 

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.vxlan.desired.Allowance;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
@@ -36,7 +37,7 @@ class PolicyPlanTest {
   }
 
   private void apply(String name, String network, String app, Policy.Rule... rules) {
-    world.run(new RegistryCommand.ApplyPolicy(new Policy(name, network, app(app), List.of(rules))));
+    world.run(new PolicyCommands.ApplyPolicy(new Policy(name, network, app(app), List.of(rules))));
   }
 
   private Optional<List<Allowance>> allowed() {
@@ -64,7 +65,7 @@ class PolicyPlanTest {
     assertThat(allowed()).isEmpty();
     apply("db", "a", "db");
     assertThat(allowed()).contains(List.of());
-    world.run(new RegistryCommand.RemovePolicy("db"));
+    world.run(new PolicyCommands.RemovePolicy("db"));
     assertThat(allowed()).isEmpty();
   }
 
@@ -94,7 +95,7 @@ class PolicyPlanTest {
   @Test
   void anEndpointThatOutlivesItsNetworkIsNotOpened() {
     apply("db", "a", "db");
-    world.run(new RegistryCommand.RemoveNetwork("a"));
+    world.run(new NetworkCommands.RemoveNetwork("a"));
     assertThat(world.plan().desired().filters()).isEmpty();
   }
 }

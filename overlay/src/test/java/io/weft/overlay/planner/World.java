@@ -7,6 +7,10 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.UdpWish;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
@@ -74,13 +78,13 @@ final class World {
 
   World(int hosts) {
     Blob blob = Blob.of(new byte[] {1});
-    run(new RegistryCommand.CreateGenesis("c", blob, host(1), "host1", blob, 1_000));
-    run(RegistryCommand.CreateNetwork.named("a"));
-    run(RegistryCommand.CreateNetwork.named("b"));
+    run(new ClusterCommands.CreateGenesis("c", blob, host(1), "host1", blob, 1_000));
+    run(NetworkCommands.CreateNetwork.named("a"));
+    run(NetworkCommands.CreateNetwork.named("b"));
     for (int i = 1; i <= hosts; i++) {
-      run(new RegistryCommand.RegisterHost(host(i), "host" + i));
-      run(new RegistryCommand.LeaseBlock("a", host(i), List.of(), false));
-      run(new RegistryCommand.LeaseBlock("b", host(i), List.of(), false));
+      run(new HostCommands.RegisterHost(host(i), "host" + i));
+      run(new LeaseCommands.LeaseBlock("a", host(i), List.of(), false));
+      run(new LeaseCommands.LeaseBlock("b", host(i), List.of(), false));
     }
   }
 

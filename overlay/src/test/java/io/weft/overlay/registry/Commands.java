@@ -1,12 +1,12 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.ClusterCommands.CreateGenesis;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.NetworkAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.RegistryCommand.CreateGenesis;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
-import io.weft.overlay.registry.RegistryCommand.RegisterHost;
+import io.weft.overlay.registry.HostCommands.RegisterHost;
+import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpPrefix;
 import java.nio.ByteBuffer;

@@ -8,9 +8,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.weft.overlay.consensus.ReplicaHaltedException;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
-import io.weft.overlay.registry.RegistryCommand.RegisterHost;
+import io.weft.overlay.registry.HostCommands.RegisterHost;
+import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.Snapshot;
 import io.weft.vxlan.ip.IpAddress;
@@ -115,7 +115,7 @@ class FeatureLevelTest {
     int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
     assertThat(fields(schema.getMessageTypes()) + values)
         .as(
-            "registry.proto changed: add a case to FeatureLevel.requirement, then update this count")
+            "registry.proto changed: override RegistryCommand.requirement, then update this count")
         .isEqualTo(213);
   }
 

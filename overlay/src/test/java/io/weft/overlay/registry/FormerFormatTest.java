@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.weft.overlay.registry.RegistryCommand.SetVoterPolicy;
+import io.weft.overlay.registry.VoterCommands.SetVoterPolicy;
 import io.weft.overlay.registry.proto.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,9 +4,9 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlockAt;
-import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
+import io.weft.overlay.registry.HostCommands.ReleaseHost;
+import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.TreeSet;

@@ -4,12 +4,12 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.CreateToken;
-import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
-import io.weft.overlay.registry.RegistryCommand.RegisterHost;
-import io.weft.overlay.registry.RegistryCommand.ReleaseHost;
-import io.weft.overlay.registry.RegistryCommand.RestoreState;
+import io.weft.overlay.registry.ClusterCommands.RestoreState;
+import io.weft.overlay.registry.HostCommands.RegisterHost;
+import io.weft.overlay.registry.HostCommands.ReleaseHost;
+import io.weft.overlay.registry.LeaseCommands.ReclaimBlocks;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.TokenCommands.CreateToken;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -112,7 +112,7 @@ class NewEraTest {
     Lease lost = commands.lease("a", 1).getFirst();
     Commands next = begin(old);
 
-    assertThat(next.run(new RegistryCommand.LeaseBlock("a", host(2), List.of(), false)))
+    assertThat(next.run(new LeaseCommands.LeaseBlock("a", host(2), List.of(), false)))
         .isInstanceOf(CommandResult.Refused.class);
     List<Lease> back =
         next.lease(new ReclaimBlocks(host(1), network.id(), List.of(lost.block()), lost.fence()));
@@ -166,7 +166,7 @@ class NewEraTest {
 
   @Test
   void whoWasShutOutSinceStaysSoThoughTheStateKnowsItNotOrAsTheOnlyVoterINVSEC3() throws Exception {
-    commands.done(new RegistryCommand.SetWantedVoters(List.of(host(2))));
+    commands.done(new VoterCommands.SetWantedVoters(List.of(host(2))));
     Commands next = begin(commands.state.snapshot(), 2, 9);
     assertThat(next.state.revoked(host(2))).isTrue();
     assertThat(next.state.revoked(host(9))).isTrue();
@@ -178,7 +178,7 @@ class NewEraTest {
     commands.network(CreateNetwork.named("a"));
     Commands next = begin(commands.state.snapshot());
     next.timeMillis += 3 * Commands.QUARANTINE_MILLIS; // the host is started later
-    assertThat(next.run(new RegistryCommand.LeaseBlock("a", host(2), List.of(), false)))
+    assertThat(next.run(new LeaseCommands.LeaseBlock("a", host(2), List.of(), false)))
         .isInstanceOf(CommandResult.Refused.class);
     next.timeMillis += Commands.QUARANTINE_MILLIS + 1;
     assertThat(next.lease("a", 2)).hasSize(1);

@@ -2,9 +2,9 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.RegistryCommand.ApplyPolicy;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.RemovePolicy;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.PolicyCommands.ApplyPolicy;
+import io.weft.overlay.registry.PolicyCommands.RemovePolicy;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.overlay.registry.proto.Snapshot;
@@ -63,7 +63,7 @@ class PolicyRulesTest {
   void policiesGoWithTheirNetwork() {
     commands.done(new ApplyPolicy(DB));
     commands.done(closed("all", "red"));
-    commands.done(new RegistryCommand.RemoveNetwork("red"));
+    commands.done(new NetworkCommands.RemoveNetwork("red"));
     assertThat(commands.state.changes()).contains(new RegistryChange.PolicyGone("all"));
     assertThat(commands.state.policies()).containsExactly(DB);
   }

@@ -4,12 +4,12 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.FenceHost;
-import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
-import io.weft.overlay.registry.RegistryCommand.LeaseBlock;
-import io.weft.overlay.registry.RegistryCommand.ReclaimBlocks;
-import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
+import io.weft.overlay.registry.HostCommands.FenceHost;
+import io.weft.overlay.registry.LeaseCommands.LeaseAddress;
+import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
+import io.weft.overlay.registry.LeaseCommands.ReclaimBlocks;
+import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
@@ -78,7 +78,7 @@ class ReservedAddressTest {
     commands.done(new FenceHost(host(2)));
     assertThat(commands.refused(new LeaseAddress("blue", host(1), WEB)).message())
         .contains("was leased to host host2 and is quarantined for another 10 s");
-    commands.done(new RegistryCommand.RegisterHost(host(2), "host2"));
+    commands.done(new HostCommands.RegisterHost(host(2), "host2"));
     assertThat(commands.state.leasesOf(blue.id(), host(2))).hasSize(1);
 
     commands.done(new FenceHost(host(2)));

@@ -5,12 +5,12 @@ import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.registry.CommandResult.ServiceAnswer;
-import io.weft.overlay.registry.RegistryCommand.CreateNetwork;
-import io.weft.overlay.registry.RegistryCommand.CreateService;
-import io.weft.overlay.registry.RegistryCommand.LeaseAddress;
-import io.weft.overlay.registry.RegistryCommand.ReleaseAddress;
-import io.weft.overlay.registry.RegistryCommand.RemoveNetwork;
-import io.weft.overlay.registry.RegistryCommand.RemoveService;
+import io.weft.overlay.registry.LeaseCommands.LeaseAddress;
+import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.NetworkCommands.RemoveNetwork;
+import io.weft.overlay.registry.ServiceCommands.CreateService;
+import io.weft.overlay.registry.ServiceCommands.RemoveService;
 import io.weft.vxlan.ip.IpAddress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.Seed;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.TokenCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -89,7 +89,7 @@ final class Joining {
             });
     member.ask(
         new HostInput.Submit(
-            new RegistryCommand.CreateToken(
+            new TokenCommands.CreateToken(
                 token.id(), Blob.of(token.secretHash()), member.wallMillis() + TOKEN_MILLIS, 1),
             new Reply<CommandResult.Answer>() {
               @Override

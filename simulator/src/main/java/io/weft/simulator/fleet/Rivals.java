@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.simulator.checker.Verdict;
@@ -95,7 +97,7 @@ final class Rivals {
         new HostInput.Submit(
             create
                 ? creation(asked.network, number)
-                : new RegistryCommand.RemoveNetwork(asked.network),
+                : new NetworkCommands.RemoveNetwork(asked.network),
             Fleet.reply(asked::done, refusal -> asked.refused(host, refusal))));
     fleet.world().after(GIVEN_UP_NANOS, () -> asked.unknown("no response"));
   }
@@ -123,7 +125,7 @@ final class Rivals {
 
   private static RegistryCommand creation(String name, int number) {
     IpPrefix subnet = IpPrefix.parseSubnet(Work.Contend.subnet(number));
-    return new RegistryCommand.CreateNetwork(name, subnet, null, 0, 0, 0);
+    return new NetworkCommands.CreateNetwork(name, subnet, null, 0, 0, 0);
   }
 
   /** Refused by the registry, but in its log. */
@@ -133,7 +135,7 @@ final class Rivals {
             .mapToObj(i -> IpPrefix.subnet(IpAddress.parse("198.18.0.0").plus(i), 32))
             .toList();
     return new HostInput.Submit(
-        new RegistryCommand.LeaseBlock(Work.Contend.name(0), host.identity(), avoid, false),
+        new LeaseCommands.LeaseBlock(Work.Contend.name(0), host.identity(), avoid, false),
         Fleet.reply(done -> {}, refused -> {}));
   }
 

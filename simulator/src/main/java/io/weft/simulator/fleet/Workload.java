@@ -4,7 +4,7 @@ import io.weft.overlay.agent.HostInput;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -117,7 +117,7 @@ final class Workload {
     boolean[] answered = {false};
     host.ask(
         new HostInput.Submit(
-            new RegistryCommand.CreateNetwork(work.name(), subnet, null, 0, 0, 0)
+            new NetworkCommands.CreateNetwork(work.name(), subnet, null, 0, 0, 0)
                 .reserving(reserve == null ? null : IpPrefix.parseSubnet(reserve)),
             Fleet.reply(
                 done -> answered[0] = true,
@@ -155,7 +155,7 @@ final class Workload {
       FleetHost host = one(running, work);
       host.ask(
           new HostInput.Submit(
-              new RegistryCommand.RemoveNetwork(work.name()),
+              new NetworkCommands.RemoveNetwork(work.name()),
               Fleet.reply(done -> {}, refusal -> fleet.judge().refused(host, refusal))));
     }
   }

@@ -59,7 +59,7 @@ class MutantsTest {
             Mutant.of(
                 "a block is reused without a quarantine",
                 new Answers(
-                    overlay + "registry.RegistryCommand$CreateGenesis", "quarantineMillis", 0)),
+                    overlay + "registry.ClusterCommands$CreateGenesis", "quarantineMillis", 0)),
             "INV-IPAM-2",
             60),
         Arguments.of(

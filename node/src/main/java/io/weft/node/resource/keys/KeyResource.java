@@ -1,5 +1,6 @@
 package io.weft.node.resource.keys;
 
+import io.weft.overlay.registry.KeyCommands;
 import io.weft.node.api.Route;
 import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.KeysView;
@@ -84,6 +85,6 @@ public final class KeyResource {
   public CompletableFuture<TunnelRotationView> beginTunnelEpoch() {
     TunnelRotationView before =
         calls.look(core -> KeyViews.rotation(core, core.nextTunnelRotation()));
-    return calls.submit(new RegistryCommand.BeginTunnelEpoch()).thenApply(done -> before);
+    return calls.submit(new KeyCommands.BeginTunnelEpoch()).thenApply(done -> before);
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.node.resource.networks;
 
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -52,8 +53,8 @@ public final class NetworkResource {
       summary = "Create a network",
       description = "Idempotent: the same request returns the existing network.")
   public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
-    RegistryCommand.CreateNetwork command =
-        new RegistryCommand.CreateNetwork(
+    NetworkCommands.CreateNetwork command =
+        new NetworkCommands.CreateNetwork(
                 request.name(),
                 block("subnet", request.subnet()),
                 block("subnet6", request.subnet6()),
@@ -141,6 +142,6 @@ public final class NetworkResource {
           ErrorKind.REFUSED,
           "containers on this host hold addresses of network %s; stop them first".formatted(name));
     }
-    return calls.submit(new RegistryCommand.RemoveNetwork(name)).thenApply(this::networkOf);
+    return calls.submit(new NetworkCommands.RemoveNetwork(name)).thenApply(this::networkOf);
   }
 }

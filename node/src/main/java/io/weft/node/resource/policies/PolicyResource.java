@@ -1,5 +1,6 @@
 package io.weft.node.resource.policies;
 
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.node.api.Param;
 import io.weft.node.api.Route;
 import io.weft.node.api.view.FreshnessView;
@@ -41,7 +42,7 @@ public final class PolicyResource {
   public CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
     Policy policy = PolicyViews.policy(request);
     return calls
-        .submit(new RegistryCommand.ApplyPolicy(policy))
+        .submit(new PolicyCommands.ApplyPolicy(policy))
         .thenApply(done -> PolicyViews.view(policy));
   }
 
@@ -52,7 +53,7 @@ public final class PolicyResource {
   public CompletableFuture<RemovedPolicyView> removePolicy(
       @Param(name = "policy", description = "The policy name.") String name) {
     return calls
-        .submit(new RegistryCommand.RemovePolicy(name))
+        .submit(new PolicyCommands.RemovePolicy(name))
         .thenApply(done -> new RemovedPolicyView(name));
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.node.resource.services;
 
+import io.weft.overlay.registry.ServiceCommands;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -50,7 +51,7 @@ public final class ServiceResource {
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, "ip: " + e.getMessage(), e);
     }
-    return submit(new RegistryCommand.CreateService(request.name(), request.network(), wanted));
+    return submit(new ServiceCommands.CreateService(request.name(), request.network(), wanted));
   }
 
   @Route(
@@ -59,7 +60,7 @@ public final class ServiceResource {
       description = "Releases its address.")
   public CompletableFuture<ServiceView> removeService(
       @Param(name = "service", description = "The service name.") String name) {
-    return submit(new RegistryCommand.RemoveService(name));
+    return submit(new ServiceCommands.RemoveService(name));
   }
 
   private CompletableFuture<ServiceView> submit(RegistryCommand command) {

@@ -1,5 +1,6 @@
 package io.weft.node.resource.tokens;
 
+import io.weft.overlay.registry.TokenCommands;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -46,7 +47,7 @@ public final class TokenResource {
     Instant expires = Instant.now().plusMillis(request.ttlMillis());
     return calls
         .submit(
-            new RegistryCommand.CreateToken(
+            new TokenCommands.CreateToken(
                 token.id(), Blob.of(token.secretHash()), expires.toEpochMilli(), request.uses()))
         .thenApply(answer -> new TokenView(token.format(), expires.toString(), request.uses()));
   }
@@ -74,7 +75,7 @@ public final class TokenResource {
       throw new ApiException(ErrorKind.USAGE, "invalid token ID: use one from 'weft token ls'");
     }
     return calls
-        .submit(new RegistryCommand.RevokeToken(id))
+        .submit(new TokenCommands.RevokeToken(id))
         .thenApply(answer -> status(((CommandResult.TokenAnswer) answer).token()));
   }
 

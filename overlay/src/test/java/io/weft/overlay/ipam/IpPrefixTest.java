@@ -14,7 +14,7 @@ import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class AddressBlockTest {
+class IpPrefixTest {
   @Test
   void blocks_are_counted_from_the_lowest() {
     IpPrefix subnet = IpPrefix.parseSubnet("10.32.0.0/16");

@@ -1,0 +1,188 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Nothing;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.security.identity.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** The commands for the cluster as a whole. */
+public final class ClusterCommands {
+  private ClusterCommands() {}
+
+  /**
+   * The first entry of a cluster's log: it makes the cluster.
+   *
+   * @param caCertificateDer the public part of the cluster's CA
+   * @param host the first host, which becomes the first wanted voter
+   * @param wrappedCaKey the CA's private key, sealed to the first host's identity key
+   * @param quarantineMillis how long a released or fenced block rests; for the whole cluster
+   * @param featureLevel the initial {@link FeatureLevel}
+   */
+  public record CreateGenesis(
+      String cluster,
+      Blob caCertificateDer,
+      NodeId host,
+      String hostName,
+      Blob wrappedCaKey,
+      long quarantineMillis,
+      int featureLevel)
+      implements RegistryCommand {
+    /** At the base feature level. */
+    public CreateGenesis(
+        String cluster,
+        Blob caCertificateDer,
+        NodeId host,
+        String hostName,
+        Blob wrappedCaKey,
+        long quarantineMillis) {
+      this(
+          cluster,
+          caCertificateDer,
+          host,
+          hostName,
+          wrappedCaKey,
+          quarantineMillis,
+          FeatureLevel.BASE);
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return false;
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return HostRules.genesis(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.setCreateGenesis(genesis(this));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("cluster-created", cluster, "by " + hostName);
+    }
+  }
+
+  /** Raises the cluster's feature level; see {@link FeatureLevel#raiseTo}. */
+  public record RaiseFeatureLevel(int level, Blob hostsDigest) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return false;
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return FeatureLevel.raise(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getRaiseFeatureLevelBuilder()
+          .setLevel(level)
+          .setHostsDigest(ProtoValues.bytes(hostsDigest));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("feature-level-raised", "level " + level, "all active hosts support it");
+    }
+  }
+
+  /**
+   * Asks for nothing. A copy of the registry that holds it holds all that was acknowledged before
+   * it was sent, so what is read there then is linearizable (docs/internals/registry.md).
+   */
+  public record Barrier() implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return new Done(new Nothing());
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getBarrierBuilder();
+    }
+  }
+
+  /**
+   * A part of the state with which a new era begins; the last part puts the state in the place of
+   * whatever there is. Never asked for by a member: it is written into a log before that log's
+   * first agent runs.
+   */
+  public record RestoreState(long offset, long totalBytes, Blob part) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return false;
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return NewEra.take(data, this)
+          ? new Done(new Nothing())
+          : Refusals.invalid("the snapshot chunk is out of order");
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getRestoreStateBuilder()
+          .setOffset(offset)
+          .setTotalBytes(totalBytes)
+          .setPart(ProtoValues.bytes(part));
+    }
+  }
+
+  static @Nullable RegistryCommand decode(Command envelope) throws MalformedRegistryException {
+    return switch (envelope.getBodyCase()) {
+      case CREATE_GENESIS -> genesis(envelope.getCreateGenesis());
+      case RAISE_FEATURE_LEVEL -> {
+        var c = envelope.getRaiseFeatureLevel();
+        yield new RaiseFeatureLevel(
+            FeatureLevel.decode(c.getLevel()), ProtoValues.blob(c.getHostsDigest()));
+      }
+      case BARRIER -> new Barrier();
+      case RESTORE_STATE -> {
+        var c = envelope.getRestoreState();
+        yield new RestoreState(c.getOffset(), c.getTotalBytes(), ProtoValues.blob(c.getPart()));
+      }
+      default -> null;
+    };
+  }
+
+  private static io.weft.overlay.registry.proto.CreateGenesis genesis(CreateGenesis c) {
+    return io.weft.overlay.registry.proto.CreateGenesis.newBuilder()
+        .setCluster(c.cluster())
+        .setCaCertificate(ProtoValues.bytes(c.caCertificateDer()))
+        .setHost(ProtoValues.node(c.host()))
+        .setHostName(c.hostName())
+        .setWrappedCaKey(ProtoValues.bytes(c.wrappedCaKey()))
+        .setQuarantineMillis(c.quarantineMillis())
+        .setFeatureLevel(FeatureLevel.encode(c.featureLevel()))
+        .build();
+  }
+
+  private static CreateGenesis genesis(io.weft.overlay.registry.proto.CreateGenesis c)
+      throws MalformedRegistryException {
+    return new CreateGenesis(
+        c.getCluster(),
+        ProtoValues.blob(c.getCaCertificate()),
+        ProtoValues.node(c.getHost()),
+        c.getHostName(),
+        ProtoValues.blob(c.getWrappedCaKey()),
+        c.getQuarantineMillis(),
+        FeatureLevel.supported(FeatureLevel.decode(c.getFeatureLevel())));
+  }
+}

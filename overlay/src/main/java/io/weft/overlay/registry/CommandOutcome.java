@@ -1,0 +1,13 @@
+package io.weft.overlay.registry;
+
+/** A successful command's result, and the destination of its events. */
+public record CommandOutcome(CommandResult.Answer answer, boolean changedHosts, EventSink events) {
+  /** Receives operator-visible events. */
+  public interface EventSink {
+    void emit(String type, String subject, String cause);
+  }
+
+  void event(String type, String subject, String cause) {
+    events.emit(type, subject, cause);
+  }
+}

@@ -1,0 +1,191 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.registry.proto.Command;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The commands for networks. */
+public final class NetworkCommands {
+  private NetworkCommands() {}
+
+  /**
+   * Makes a network.
+   *
+   * @param subnet IPv4, or null: the next free /16 of {@link RegistryLimits#AUTOMATIC_SUBNETS}
+   * @param subnet6 IPv6, or null: none
+   * @param vni 1 to 16777214, or 0: the next free one from {@link
+   *     RegistryLimits#FIRST_AUTOMATIC_VNI}
+   * @param mtu bytes, or 0: {@link RegistryLimits#DEFAULT_MTU}
+   * @param hostBlockLength prefix length of one host's IPv4 block, or 0: 24 where it fits
+   * @param avoid what no subnet may overlap: where the hosts themselves have addresses, as far as
+   *     the host that asks knows
+   * @param reserved see {@link Network#reserved}
+   */
+  public record CreateNetwork(
+      String name,
+      @Nullable IpPrefix subnet,
+      @Nullable IpPrefix subnet6,
+      int vni,
+      int mtu,
+      int hostBlockLength,
+      List<IpPrefix> avoid,
+      @Nullable IpPrefix reserved,
+      NetworkKind kind)
+      implements RegistryCommand {
+    /** Copies the list. */
+    public CreateNetwork {
+      avoid = List.copyOf(avoid);
+    }
+
+    /** An overlay network. */
+    public CreateNetwork(
+        String name,
+        @Nullable IpPrefix subnet,
+        @Nullable IpPrefix subnet6,
+        int vni,
+        int mtu,
+        int hostBlockLength,
+        List<IpPrefix> avoid,
+        @Nullable IpPrefix reserved) {
+      this(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, NetworkKind.OVERLAY);
+    }
+
+    /** With nothing to avoid, and nothing reserved. */
+    public CreateNetwork(
+        String name,
+        @Nullable IpPrefix subnet,
+        @Nullable IpPrefix subnet6,
+        int vni,
+        int mtu,
+        int hostBlockLength) {
+      this(name, subnet, subnet6, vni, mtu, hostBlockLength, List.of(), null);
+    }
+
+    /** The same with these blocks to avoid. */
+    public CreateNetwork avoiding(List<IpPrefix> blocks) {
+      return new CreateNetwork(
+          name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind);
+    }
+
+    /** The same with this part of the subnet reserved. */
+    public CreateNetwork reserving(@Nullable IpPrefix part) {
+      return new CreateNetwork(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind);
+    }
+
+    /** The same with another kind. */
+    public CreateNetwork ofKind(NetworkKind other) {
+      return new CreateNetwork(
+          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, other);
+    }
+
+    /** With everything chosen by the registry. */
+    public static CreateNetwork named(String name) {
+      return new CreateNetwork(name, null, null, 0, 0, 0);
+    }
+
+    @Override
+    public FeatureLevel.Requirement requirement() {
+      return kind == NetworkKind.OVERLAY
+          ? FeatureLevel.NONE
+          : new FeatureLevel.Requirement(2, "network kind '" + kind.text() + "'");
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return NetworkRules.create(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.setCreateNetwork(createNetwork(this));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("network-created", name, "by request");
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft networks'; retrying cannot create a duplicate";
+    }
+  }
+
+  /** Removes a network; its leases, subnet and VNI go into quarantine. */
+  public record RemoveNetwork(String name) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return NetworkRules.remove(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getRemoveNetworkBuilder().setName(name);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("network-removed", name, "by request");
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft networks'; it is safe to retry";
+    }
+  }
+
+  static @Nullable RegistryCommand decode(Command envelope) throws MalformedRegistryException {
+    return switch (envelope.getBodyCase()) {
+      case CREATE_NETWORK -> createNetwork(envelope.getCreateNetwork());
+      case REMOVE_NETWORK -> new RemoveNetwork(envelope.getRemoveNetwork().getName());
+      default -> null;
+    };
+  }
+
+  private static io.weft.overlay.registry.proto.CreateNetwork createNetwork(CreateNetwork c) {
+    var network =
+        io.weft.overlay.registry.proto.CreateNetwork.newBuilder()
+            .setName(c.name())
+            .setVni(c.vni())
+            .setMtu(c.mtu())
+            .setKind(StateCodec.kind(c.kind()))
+            .setHostBlockLength(c.hostBlockLength())
+            .addAllAvoid(c.avoid().stream().map(ProtoValues::block).toList());
+    if (c.subnet() != null) {
+      network.setSubnet(ProtoValues.block(c.subnet()));
+    }
+    if (c.subnet6() != null) {
+      network.setSubnet6(ProtoValues.block(c.subnet6()));
+    }
+    if (c.reserved() != null) {
+      network.setReserved(ProtoValues.block(c.reserved()));
+    }
+    return network.build();
+  }
+
+  private static CreateNetwork createNetwork(io.weft.overlay.registry.proto.CreateNetwork c)
+      throws MalformedRegistryException {
+    return new CreateNetwork(
+        c.getName(),
+        c.hasSubnet() ? ProtoValues.block(c.getSubnet()) : null,
+        c.hasSubnet6() ? ProtoValues.block(c.getSubnet6()) : null,
+        c.getVni(),
+        c.getMtu(),
+        c.getHostBlockLength(),
+        ProtoValues.blocks(c.getAvoidList()),
+        c.hasReserved() ? ProtoValues.block(c.getReserved()) : null,
+        StateCodec.kind(c.getKind()));
+  }
+}

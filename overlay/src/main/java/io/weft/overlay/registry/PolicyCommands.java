@@ -1,0 +1,75 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.registry.proto.Command;
+import org.jspecify.annotations.Nullable;
+
+/** The commands for network policies. */
+public final class PolicyCommands {
+  private PolicyCommands() {}
+
+  /** Makes a policy, or puts it in the place of the one of its name. */
+  public record ApplyPolicy(Policy policy) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return PolicyRules.apply(data, policy);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.setApplyPolicy(PolicyCodec.encode(policy));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("policy-applied", policy.name(), "to network " + policy.network());
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft policy ls'; it is safe to retry";
+    }
+  }
+
+  /** Removes a policy. */
+  public record RemovePolicy(String name) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return PolicyRules.remove(data, name);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getRemovePolicyBuilder().setName(name);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("policy-removed", name, "by request");
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft policy ls'; it is safe to retry";
+    }
+  }
+
+  static @Nullable RegistryCommand decode(Command envelope) throws MalformedRegistryException {
+    return switch (envelope.getBodyCase()) {
+      case APPLY_POLICY -> new ApplyPolicy(PolicyCodec.decode(envelope.getApplyPolicy()));
+      case REMOVE_POLICY -> new RemovePolicy(envelope.getRemovePolicy().getName());
+      default -> null;
+    };
+  }
+}

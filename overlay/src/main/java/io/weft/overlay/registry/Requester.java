@@ -1,0 +1,23 @@
+package io.weft.overlay.registry;
+
+import io.weft.security.identity.NodeId;
+
+/** The host that asks a voter to propose a command. */
+public record Requester(RegistryView registry, NodeId id) {
+  boolean is(NodeId host) {
+    return id.equals(host);
+  }
+
+  boolean isActive() {
+    return registry.host(id).filter(host -> host.state() == HostState.ACTIVE).isPresent();
+  }
+
+  boolean isVoter() {
+    return isActive() && registry.wantedVoters().contains(id);
+  }
+
+  /** Includes a former voter that still has the CA key, because it may be the only holder. */
+  boolean canSign() {
+    return isVoter() || (isActive() && registry.wrappedCaKey(id).isPresent());
+  }
+}
