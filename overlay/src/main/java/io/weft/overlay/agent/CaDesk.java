@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.CaRotation;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Takes this host through a {@link CaRotation}. Each step is on the disk before the registry is
  * told of it, and none is ever taken back, however old the registry's copy is after a crash.
  */
-final class CaDesk {
+final class CaDesk implements Controller {
   /** A step that is not done is tried so often. */
   static final long AGAIN_MILLIS = 500;
 
@@ -48,19 +49,20 @@ final class CaDesk {
   private boolean retiring;
   private int turns;
 
-  CaDesk(
-      HostContext context,
-      Links links,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar,
-      Authority authority) {
-    this.context = context;
-    this.links = links;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
-    this.authority = authority;
+  CaDesk(Cluster cluster) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
+    this.authority = cluster.authority();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.onMessage(
+        BodyCase.RENEWAL_REQUEST, (peer, m) -> asked(peer, m.getRenewalRequest().toByteArray()));
+    bus.onMessage(BodyCase.RENEWAL, (_, m) -> renewed(m.getRenewal().toByteArray()));
   }
 
   /** What a CA signs for its successor: else any member that feeds a copy could name one. */
@@ -68,7 +70,8 @@ final class CaDesk {
     return "weft CA is followed by " + ClusterCa.fingerprint(next);
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     CaRotation rotation = mirror.view().caRotation();
     if (rotation.equals(seen) && againNanos > context.now()) {
       return;
@@ -236,7 +239,8 @@ final class CaDesk {
     links.send(to, Channel.REGISTRY, message.build().toByteArray());
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return againNanos;
   }
 }

@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostCommands;
@@ -10,11 +11,13 @@ import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * An operator said that this host will not come back, and here it is (docs/internals/registry.md).
@@ -22,7 +25,7 @@ import java.util.function.Consumer;
  * since; endpoints whose addresses lie elsewhere are given up as soon as that is known here
  * (INV-IPAM-1).
  */
-final class Comeback {
+final class Comeback implements Controller {
   /** How long after a request that was not answered it asks again. */
   static final long RETRY_MILLIS = 1_000;
 
@@ -31,29 +34,51 @@ final class Comeback {
   private final Registrar registrar;
   private final EndpointController endpoints;
   private final Departure departure;
-  private final Consumer<GossipInput> gossip;
   private boolean removed;
   private boolean asked;
   private long askNanos;
 
-  Comeback(
-      HostContext context,
-      RegistryMirror mirror,
-      Registrar registrar,
-      EndpointController endpoints,
-      Departure departure,
-      Consumer<GossipInput> gossip) {
-    this.context = context;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  Comeback(Cluster cluster, EndpointController endpoints, Departure departure) {
+    this.context = cluster.context();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
     this.endpoints = endpoints;
     this.departure = departure;
-    this.gossip = gossip;
   }
 
   /** Whether this host is not yet back. */
   boolean isUnderWay() {
     return removed;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.RegistryUpdated.class, _ -> registryChanged());
+    bus.on(HostInput.Leave.class, l -> leave(l.reply()));
+  }
+
+  @Override
+  public void start() {
+    registryChanged();
+  }
+
+  private void leave(Reply<NodeId> reply) {
+    if (isUnderWay()) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.NO_QUORUM,
+              "this host was removed from the cluster and is rejoining; try again when a quorum is"
+                  + " reachable"));
+    } else if (endpoints.known().stream()
+        .anyMatch(e -> e.owner().runtime() == Owner.Kind.DOCKER_IPAM)) {
+      // Their interfaces are not Weft's to remove (INV-IPAM-1).
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              "macvlan or bridge containers use this host's addresses; stop them first"));
+    } else {
+      departure.begin(reply);
+    }
   }
 
   /**
@@ -75,7 +100,7 @@ final class Comeback {
           context.self.shortForm(),
           "this host was removed from the cluster and is registering again");
       // The life that was declared over is not listened to once it is forgotten.
-      gossip.accept(new GossipInput.BeginAnew());
+      context.gossip(new GossipInput.BeginAnew());
       askNanos = context.now();
     }
   }
@@ -124,7 +149,8 @@ final class Comeback {
         && known.stream().allMatch(l -> l.holder().equals(context.self));
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (!removed || asked || askNanos > context.now()) {
       return;
     }
@@ -142,7 +168,8 @@ final class Comeback {
             }));
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return removed && !asked ? askNanos : Long.MAX_VALUE;
   }
 }

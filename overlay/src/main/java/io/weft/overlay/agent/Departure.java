@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.endpoint.Detachments;
 import io.weft.overlay.endpoint.EndpointController;
@@ -10,7 +11,6 @@ import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * first finds out whether the registry answers, so that where it does not nothing is lost
  * (docs/internals/registry.md).
  */
-final class Departure {
+final class Departure implements Controller {
   /**
    * How long to wait until another host has taken over this one's vote. After that it goes if the
    * others have a majority without it, and else stays until it can go: a host that leaves in good
@@ -50,7 +50,6 @@ final class Departure {
   private final Voters voters;
   private final RegistryMirror mirror;
   private final Registrar registrar;
-  private final Consumer<GossipInput> gossip;
   private final EndpointController endpoints;
   private Phase phase = Phase.STAYING;
   private long emptyDeadlineNanos = Long.MAX_VALUE;
@@ -58,24 +57,29 @@ final class Departure {
   private final ReleaseDoubt doubt;
   private @Nullable Reply<NodeId> reply;
 
-  Departure(
-      HostContext context,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar,
-      Consumer<GossipInput> gossip,
-      EndpointController endpoints) {
-    this.context = context;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
-    this.gossip = gossip;
+  Departure(Cluster cluster, EndpointController endpoints) {
+    this.context = cluster.context();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
     this.endpoints = endpoints;
     this.doubt = new ReleaseDoubt(context, registrar, endpoints);
   }
 
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        Signal.FromGossip.class,
+        s -> {
+          if (s.event() instanceof GossipEvent.LeaveComplete) {
+            goodbyeSaid();
+          }
+        });
+  }
+
   /** Goes on where the last run ended. */
-  void start() {
+  @Override
+  public void start() {
     doubt.start();
   }
 
@@ -175,7 +179,8 @@ final class Departure {
     handoverDeadlineNanos = context.inMillis(HANDOVER_MILLIS);
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (phase == Phase.STAYING) {
       doubt.runDue();
     } else if (phase == Phase.EMPTYING) {
@@ -198,7 +203,7 @@ final class Departure {
     boolean late = handoverDeadlineNanos <= context.now();
     if (!voters.engineServes() || alone || (late && voters.dispensable())) {
       phase = Phase.SAYING_GOODBYE;
-      gossip.accept(new GossipInput.Leave());
+      context.gossip(new GossipInput.Leave());
     } else if (late) {
       handoverDeadlineNanos = context.inMillis(LOOK_MILLIS);
       tellThatItStays();
@@ -242,7 +247,8 @@ final class Departure {
     context.left();
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return switch (phase) {
       case STAYING -> doubt.nextDeadlineNanos();
       case EMPTYING -> emptyDeadlineNanos;

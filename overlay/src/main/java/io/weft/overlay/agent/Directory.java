@@ -78,6 +78,10 @@ final class Directory {
     hosts.remove(id);
   }
 
+  boolean isExpelled(NodeId id) {
+    return expelled.contains(id);
+  }
+
   private <T> @Nullable T parse(Parsed<T> parsed) {
     return switch (parsed) {
       case Parsed.Valid<T> valid -> valid.value();

@@ -1,6 +1,7 @@
 package io.weft.overlay.agent;
 
 import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointHost;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
@@ -11,16 +12,51 @@ import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
-import java.util.function.Consumer;
 
 /** Connects the endpoint lifecycle to the other parts of a {@link HostCore}. */
-record EndpointContext(
-    HostContext context,
-    RegistryMirror mirror,
-    Registrar registrar,
-    PlanDesk plans,
-    Consumer<GossipInput> gossip)
-    implements EndpointHost {
+final class EndpointContext implements Controller, EndpointHost {
+  private final HostContext context;
+  private final RegistryMirror mirror;
+  private final Registrar registrar;
+  private final EndpointController lifecycle;
+
+  EndpointContext(Cluster cluster) {
+    this.context = cluster.context();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
+    this.lifecycle = new EndpointController(this, context.options.local());
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.EndpointStep.class, s -> lifecycle.handle(s.request()));
+    bus.on(HostInput.Attach.class, a -> lifecycle.attach(a.order(), a.reply()));
+    bus.on(HostInput.Detach.class, d -> lifecycle.detach(d.idOrName(), d.reply()));
+    bus.on(HostInput.Wired.class, w -> lifecycle.wired(w.endpointId(), w.error()));
+    bus.on(HostInput.Unwired.class, u -> lifecycle.unwired(u.endpointId(), u.error()));
+    bus.on(HostInput.Vanished.class, v -> lifecycle.vanished(v.endpointId()));
+    bus.on(HostInput.PlanApplied.class, p -> lifecycle.planApplied(p.version(), p.failures()));
+  }
+
+  EndpointController lifecycle() {
+    return lifecycle;
+  }
+
+  @Override
+  public void start() {
+    lifecycle.start();
+  }
+
+  @Override
+  public void runDue() {
+    lifecycle.runDue();
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return lifecycle.nextDeadlineNanos();
+  }
+
   @Override
   public NodeId self() {
     return context.self;
@@ -63,19 +99,19 @@ record EndpointContext(
 
   @Override
   public void publish(EndpointRecord record) {
-    gossip.accept(new GossipInput.PutRecord(record.key(), RecordCodec.encode(record)));
+    context.gossip(new GossipInput.PutRecord(record.key(), RecordCodec.encode(record)));
     context.planIsStale();
   }
 
   @Override
   public void withdraw(EndpointRecord record) {
-    gossip.accept(new GossipInput.RemoveRecord(record.key()));
+    context.gossip(new GossipInput.RemoveRecord(record.key()));
     context.planIsStale();
   }
 
   @Override
   public long planVersion() {
-    return plans.version();
+    return context.planVersion();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.gossip.transport.Channel;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaCommands;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * decides (see {@link VoterDesk}). The leader founds the cluster too, and shares the CA's key among
  * those who vote.
  */
-final class EngineKeeper {
+final class EngineKeeper implements Controller {
   /** How often the leader looks at its voters, and every host at itself. */
   static final long LOOK_MILLIS = 500;
 
@@ -61,25 +62,45 @@ final class EngineKeeper {
   private long ledNanos;
   private int failedLeaves;
 
-  EngineKeeper(
-      HostContext context,
-      Directory directory,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar,
-      VoterDesk desk,
-      Authority authority) {
-    this.context = context;
-    this.directory = directory;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  EngineKeeper(Cluster cluster, VoterDesk desk) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
     this.desk = desk;
-    this.authority = authority;
+    this.authority = cluster.authority();
     this.passedOver = new PassedOver(context, voters, mirror, registrar);
   }
 
-  void start() {
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.LinkUp.class, l -> context.out().enginePeer(l.peer(), true));
+    bus.on(Signal.LinkDown.class, l -> context.out().enginePeer(l.peer(), false));
+    bus.on(HostInput.EngineChanged.class, e -> voters.engineChanged(e.status()));
+    bus.on(HostInput.EngineTaskEnded.class, e -> taskEnded(e.task(), e.error()));
+    bus.onChannel(Channel.RAFT, this::raftMessage);
+  }
+
+  /**
+   * Only hosts that may vote speak to the engine: another could disturb the log. One that was voted
+   * out while it was away may still say that it wants out, and so hears that it is.
+   */
+  private void raftMessage(NodeId peer, byte[] bytes) {
+    RegistryView view = mirror.view();
+    if (view.created()
+        && !view.wantedVoters().contains(peer)
+        && !voters.status().voterIds().contains(peer)
+        && !joins(peer)) {
+      context.reject("RAFT_FROM_NO_VOTER");
+      context.out().engineReceiveFromOutside(peer, bytes);
+      return;
+    }
+    context.out().engineReceive(peer, bytes);
+  }
+
+  @Override
+  public void start() {
     lookNanos = context.now();
     notBeforeNanos = context.now();
     ledNanos = context.now();
@@ -142,7 +163,8 @@ final class EngineKeeper {
     return running instanceof EngineTask.JoinVoters join && join.voters().contains(peer);
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (lookNanos > context.now()) {
       return;
     }
@@ -285,7 +307,8 @@ final class EngineKeeper {
     }
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return lookNanos;
   }
 }

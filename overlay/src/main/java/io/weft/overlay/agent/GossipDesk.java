@@ -14,22 +14,19 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Feeds the gossip core, seals and opens its datagrams. What the core tells leads to further inputs
  * for it (a member that left is no longer linked); both wait their turn, so that the core is never
  * stepped from within its own step.
  */
-final class GossipDesk {
+final class GossipDesk implements Controller {
   private final HostContext context;
   private final GossipKeyring keyring;
   private final GossipCore core;
   private final Links links;
   private final Nats nats;
-  private final Consumer<GossipEvent> listener;
-  private final Predicate<NodeId> shutOut;
+  private final Directory directory;
   private final Deque<GossipInput> inputs = new ArrayDeque<>();
   private final Deque<GossipEvent> news = new ArrayDeque<>();
   private final TreeMap<String, Long> rejected = new TreeMap<>();
@@ -53,21 +50,22 @@ final class GossipDesk {
         }
       };
 
-  GossipDesk(
-      HostContext context,
-      GossipKeyring keyring,
-      GossipCore core,
-      Links links,
-      Nats nats,
-      Consumer<GossipEvent> listener,
-      Predicate<NodeId> shutOut) {
-    this.context = context;
+  GossipDesk(Cluster cluster, GossipKeyring keyring, GossipCore core, Nats nats) {
+    this.context = cluster.context();
     this.keyring = keyring;
     this.core = core;
-    this.links = links;
+    this.links = cluster.links();
     this.nats = nats;
-    this.listener = listener;
-    this.shutOut = shutOut;
+    this.directory = cluster.directory();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.Datagram.class, d -> datagram(d.from(), d.bytes()));
+    bus.on(Signal.ToGossip.class, s -> step(s.input()));
+    bus.on(Signal.LinkUp.class, l -> step(new GossipInput.LinkUp(l.peer())));
+    bus.on(Signal.LinkDown.class, l -> step(new GossipInput.LinkDown(l.peer(), l.cause())));
+    bus.onChannel(Channel.GOSSIP, (peer, bytes) -> step(new GossipInput.LinkMessage(peer, bytes)));
   }
 
   void step(GossipInput input) {
@@ -78,7 +76,7 @@ final class GossipDesk {
     stepping = true;
     while (!inputs.isEmpty() || !news.isEmpty()) {
       if (!news.isEmpty()) {
-        listener.accept(news.removeFirst());
+        context.bus.publish(new Signal.FromGossip(news.removeFirst()));
       } else {
         core.step(context.now(), inputs.removeFirst(), effects);
       }
@@ -90,7 +88,7 @@ final class GossipDesk {
     switch (keyring.open(sealed)) {
       case Opened.Rejected r -> rejected.merge(r.cause().name(), 1L, Long::sum);
       case Opened.Accepted a -> {
-        if (shutOut.test(a.sender())) {
+        if (directory.isExpelled(a.sender())) {
           rejected.merge("SENDER_REVOKED", 1L, Long::sum);
         } else if (links.isOutdated(a.sender())) {
           rejected.merge("SENDER_OUTDATED", 1L, Long::sum);
@@ -102,13 +100,15 @@ final class GossipDesk {
     }
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (core.nextDeadlineNanos() <= context.now()) {
       step(new GossipInput.Timer());
     }
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return core.nextDeadlineNanos();
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * registry gives no block that seems free to another (INV-IPAM-1). Endpoints in a block that it
  * gives to another host all the same are given up.
  */
-final class Holdings {
+final class Holdings implements Controller {
   /** Asked again after this time when the registry did not take it. */
   static final long RETRY_MILLIS = 2_000;
 
@@ -46,18 +46,15 @@ final class Holdings {
   /** The era in which this was last looked at. */
   private long era;
 
-  Holdings(
-      HostContext context,
-      RegistryMirror mirror,
-      Registrar registrar,
-      EndpointController endpoints) {
-    this.context = context;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  Holdings(Cluster cluster, EndpointController endpoints) {
+    this.context = cluster.context();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
     this.endpoints = endpoints;
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     RegistryView view = mirror.view();
     if (view.era() > era) {
       era = view.era();
@@ -168,7 +165,8 @@ final class Holdings {
         .toList();
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return era == 0 || asked ? Long.MAX_VALUE : lookNanos;
   }
 }

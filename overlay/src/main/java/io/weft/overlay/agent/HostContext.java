@@ -1,9 +1,14 @@
 package io.weft.overlay.agent;
 
+import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
+import io.weft.vxlan.desired.DesiredState;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +22,9 @@ final class HostContext {
   final HostOptions options;
   final NodeId self;
   final RandomGenerator random;
+  final Bus bus = new Bus();
+  private final TreeMap<String, Long> rejected = new TreeMap<>();
+  private long planVersion;
 
   /** As the options have it, but for what rotations of the CA have changed since. */
   NodeIdentity identity;
@@ -79,6 +87,28 @@ final class HostContext {
 
   void event(String type, String subject, String cause) {
     out().emit(new HostEvent(type, subject, cause));
+  }
+
+  void gossip(GossipInput input) {
+    bus.publish(new Signal.ToGossip(input));
+  }
+
+  /** Counts a link or message that was refused. */
+  void reject(String cause) {
+    rejected.merge(cause, 1L, Long::sum);
+  }
+
+  SortedMap<String, Long> rejected() {
+    return Collections.unmodifiableSortedMap(rejected);
+  }
+
+  /** Hands the data plane a new desired state, under the next version. */
+  void plan(DesiredState desired) {
+    out().plan(++planVersion, desired);
+  }
+
+  long planVersion() {
+    return planVersion;
   }
 
   void planIsStale() {

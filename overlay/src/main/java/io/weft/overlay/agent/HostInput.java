@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** All that can happen to a {@link HostCore}. The arrays are given away. */
+/** An input of a step. A feature may define its own in its package. Arrays are not copied. */
 @SuppressWarnings("ArrayRecordComponent") // messages in passing: never compared, never changed
-public sealed interface HostInput {
+public interface HostInput {
 
   /** The process begins: take up what is on disk, look for the others. Once, as the first. */
   record Start() implements HostInput {}

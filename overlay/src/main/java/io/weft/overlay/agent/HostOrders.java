@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * What an operator decides about hosts: who votes, who is shut out, and who will not come back. The
  * registry knows its hosts, but not who is alive; so that is looked at here, where it is asked for.
  */
-final class HostOrders {
+final class HostOrders implements Controller {
   /** After its start a host may not have heard of all others yet. */
   static final long ACQUAINTED_MILLIS = 60_000;
 
@@ -39,22 +39,25 @@ final class HostOrders {
   private final Authority authority;
   private long acquaintedNanos;
 
-  HostOrders(
-      HostContext context,
-      Directory directory,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar,
-      Authority authority) {
-    this.context = context;
-    this.directory = directory;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
-    this.authority = authority;
+  HostOrders(Cluster cluster) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
+    this.authority = cluster.authority();
   }
 
-  void start() {
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.SetVoterPolicy.class, s -> setVoterPolicy(s.policy(), s.reply()));
+    bus.on(HostInput.RevokeHost.class, r -> revoke(r.host(), r.reply()));
+    bus.on(HostInput.RotateCa.class, r -> rotateCa(r.next(), r.reply()));
+    bus.on(HostInput.RemoveHost.class, r -> remove(r.host(), r.reply()));
+  }
+
+  @Override
+  public void start() {
     acquaintedNanos = context.inMillis(ACQUAINTED_MILLIS);
   }
 

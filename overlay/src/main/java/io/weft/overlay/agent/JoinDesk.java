@@ -10,6 +10,7 @@ import io.weft.overlay.agent.proto.ForwardedJoinReply;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.Seed;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
  * nothing itself; its token is counted by the registry, and a voter, which holds the CA's key,
  * signs its certificate. A host that holds no such key passes the request on to one that does.
  */
-final class JoinDesk {
+final class JoinDesk implements Controller {
   /** The most joins under way. */
   static final int MAX_PENDING = 64;
 
@@ -78,24 +79,32 @@ final class JoinDesk {
   private long nextForwardId = 1;
   private int underWay;
 
-  JoinDesk(
-      HostContext context,
-      Directory directory,
-      Links links,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar,
-      Authority authority,
-      KeyringDesk keyring) {
-    this.context = context;
-    this.directory = directory;
-    this.links = links;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
-    this.authority = authority;
+  JoinDesk(Cluster cluster, KeyringDesk keyring) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
+    this.authority = cluster.authority();
     this.keyring = keyring;
     this.refused = new RefusedJoins(context);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.JoinerAccepted.class, j -> accepted(j.linkId(), j.from()));
+    bus.on(HostInput.Closed.class, c -> closed(c.linkId()));
+    bus.on(
+        HostInput.Message.class,
+        m -> {
+          if (m.channel() == Channel.JOIN && links.peerOf(m.linkId()) == null) {
+            message(m.linkId(), m.bytes());
+          }
+        });
+    bus.onMessage(BodyCase.FORWARDED_JOIN, (peer, m) -> forwarded(peer, m.getForwardedJoin()));
+    bus.onMessage(
+        BodyCase.FORWARDED_JOIN_REPLY, (peer, m) -> forwardReply(peer, m.getForwardedJoinReply()));
   }
 
   void accepted(long linkId, PeerAddress from) {
@@ -311,7 +320,8 @@ final class JoinDesk {
     return JoinReply.newBuilder().setError(why).build();
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (nextDeadlineNanos() > context.now()) {
       return;
     }
@@ -327,7 +337,8 @@ final class JoinDesk {
     late.forEach(p -> p.reply().accept(refusal("the voter did not respond; try again")));
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     long next = Long.MAX_VALUE;
     for (Pending one : forwarded.values()) {
       next = Math.min(next, one.deadlineNanos());

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * who are not there are waited for a while; then they are left to {@link KeyringDesk}, which brings
  * them in when they come.
  */
-final class KeyRotation {
+final class KeyRotation implements Controller {
   /** How often the leader looks. */
   static final long LOOK_MILLIS = 500;
 
@@ -58,22 +58,17 @@ final class KeyRotation {
   private long lostSince = NEVER;
   private boolean asked;
 
-  KeyRotation(
-      HostContext context,
-      Directory directory,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar,
-      KeyringDesk desk) {
-    this.context = context;
-    this.directory = directory;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  KeyRotation(Cluster cluster, KeyringDesk desk) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
     this.desk = desk;
   }
 
-  void start() {
+  @Override
+  public void start() {
     lookNanos = context.now();
   }
 
@@ -124,7 +119,8 @@ final class KeyRotation {
     };
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (lookNanos > context.now()) {
       return;
     }
@@ -208,7 +204,8 @@ final class KeyRotation {
         });
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return lookNanos;
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.KeyringAsk;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
@@ -35,7 +36,7 @@ import java.util.TreeSet;
  * told, whole: without it the host might hear of nobody, and so not of the registry either. If the
  * registry, asked later, has not come so far, the keyring was made up, and is given up.
  */
-final class KeyringDesk {
+final class KeyringDesk implements Controller {
   /** A key that is missing is asked for so often, each time of another peer. */
   static final long ASK_MILLIS = 500;
 
@@ -72,19 +73,28 @@ final class KeyringDesk {
   /** How many datagrams under unknown keys there were when last looked. */
   private long unknownSeen;
 
-  KeyringDesk(
-      HostContext context,
-      GossipKeyring keyring,
-      Directory directory,
-      Links links,
-      RegistryMirror mirror,
-      Registrar registrar) {
-    this.context = context;
+  KeyringDesk(Cluster cluster, GossipKeyring keyring) {
+    this.context = cluster.context();
     this.keyring = keyring;
-    this.directory = directory;
-    this.links = links;
-    this.mirror = mirror;
-    this.registrar = registrar;
+    this.directory = cluster.directory();
+    this.links = cluster.links();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.LinkUp.class, l -> linkUp(l.peer()));
+    bus.on(Signal.RegistryChanged.class, _ -> follow());
+    bus.on(HostInput.RotateGossipKey.class, r -> rotate(r.secret(), r.reply()));
+    bus.onMessage(BodyCase.KEYRING_ASK, (peer, m) -> asked(peer, m.getKeyringAsk()));
+    bus.onMessage(
+        BodyCase.KEYRING,
+        (_, m) -> {
+          if (!given(m.getKeyring())) {
+            context.reject("MALFORMED_KEYRING");
+          }
+        });
   }
 
   private GossipEpochs epochs() {
@@ -255,7 +265,8 @@ final class KeyringDesk {
         unanswered -> {});
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (doubtNanos <= context.now()) {
       doubt();
     }
@@ -290,7 +301,8 @@ final class KeyringDesk {
     return holders.isEmpty() ? peers : holders;
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return Math.min(againNanos, doubtNanos);
   }
 

@@ -17,25 +17,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Which link leads to which peer; messages go by peer, the transport knows only links. */
 final class Links {
-  /** Who hears of links that come and go. */
-  interface Listener {
-    void linkUp(NodeId peer);
-
-    void linkDown(NodeId peer, String cause);
-  }
 
   private final HostContext context;
   private final LinkCore core;
   private final LinkLevels levels;
-  private final Listener listener;
+
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
 
   /** Every open link of a member, also one that is not, or no longer, the chosen one. */
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
 
   /**
-   * What the listener hears leads to further inputs; both wait their turn, so that the core is
-   * never stepped from within its own step.
+   * A signal leads to further inputs; both wait their turn, so that the core is never stepped from
+   * within its own step.
    */
   private final Deque<LinkInput> inputs = new ArrayDeque<>();
 
@@ -67,22 +61,22 @@ final class Links {
         @Override
         public void linkUp(NodeId peer, long linkId) {
           if (linkOf.put(peer, linkId) == null) {
-            news.addLast(() -> listener.linkUp(peer));
+            news.addLast(() -> context.bus.publish(new Signal.LinkUp(peer)));
           }
         }
 
         @Override
         public void linkDown(NodeId peer, String cause) {
           if (linkOf.remove(peer) != null) {
-            news.addLast(() -> listener.linkDown(peer, cause));
+            news.addLast(() -> context.bus.publish(new Signal.LinkDown(peer, cause)));
           }
         }
       };
 
-  Links(HostContext context, RegistryMirror mirror, Listener listener) {
+  Links(HostContext context, RegistryMirror mirror) {
     this.levels = new LinkLevels(context, mirror);
     this.context = context;
-    this.listener = listener;
+
     this.core = new LinkCore(context.options.gossip(), context.self, context.random);
   }
 

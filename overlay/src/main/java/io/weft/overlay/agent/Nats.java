@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only one end may see that. The other reads it in this host's record and says the same in its
  * own, so that either can start anew and is told again. It holds until one of the two moves.
  */
-final class Nats {
+final class Nats implements Controller {
   /** For so long datagrams must come from there: a peer that moves sends a few that look alike. */
   static final long DOUBT_MILLIS = 10_000;
 
@@ -36,9 +36,14 @@ final class Nats {
 
   private UdpWish wish = UdpWish.NONE;
 
-  Nats(HostContext context, Directory directory) {
-    this.context = context;
-    this.directory = directory;
+  Nats(Cluster cluster) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.MembersChanged.class, _ -> refresh());
   }
 
   /** With whom this host wants ESP in UDP. */

@@ -3,39 +3,42 @@ package io.weft.overlay.agent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.RecordCodec;
-import io.weft.overlay.records.UdpWish;
 import io.weft.overlay.registry.NewEra;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps this host's {@link HostRecord} in gossip as it is now. */
-final class OwnHost {
-  private final HostOptions options;
-  private final Consumer<GossipInput> gossip;
+final class OwnHost implements Controller {
+  private final Cluster cluster;
+  private final Nats nats;
+  private final KeyringDesk keys;
   private @Nullable HostRecord told;
 
-  OwnHost(HostOptions options, Consumer<GossipInput> gossip) {
-    this.options = options;
-    this.gossip = gossip;
+  OwnHost(Cluster cluster, Nats nats, KeyringDesk keys) {
+    this.cluster = cluster;
+    this.nats = nats;
+    this.keys = keys;
   }
 
   /** Tells it if it has changed; the registry's index alone is no news within one era. */
-  void tell(UdpWish udp, String registryRole, long registryIndex, HostRecord.HeldKeys keys) {
+  @Override
+  public void runDue() {
+    HostOptions options = cluster.context().options;
+    long registryIndex = cluster.mirror().index();
     HostRecord host =
         new HostRecord(
             options.address().ip(),
             options.espPort(),
             options.driver(),
-            udp,
+            nats.wish(),
             options.innerMtu(),
-            registryRole,
+            cluster.voters().ownRole(),
             registryIndex,
-            keys);
+            keys.held());
     if (told == null
         || NewEra.of(told.registryIndex()) != NewEra.of(registryIndex)
         || !host.equals(told.withRegistryIndex(registryIndex))) {
       told = host;
-      gossip.accept(new GossipInput.PutRecord(HostRecord.KEY, RecordCodec.encode(host)));
+      cluster.context().gossip(new GossipInput.PutRecord(HostRecord.KEY, RecordCodec.encode(host)));
     }
   }
 }

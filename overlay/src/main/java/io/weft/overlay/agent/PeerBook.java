@@ -23,7 +23,7 @@ import java.util.function.BinaryOperator;
  * address has changed, would never meet him again (INV-MEM-5). That somebody is held failed tells
  * nothing: whoever says so may know an address from before he moved.
  */
-final class PeerBook {
+final class PeerBook implements Controller {
   /** The most addresses that are kept: at a start no more are tried. */
   static final int MAX_KEPT = 64;
 
@@ -46,12 +46,18 @@ final class PeerBook {
    */
   private List<KnownPeer> saved;
 
-  PeerBook(HostContext context, Directory directory, RegistryMirror mirror) {
-    this.context = context;
-    this.directory = directory;
-    this.mirror = mirror;
+  PeerBook(Cluster cluster) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.mirror = cluster.mirror();
     saved = context.options.former();
     unheard = new ArrayList<>(saved);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.PeerChanged.class, _ -> changed());
+    bus.on(Signal.RegistryChanged.class, _ -> changed());
   }
 
   /** A member came, went, or has another address, or the registry says something new. */
@@ -60,7 +66,8 @@ final class PeerBook {
   }
 
   /** Saves it if something changed. */
-  void saveIfChanged() {
+  @Override
+  public void settle() {
     if (!changed) {
       return;
     }

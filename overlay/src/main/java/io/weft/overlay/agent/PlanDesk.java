@@ -1,13 +1,13 @@
 package io.weft.overlay.agent;
 
 import io.weft.gossip.Member;
+import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.planner.Finding;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.planner.PlannedPeer;
 import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.records.UdpWish;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.ArrayList;
@@ -15,36 +15,53 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the plan anew when something that it depends on has changed, and numbers the plans. */
-final class PlanDesk {
+final class PlanDesk implements Controller {
   private final HostContext context;
   private final Directory directory;
   private final RegistryMirror mirror;
   private final TunnelDesk tunnels;
   private final Takeover takeover;
+  private final EndpointController local;
+  private final Nats nats;
   private @Nullable DesiredState last;
   private @Nullable DesiredState applied;
   private Set<Finding> findings = Set.of();
-  private long version;
+  private long topologyRevision;
 
   PlanDesk(
-      HostContext context,
-      Directory directory,
-      RegistryMirror mirror,
-      TunnelDesk tunnels,
-      Takeover takeover) {
+      Cluster cluster, TunnelDesk tunnels, Takeover takeover, EndpointController local, Nats nats) {
+    this.local = local;
+    this.nats = nats;
     this.takeover = takeover;
-    this.context = context;
-    this.directory = directory;
-    this.mirror = mirror;
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.mirror = cluster.mirror();
     this.tunnels = tunnels;
   }
 
-  /** Plans, and hands the plan out if it differs from the last one. Says the version in force. */
-  long replan(List<EndpointRecord> localEndpoints, UnaryOperator<String> namespaces, UdpWish udp) {
+  @Override
+  public void subscribe(Bus bus) {
+    String name = context.options.identity().name();
+    bus.on(HostInput.PlanApplied.class, p -> applied(p.version()));
+    bus.on(HostInput.Mended.class, m -> context.event("dataplane-mended", name, m.found()));
+    bus.on(HostInput.Unenforced.class, u -> context.event("policy-unenforced", name, u.why()));
+  }
+
+  @Override
+  public void settle() {
+    // An endpoint that is rolled back because the plan failed makes it stale again.
+    while (context.takePlanStale()) {
+      topologyRevision++;
+      replan();
+      tunnels.planned(context.planVersion());
+      local.planned(context.planVersion());
+    }
+  }
+
+  private void replan() {
     SortedMap<NodeId, List<EndpointRecord>> endpoints = directory.lastEndpoints();
     List<PlannedPeer> peers = new ArrayList<>();
     for (Member member : directory.others()) {
@@ -64,21 +81,19 @@ final class PlanDesk {
                 context.self,
                 options.address().ip(),
                 options.driver(),
-                udp,
+                nats.wish(),
                 options.innerMtu(),
                 mirror.view(),
-                localEndpoints,
+                local.records(),
                 peers,
-                namespaces));
+                local::netnsOf));
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
     DesiredState desired = takeover.addedTo(plan.desired());
     if (!desired.equals(last)) {
       last = desired;
-      version++;
-      context.out().plan(version, desired);
+      context.plan(desired);
     }
-    return version;
   }
 
   /**
@@ -104,13 +119,13 @@ final class PlanDesk {
     findings = distinct;
   }
 
-  long version() {
-    return version;
+  long topologyRevision() {
+    return topologyRevision;
   }
 
   /** The data plane has applied a plan. */
   void applied(long appliedVersion) {
-    if (appliedVersion == version) {
+    if (appliedVersion == context.planVersion()) {
       applied = last;
     }
   }

@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.registry.Blob;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A request is answered when this host's own mirror has applied it, so that whoever asked reads
  * what it wrote.
  */
-final class Registrar {
+final class Registrar implements Controller {
   /** How long a request may take in all, whatever comes of its single attempts. */
   static final long REQUEST_MILLIS = 15_000;
 
@@ -100,6 +101,16 @@ final class Registrar {
     this.context = context;
     this.links = links;
     this.voters = voters;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(RegistryMirror.Applied.class, this::applied);
+    bus.on(Signal.LinkDown.class, l -> linkDown(l.peer()));
+    bus.on(HostInput.Submitted.class, s -> submitted(s.requestId(), s.result()));
+    bus.on(HostInput.SubmitFailed.class, f -> submitFailed(f.requestId(), f.cause()));
+    bus.onMessage(BodyCase.SUBMIT, (peer, m) -> forward(peer, m.getSubmit()));
+    bus.onMessage(BodyCase.SUBMIT_REPLY, (peer, m) -> replied(peer, m.getSubmitReply()));
   }
 
   void submit(RegistryCommand command, Reply<CommandResult.Answer> reply) {
@@ -331,7 +342,8 @@ final class Registrar {
     };
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     List<Blob> late = new ArrayList<>();
     for (var entry : requests.entrySet()) {
       Request request = entry.getValue();
@@ -365,7 +377,8 @@ final class Registrar {
     return names.isEmpty() ? "" : " (unreachable: " + names + ")";
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     long next = Long.MAX_VALUE;
     for (Request request : requests.values()) {
       next = Math.min(next, Math.min(request.attemptNanos, request.deadlineNanos));

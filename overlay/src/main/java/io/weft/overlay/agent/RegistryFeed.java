@@ -5,6 +5,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.Entries;
 import io.weft.overlay.agent.proto.Entry;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
 import io.weft.overlay.registry.ClusterCommands;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * what came after an index and then each entry as it is committed. An entry names the one before
  * it, so a gap is seen at once and asked for again.
  */
-final class RegistryFeed {
+final class RegistryFeed implements Controller {
   /** A watch is renewed so often: a voter that has lost it, or lags, is found out. */
   static final long RENEW_MILLIS = 5_000;
 
@@ -37,19 +38,12 @@ final class RegistryFeed {
   /** The most entries in one message. */
   static final int MAX_BATCH = 32;
 
-  /** Who hears what the mirror has taken in. */
-  interface Listener {
-    void applied(RegistryMirror.Applied applied);
-
-    void registryChanged(RegistryNews news);
-  }
-
   private final HostContext context;
   private final Links links;
   private final Voters voters;
   private final RegistryMirror mirror;
   private final Authority authority;
-  private final Listener listener;
+
   private final StateHashCheck hashes;
 
   /** A watcher that does not renew is forgotten: it has another source by now. */
@@ -87,27 +81,34 @@ final class RegistryFeed {
   /** Whether the engine here took part in a majority when this last looked. */
   private boolean followed;
 
-  RegistryFeed(
-      HostContext context,
-      Links links,
-      Voters voters,
-      RegistryMirror mirror,
-      Authority authority,
-      Listener listener) {
-    this.context = context;
-    this.links = links;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.authority = authority;
-    this.listener = listener;
+  RegistryFeed(Cluster cluster) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.authority = cluster.authority();
+
     this.hashes = new StateHashCheck(context, links, voters, mirror);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    context.registryFirst(this::save);
+    bus.on(Signal.LinkDown.class, l -> linkDown(l.peer()));
+    bus.on(HostInput.Committed.class, c -> committed(c.index(), c.timeMillis(), c.command()));
+    bus.on(HostInput.Restored.class, r -> restored(r.index(), r.state()));
+    bus.onMessage(BodyCase.WATCH, (peer, m) -> watch(peer, m.getWatch()));
+    bus.onMessage(BodyCase.ENTRIES, (peer, m) -> entries(peer, m.getEntries()));
+    bus.onMessage(BodyCase.SNAPSHOT, (peer, m) -> snapshot(peer, m.getSnapshot()));
+    bus.onMessage(BodyCase.STATE_HASHES, (peer, m) -> hashes.compare(peer, m.getStateHashes()));
   }
 
   StateHashCheck hashes() {
     return hashes;
   }
 
-  void start() {
+  @Override
+  public void start() {
     policyRevision = mirror.view().policyRevision();
     renewNanos = context.now();
     askAgainNanos = context.now();
@@ -134,13 +135,13 @@ final class RegistryFeed {
     long era = mirror.view().era();
     Optional<RegistryMirror.Applied> applied = mirror.apply(index, timeMillis, command);
     if (mirror.index() == before) {
-      applied.ifPresent(listener::applied);
+      applied.ifPresent(context.bus::publish);
       return;
     }
     hashes.applied(beforeMillis);
     RegistryNews news = mirror.news(era);
     context.out().registryNews(news);
-    applied.ifPresent(listener::applied);
+    applied.ifPresent(context.bus::publish);
     boolean read =
         applied.isPresent() && applied.get().command() instanceof ClusterCommands.Barrier;
     if (read && news.changes().isEmpty()) {
@@ -177,7 +178,7 @@ final class RegistryFeed {
       // In this step, or a start after a crash would attach open what a policy closes.
       saveNanos = context.now();
     }
-    listener.registryChanged(news);
+    context.bus.publish(new Signal.RegistryUpdated(news));
     tellWatchers();
   }
 
@@ -190,7 +191,8 @@ final class RegistryFeed {
    * Keeps the registry on this host's disk, a while after it changed, so that a burst of changes
    * costs one write. It is a copy: the voters hold the registry itself.
    */
-  void saveIfDue() {
+  @Override
+  public void settle() {
     if (saveNanos <= context.now()) {
       save();
     }
@@ -377,7 +379,8 @@ final class RegistryFeed {
   }
 
   /** A voter may have come up, or this host may have become one. */
-  void runDue() {
+  @Override
+  public void runDue() {
     hashes.runDue();
     boolean follows = voters.engineFollows();
     if (follows) {
@@ -427,7 +430,8 @@ final class RegistryFeed {
     }
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return Math.min(saveNanos, renewNanos);
   }
 }

@@ -37,7 +37,8 @@ final class RegistryMirror {
    *
    * @param changedHosts whether a host is otherwise than before
    */
-  record Applied(Blob key, RegistryCommand command, CommandResult result, boolean changedHosts) {}
+  record Applied(Blob key, RegistryCommand command, CommandResult result, boolean changedHosts)
+      implements Signal {}
 
   private final Deque<Entry> kept = new ArrayDeque<>();
   private RegistryState state;

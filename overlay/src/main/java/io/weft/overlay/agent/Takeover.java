@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * what the former run had told it; a plan that is made before the others' endpoints are known here
  * again must not take that away (INV-NET-4).
  */
-final class Takeover {
+final class Takeover implements Controller {
   /** How often it is looked, and so long a host's tunnel must have been open for it to count. */
   static final long LOOK_MILLIS = 5_000;
 
@@ -49,14 +49,20 @@ final class Takeover {
   private long keysEndNanos = Long.MAX_VALUE;
   private boolean formerKeys = true;
 
-  Takeover(HostContext context, Directory directory, RegistryMirror mirror, TunnelDesk tunnels) {
-    this.context = context;
-    this.directory = directory;
-    this.mirror = mirror;
+  Takeover(Cluster cluster, TunnelDesk tunnels) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.mirror = cluster.mirror();
     this.tunnels = tunnels;
   }
 
-  void start() {
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.RegistryChanged.class, _ -> registryChanged());
+  }
+
+  @Override
+  public void start() {
     mirror.view().hosts().stream()
         .filter(host -> host.state() == HostState.FENCED)
         .forEach(host -> removedBefore.add(host.id()));
@@ -78,7 +84,8 @@ final class Takeover {
     }
   }
 
-  void runDue() {
+  @Override
+  public void runDue() {
     if (keysEndNanos <= context.now()) {
       keysEndNanos = Long.MAX_VALUE;
       formerKeys = false;
@@ -190,7 +197,8 @@ final class Takeover {
         && directory.isWhole(id);
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return Math.min(lookNanos, keysEndNanos);
   }
 }

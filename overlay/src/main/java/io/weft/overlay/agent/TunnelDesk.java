@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * said that it applied the plan with that association: else the peer could send on it too early, or
  * drop the one before though this host still sends on it, and frames were lost (INV-SEC-3).
  */
-final class TunnelDesk implements TunnelKeyEffects {
+final class TunnelDesk implements Controller, TunnelKeyEffects {
   /** The most messages that wait for the data plane; older ones are dropped, the core repeats. */
   static final int MAX_HELD = 1024;
 
@@ -69,6 +69,7 @@ final class TunnelDesk implements TunnelKeyEffects {
   private final HostContext context;
   private final Directory directory;
   private final Links links;
+  private final RegistryMirror mirror;
   private final TunnelKeyCore core;
   private final TreeMap<NodeId, Tunnel> tunnels = new TreeMap<>();
   private final Deque<Held> held = new ArrayDeque<>();
@@ -84,16 +85,38 @@ final class TunnelDesk implements TunnelKeyEffects {
   private long plannedVersion;
   private long epoch;
 
-  TunnelDesk(HostContext context, Directory directory, Links links, KeyExchange exchange) {
-    this.context = context;
-    this.directory = directory;
-    this.links = links;
+  TunnelDesk(Cluster cluster, KeyExchange exchange) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.links = cluster.links();
+    this.mirror = cluster.mirror();
     this.core =
         new TunnelKeyCore(
             context.self,
             TunnelKeyConfig.forProcessors(context.options.espProcessors()),
             exchange,
             context.random);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        Signal.LinkUp.class,
+        l -> {
+          directory.refresh();
+          refresh(l.peer());
+        });
+    bus.on(Signal.LinkDown.class, l -> refresh(l.peer()));
+    bus.on(Signal.PeerGone.class, g -> gone(g.peer()));
+    bus.on(
+        Signal.MembersChanged.class,
+        _ -> directory.others().forEach(member -> refresh(member.id())));
+    bus.on(Signal.RegistryChanged.class, _ -> follow(mirror.view().tunnelEpoch()));
+    bus.on(HostInput.PlanApplied.class, p -> applied(p.version(), p.keysPending()));
+    bus.on(HostInput.KeysLost.class, k -> lost(k.peer(), k.spis()));
+    bus.on(HostInput.Carried.class, c -> carried(c.peer(), c.packets(), c.bytes()));
+    bus.on(HostInput.RotateTunnelKeys.class, r -> rotate(mirror.view(), r.reply()));
+    bus.onChannel(Channel.TUNNEL, this::message);
   }
 
   /** Brings the key core in line with what links and host records say of a peer now. */
@@ -242,15 +265,19 @@ final class TunnelDesk implements TunnelKeyEffects {
     }
   }
 
-  void timer() {
-    step(new TunnelKeyInput.Timer());
+  @Override
+  public void runDue() {
+    if (nextDeadlineNanos() <= context.now()) {
+      step(new TunnelKeyInput.Timer());
+    }
   }
 
   private void step(TunnelKeyInput input) {
     core.step(context.now(), input, this);
   }
 
-  long nextDeadlineNanos() {
+  @Override
+  public long nextDeadlineNanos() {
     return core.nextDeadlineNanos();
   }
 

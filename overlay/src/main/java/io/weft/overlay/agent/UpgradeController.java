@@ -5,7 +5,7 @@ import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryView;
 
 /** Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. */
-final class UpgradeController {
+final class UpgradeController implements Controller {
   private static final long CHECK_MILLIS = 500;
 
   private final HostContext context;
@@ -17,17 +17,17 @@ final class UpgradeController {
   private long checkNanos = Long.MIN_VALUE;
   private boolean raising;
 
-  UpgradeController(
-      HostContext context, Links links, Voters voters, RegistryMirror mirror, Registrar registrar) {
-    this.context = context;
-    this.links = links;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  UpgradeController(Cluster cluster) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
   }
 
   /** Needs no deadline: {@link EngineKeeper} wakes the core just as often. */
-  void runDue() {
+  @Override
+  public void runDue() {
     RegistryView view = mirror.view();
     int level = view.featureLevel();
     int supported = context.options.maxFeatureLevel();

@@ -13,8 +13,8 @@ import io.weft.overlay.request.Reply;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,19 +22,33 @@ import org.jspecify.annotations.Nullable;
  * answers. Queries that every host answers itself: {@code ping} with its name and version, as a
  * user's check that it is there and works.
  */
-final class UserDesk {
+final class UserDesk implements Controller {
   /** What is answered by every agent. */
   static final String PING = "ping";
 
   private final HostContext context;
-  private final Consumer<GossipInput> gossip;
+  private final Supplier<SortedMap<String, String>> ownLabels;
   private final TreeMap<Long, Reply<Long>> firing = new TreeMap<>();
   private final TreeMap<Long, Reply<QueryResult>> asking = new TreeMap<>();
   private long tickets;
 
-  UserDesk(HostContext context, Consumer<GossipInput> gossip) {
+  UserDesk(HostContext context, Supplier<SortedMap<String, String>> ownLabels) {
     this.context = context;
-    this.gossip = gossip;
+    this.ownLabels = ownLabels;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.FireEvent.class, this::fire);
+    bus.on(HostInput.Ask.class, this::ask);
+    bus.on(HostInput.ChangeLabels.class, c -> changeLabels(c, ownLabels.get()));
+    bus.on(
+        Signal.FromGossip.class,
+        s -> {
+          if (s.event() instanceof GossipEvent.OfUser event) {
+            told(event);
+          }
+        });
   }
 
   void fire(HostInput.FireEvent event) {
@@ -58,7 +72,7 @@ final class UserDesk {
       return;
     }
     if (!labels.equals(before)) {
-      gossip.accept(new GossipInput.SetLabels(labels));
+      context.gossip(new GossipInput.SetLabels(labels));
     }
     change.reply().done(labels);
   }
@@ -90,7 +104,7 @@ final class UserDesk {
       return;
     }
     waiting.put(ticket, reply);
-    gossip.accept(made);
+    context.gossip(made);
   }
 
   void told(GossipEvent.OfUser event) {
@@ -132,6 +146,6 @@ final class UserDesk {
         query.name().equals(PING)
             ? (context.options.identity().name() + " " + context.options.version()).getBytes(UTF_8)
             : null;
-    gossip.accept(GossipInput.Answer.of(query, answer));
+    context.gossip(GossipInput.Answer.of(query, answer));
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * brings the choice before the registry. Nothing changes without a majority, because the choice is
  * a command.
  */
-final class VoterDesk {
+final class VoterDesk implements Controller {
   /** The label that says in which region a host is. */
   static final String REGION = "region";
 
@@ -39,17 +39,17 @@ final class VoterDesk {
 
   private boolean asked;
 
-  VoterDesk(
-      HostContext context,
-      Directory directory,
-      Voters voters,
-      RegistryMirror mirror,
-      Registrar registrar) {
-    this.context = context;
-    this.directory = directory;
-    this.voters = voters;
-    this.mirror = mirror;
-    this.registrar = registrar;
+  VoterDesk(Cluster cluster) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.voters = cluster.voters();
+    this.mirror = cluster.mirror();
+    this.registrar = cluster.registrar();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.PeerChanged.class, p -> memberState(p.member()));
   }
 
   void memberState(Member member) {

@@ -114,8 +114,7 @@ class FeatureLevelTest {
     var schema = Command.getDescriptor().getFile();
     int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
     assertThat(fields(schema.getMessageTypes()) + values)
-        .as(
-            "registry.proto changed: override RegistryCommand.requirement, then update this count")
+        .as("registry.proto changed: override RegistryCommand.requirement, then update this count")
         .isEqualTo(213);
   }
 
