@@ -1,16 +1,16 @@
 package io.weft.node.agent;
 
 import io.weft.node.control.ControlLoop;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HostCommands.RegisterHost;
+import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
-import io.weft.overlay.registry.HostCommands.RegisterHost;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -82,7 +82,7 @@ final class PlantedFaultsTest {
             "fencing",
             Mutant.of(
                 "a host does not heed that its blocks were fenced",
-                new DoesNothing(OVERLAY + "agent.Comeback", "heedLeases")),
+                new DoesNothing(OVERLAY + "agent.hosts.RejoinController", "heedLeases")),
             "names",
             "evict:one",
             once,
@@ -101,7 +101,10 @@ final class PlantedFaultsTest {
             Mutant.of(
                 "a tunnel's old association is deleted as soon as there is a new one",
                 new CallGoesTo(
-                    OVERLAY + "agent.TunnelDesk", "keys(", "copyOf", PlantedMethods.class)),
+                    OVERLAY + "agent.tunnels.TunnelController",
+                    "keys(",
+                    "copyOf",
+                    PlantedMethods.class)),
             "rotation",
             "delay:all",
             once,

@@ -22,7 +22,7 @@ import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tokens.TokenResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.node.resource.voters.VoterResource;
-import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.vxlan.driver.DataPlane;
 import java.util.List;

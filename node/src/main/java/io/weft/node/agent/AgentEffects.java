@@ -9,12 +9,12 @@ import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
 import io.weft.node.resource.registry.RegistryWatch;
-import io.weft.overlay.agent.EngineTask;
-import io.weft.overlay.agent.HostEffects;
-import io.weft.overlay.agent.HostEvent;
-import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.KnownPeer;
-import io.weft.overlay.agent.RegistryNews;
+import io.weft.overlay.agent.control.EngineTask;
+import io.weft.overlay.agent.control.HostEffects;
+import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
@@ -187,7 +187,7 @@ final class AgentEffects implements HostEffects {
   }
 
   @Override
-  public void registryNews(RegistryNews news) {
+  public void registryNews(RegistryUpdate news) {
     watch.add(news);
   }
 

@@ -15,7 +15,7 @@ import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.Staging;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.Seed;

@@ -1,6 +1,6 @@
 package io.weft.node.bootstrap;
 
-import io.weft.overlay.agent.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.MalformedRegistryException;

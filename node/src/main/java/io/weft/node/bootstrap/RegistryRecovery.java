@@ -10,7 +10,7 @@ import io.weft.node.config.Settings;
 import io.weft.node.control.HostLookup;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
-import io.weft.overlay.agent.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;

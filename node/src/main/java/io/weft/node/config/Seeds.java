@@ -4,7 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.datadir.HostFiles;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.config.WeftConfig;
 import java.io.IOException;
 import java.util.ArrayList;

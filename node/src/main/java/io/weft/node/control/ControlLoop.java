@@ -2,9 +2,9 @@ package io.weft.node.control;
 
 import io.weft.gossip.transport.DatagramBacklog;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostEffects;
-import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.HostInput.Datagram;
+import io.weft.overlay.agent.control.HostEffects;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostInput.Datagram;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import java.util.ArrayList;
 import java.util.List;

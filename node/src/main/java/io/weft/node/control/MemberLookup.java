@@ -3,7 +3,7 @@ package io.weft.node.control;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.node.api.ApiException;
-import io.weft.overlay.agent.Namesakes;
+import io.weft.overlay.agent.membership.NameConflicts;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 
@@ -13,12 +13,12 @@ public final class MemberLookup {
 
   /**
    * The one member with this identity, with one that begins so, or that has this name ({@link
-   * Namesakes}).
+   * NameConflicts}).
    *
    * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE when that is none or several
    */
   public static NodeId find(List<Member> members, String text) {
-    List<Member> winner = Namesakes.of(text, members).stream().limit(1).toList();
+    List<Member> winner = NameConflicts.of(text, members).stream().limit(1).toList();
     return NameOrId.find(
             text,
             members.stream().filter(m -> m.state() != MemberState.LEFT).toList(),

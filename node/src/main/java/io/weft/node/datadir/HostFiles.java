@@ -1,8 +1,8 @@
 package io.weft.node.datadir;
 
-import io.weft.overlay.agent.HostOptions;
-import io.weft.overlay.agent.HostOptions.SavedRegistry;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.FeatureLevel;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.gossip.PeerAddress;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;

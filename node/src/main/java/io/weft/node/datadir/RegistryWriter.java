@@ -1,6 +1,6 @@
 package io.weft.node.datadir;
 
-import io.weft.overlay.agent.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.registry.Blob;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.weft.node.dataplane;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;

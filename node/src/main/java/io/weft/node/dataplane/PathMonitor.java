@@ -1,8 +1,8 @@
 package io.weft.node.dataplane;
 
 import io.weft.node.metrics.TunnelMetrics;
-import io.weft.overlay.agent.HostEvent;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.path.PathCore;
 import io.weft.overlay.path.PathEffects;
 import io.weft.overlay.path.PathInput;

@@ -1,6 +1,6 @@
 package io.weft.node.dataplane;
 
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;

@@ -3,7 +3,7 @@ package io.weft.node.docker;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.docker.Bindings.Binding;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkCommands;

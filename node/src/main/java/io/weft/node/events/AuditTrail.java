@@ -1,6 +1,6 @@
 package io.weft.node.events;
 
-import io.weft.overlay.agent.HostEvent;
+import io.weft.overlay.agent.control.HostEvent;
 import io.weft.security.audit.AuditLog;
 import java.io.IOException;
 import java.util.Map;

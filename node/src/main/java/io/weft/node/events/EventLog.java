@@ -3,7 +3,7 @@ package io.weft.node.events;
 import io.weft.gossip.UserEvent;
 import io.weft.node.api.EventSource;
 import io.weft.node.api.view.EventView;
-import io.weft.overlay.agent.HostEvent;
+import io.weft.overlay.agent.control.HostEvent;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.weft.node.config.Underlay;
 import io.weft.node.control.Inbox;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.testing.FakeDataPlane;
-import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalEndpoint;

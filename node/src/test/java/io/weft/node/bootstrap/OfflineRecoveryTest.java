@@ -9,7 +9,7 @@ import io.weft.node.api.view.RegistryCopyView;
 import io.weft.node.backup.Backup;
 import io.weft.node.config.Settings;
 import io.weft.node.datadir.HostFiles;
-import io.weft.overlay.agent.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;

@@ -8,7 +8,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LastGiven;
 import io.weft.overlay.endpoint.LocalEndpoint;

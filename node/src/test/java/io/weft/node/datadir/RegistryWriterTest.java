@@ -2,7 +2,7 @@ package io.weft.node.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.agent.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.weft.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.testing.FakeDataPlane;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;

@@ -2,7 +2,7 @@ package io.weft.node.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.agent.HostEvent;
+import io.weft.overlay.agent.control.HostEvent;
 import io.weft.security.audit.AuditLog;
 import io.weft.security.audit.AuditLog.Verification;
 import java.nio.file.Files;

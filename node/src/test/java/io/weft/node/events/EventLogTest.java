@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.UserEvent;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.UserEventView;
-import io.weft.overlay.agent.HostEvent;
+import io.weft.overlay.agent.control.HostEvent;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;

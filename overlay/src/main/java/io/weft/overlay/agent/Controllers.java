@@ -1,6 +1,33 @@
 package io.weft.overlay.agent;
 
 import io.weft.gossip.core.GossipCore;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.endpoints.LeaseRecovery;
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.hosts.EvictionController;
+import io.weft.overlay.agent.hosts.HostAdminController;
+import io.weft.overlay.agent.hosts.HostRecordPublisher;
+import io.weft.overlay.agent.hosts.JoinController;
+import io.weft.overlay.agent.hosts.LeaveController;
+import io.weft.overlay.agent.hosts.RejoinController;
+import io.weft.overlay.agent.keys.CaController;
+import io.weft.overlay.agent.keys.KeyRotationController;
+import io.weft.overlay.agent.keys.KeyringController;
+import io.weft.overlay.agent.links.LinkController;
+import io.weft.overlay.agent.membership.GossipController;
+import io.weft.overlay.agent.membership.MembershipController;
+import io.weft.overlay.agent.membership.NatDetector;
+import io.weft.overlay.agent.membership.PeerStore;
+import io.weft.overlay.agent.membership.UserEventController;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.RegistryController;
+import io.weft.overlay.agent.replication.ReplicationController;
+import io.weft.overlay.agent.replication.UpgradeController;
+import io.weft.overlay.agent.tunnels.TakeoverController;
+import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.agent.voters.EngineController;
+import io.weft.overlay.agent.voters.VoterController;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.KeyExchange;
 import java.util.List;
@@ -12,40 +39,40 @@ final class Controllers {
   /** In the order in which data flows: membership, then the registry, then the plan. */
   static List<Controller> of(
       Cluster cluster, GossipCore gossip, GossipKeyring keyring, KeyExchange exchange) {
-    var nats = new Nats(cluster);
-    var keys = new KeyringDesk(cluster, keyring);
-    var voters = new VoterDesk(cluster);
-    var tunnels = new TunnelDesk(cluster, exchange);
-    var takeover = new Takeover(cluster, tunnels);
-    var local = new EndpointContext(cluster);
+    var nats = new NatDetector(cluster);
+    var keys = new KeyringController(cluster, keyring);
+    var voters = new VoterController(cluster);
+    var tunnels = new TunnelController(cluster, exchange);
+    var takeover = new TakeoverController(cluster, tunnels);
+    var local = new LocalEndpoints(cluster);
     var endpoints = local.lifecycle();
-    var departure = new Departure(cluster, endpoints);
+    var departure = new LeaveController(cluster, endpoints);
     return List.of(
         new UpgradeController(cluster),
-        new GossipDesk(cluster, keyring, gossip, nats),
-        new Reception(cluster.context(), cluster.links(), cluster.mirror()),
+        new GossipController(cluster, keyring, gossip, nats),
+        new LinkController(cluster.context(), cluster.links(), cluster.replica()),
         nats,
         tunnels,
         new MembershipController(cluster, gossip),
-        new UserDesk(cluster.context(), cluster.directory()::ownLabels),
+        new UserEventController(cluster.context(), cluster.directory()::ownLabels),
         new RegistryController(cluster),
-        new Outcasts(cluster),
+        new EvictionController(cluster),
         keys,
-        new KeyRotation(cluster, keys),
-        new CaDesk(cluster),
+        new KeyRotationController(cluster, keys),
+        new CaController(cluster),
         voters,
-        new EngineKeeper(cluster, voters),
-        cluster.registrar(),
-        new RegistryFeed(cluster),
-        new PeerBook(cluster),
-        new JoinDesk(cluster, keys),
+        new EngineController(cluster, voters),
+        cluster.proposer(),
+        new ReplicationController(cluster),
+        new PeerStore(cluster),
+        new JoinController(cluster, keys),
         local,
-        new Holdings(cluster, endpoints),
+        new LeaseRecovery(cluster, endpoints),
         departure,
-        new Comeback(cluster, endpoints, departure),
-        new HostOrders(cluster),
+        new RejoinController(cluster, endpoints, departure),
+        new HostAdminController(cluster),
         takeover,
-        new OwnHost(cluster, nats, keys),
-        new PlanDesk(cluster, tunnels, takeover, endpoints, nats));
+        new HostRecordPublisher(cluster, nats, keys),
+        new PlanController(cluster, tunnels, takeover, endpoints, nats));
   }
 }

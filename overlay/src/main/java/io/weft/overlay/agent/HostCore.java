@@ -6,6 +6,24 @@ import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipCounts;
 import io.weft.gossip.link.PeerLink;
 import io.weft.gossip.signing.RecordSigner;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostEffects;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.control.TunnelRotation;
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.keys.KeyRotationController;
+import io.weft.overlay.agent.keys.KeyringController;
+import io.weft.overlay.agent.membership.GossipController;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ReplicationController;
+import io.weft.overlay.agent.replication.UpgradeBlockers;
+import io.weft.overlay.agent.replication.UpgradeController;
+import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.agent.tunnels.WatchedPeers;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.path.WatchedPeer;
@@ -147,13 +165,13 @@ public final class HostCore {
 
   /** What this host knows of the registry. Only to be read between steps. */
   public RegistryView registry() {
-    return cluster.mirror().view();
+    return cluster.replica().view();
   }
 
   /** The registry as this host has it, whole. */
   public HostOptions.SavedRegistry registryCopy() {
     return new HostOptions.SavedRegistry(
-        cluster.mirror().index(), Blob.of(cluster.mirror().snapshot()));
+        cluster.replica().index(), Blob.of(cluster.replica().snapshot()));
   }
 
   /**
@@ -162,12 +180,12 @@ public final class HostCore {
    * decided and not told yet.
    */
   public OptionalLong registryAgeMillis() {
-    return controller(RegistryFeed.class).ageMillis();
+    return controller(ReplicationController.class).ageMillis();
   }
 
   /** The last index of the log that this host has taken in. */
   public long registryIndex() {
-    return cluster.mirror().index();
+    return cluster.replica().index();
   }
 
   /** The hosts that keep the cluster below a feature level. */
@@ -177,7 +195,7 @@ public final class HostCore {
 
   /** Whether this replica's state hash differed from the leader's at the last comparison. */
   public boolean registryDiverged() {
-    return controller(RegistryFeed.class).hashes().diverged();
+    return controller(ReplicationController.class).hashes().diverged();
   }
 
   /** What the consensus engine here says of itself. */
@@ -203,28 +221,30 @@ public final class HostCore {
 
   /** How it stands with the tunnel keys of each peer. */
   public List<TunnelKeyStatus> tunnelKeys() {
-    return controller(TunnelDesk.class).statuses();
+    return controller(TunnelController.class).statuses();
   }
 
   /** What a rotation of the tunnel keys would have to do, if it began now. */
   public TunnelRotation nextTunnelRotation() {
-    return controller(TunnelDesk.class).nextRotation(registry());
+    return controller(TunnelController.class).nextRotation(registry());
   }
 
   /** The peers that this host has tunnels to, by address. */
   public List<WatchedPeer> watchedPeers() {
     return WatchedPeers.of(
-        context.options, cluster.directory(), controller(PlanDesk.class).inForce());
+        context.options, cluster.directory(), controller(PlanController.class).inForce());
   }
 
   /** The gossip keys that this host holds. */
   public HostRecord.HeldKeys gossipKeys() {
-    return controller(KeyringDesk.class).held();
+    return controller(KeyringController.class).held();
   }
 
   /** The hosts that the rotation of the gossip key waits for, as this host sees it, by id. */
   public List<NodeId> rotationWaitsFor() {
-    return controller(KeyRotation.class).behind().stream().map(KeyRotation.Behind::id).toList();
+    return controller(KeyRotationController.class).behind().stream()
+        .map(KeyRotationController.Behind::id)
+        .toList();
   }
 
   /** What a peer says of its host, or null. */
@@ -234,35 +254,35 @@ public final class HostCore {
 
   /** This host's endpoints. */
   public List<LocalEndpoint> localEndpoints() {
-    return controller(EndpointContext.class).lifecycle().all();
+    return controller(LocalEndpoints.class).lifecycle().all();
   }
 
   /** This host's endpoints in every stage, published or not. */
   public List<LocalEndpoint> allocations() {
-    return controller(EndpointContext.class).lifecycle().known();
+    return controller(LocalEndpoints.class).lifecycle().known();
   }
 
   /** The endpoints of all hosts that are present, this one included, by host. */
   public SortedMap<NodeId, List<EndpointRecord>> endpoints() {
     TreeMap<NodeId, List<EndpointRecord>> all = new TreeMap<>(cluster.directory().endpoints());
-    all.put(context.self, new ArrayList<>(controller(EndpointContext.class).lifecycle().records()));
+    all.put(context.self, new ArrayList<>(controller(LocalEndpoints.class).lifecycle().records()));
     return all;
   }
 
   /** Increases in every step that may have changed networks, members or endpoints. */
   public long topologyRevision() {
-    return controller(PlanDesk.class).topologyRevision();
+    return controller(PlanController.class).topologyRevision();
   }
 
   /** How often gossip met what is rare. */
   public GossipCounts gossipCounts() {
-    return controller(GossipDesk.class).counts();
+    return controller(GossipController.class).counts();
   }
 
   /** Datagrams and messages that were refused, by cause. */
   public SortedMap<String, Long> rejected() {
     TreeMap<String, Long> counts = new TreeMap<>(context.rejected());
-    counts.putAll(controller(GossipDesk.class).rejected());
+    counts.putAll(controller(GossipController.class).rejected());
     counts.put("MALFORMED_RECORD", cluster.directory().malformed());
     return counts;
   }

@@ -2,6 +2,9 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.keys.CaController;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaCommands.RotateCa;
 import io.weft.overlay.registry.CommandResult;
@@ -120,7 +123,7 @@ class CaRotationTest {
   @Test
   void noCaIsBelievedThatTheFormerHasNotSignedFor_INV_SEC_4() {
     ClusterCa forged = fresh();
-    Blob signature = Blob.of(forged.vouch(CaDesk.endorsement(forged.certificate())));
+    Blob signature = Blob.of(forged.vouch(CaController.endorsement(forged.certificate())));
     TreeMap<NodeId, Blob> keys = new TreeMap<>();
     world.get(1).registry().wantedVoters().forEach(voter -> keys.put(voter, signature));
     world.submit(1, new RotateCa(1, Blob.of(Pem.der(forged.certificate())), signature, keys));

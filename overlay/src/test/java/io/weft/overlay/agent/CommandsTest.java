@@ -10,6 +10,7 @@ import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
+import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostCommands.RegisterHost;
@@ -104,7 +105,7 @@ class CommandsTest {
             kind(channel, bytes) != RegistryMessage.BodyCase.SUBMIT_REPLY
                 && kind(channel, bytes) != RegistryMessage.BodyCase.ENTRIES;
     Answer<CommandResult.Answer> answer = world.begin(2, CreateNetwork.named("blue"));
-    world.run(Registrar.ATTEMPT_MILLIS + 1_000);
+    world.run(Proposer.ATTEMPT_MILLIS + 1_000);
     loseNothing();
 
     assertThat(world.await(answer).granted())
@@ -121,7 +122,7 @@ class CommandsTest {
     world.run(100);
     loseNothing();
     world.network.breakLinks(1, 2);
-    assertThat(world.clock.runUntil(answer::isThere, Registrar.ATTEMPT_MILLIS - 1_000)).isTrue();
+    assertThat(world.clock.runUntil(answer::isThere, Proposer.ATTEMPT_MILLIS - 1_000)).isTrue();
     answer.granted();
   }
 
@@ -134,7 +135,7 @@ class CommandsTest {
     Answer<CommandResult.Answer> voter = world.begin(1, CreateNetwork.named("blue"));
     Answer<CommandResult.Answer> client = world.begin(4, CreateNetwork.named("red"));
     Answer<CommandResult.Answer> majority = world.begin(2, CreateNetwork.named("green"));
-    world.run(Registrar.REQUEST_MILLIS + 100);
+    world.run(Proposer.REQUEST_MILLIS + 100);
 
     assertThat(majority.granted()).isNotNull();
     for (Answer<CommandResult.Answer> refused : List.of(voter, client)) {
@@ -185,7 +186,7 @@ class CommandsTest {
     world.network.cut(2);
     world.run(10_000);
     Answer<CommandResult.Answer> answer = world.begin(2, CreateNetwork.named("blue"));
-    world.run(Registrar.REQUEST_MILLIS + 100);
+    world.run(Proposer.REQUEST_MILLIS + 100);
     assertThat(answer.refusal().message()).startsWith("nothing was changed").contains("host-1");
   }
 
@@ -194,7 +195,7 @@ class CommandsTest {
     world.founded().joined(2, 1);
     lose(RegistryMessage.BodyCase.ENTRIES);
     Answer<CommandResult.Answer> answer = world.begin(2, CreateNetwork.named("blue"));
-    world.run(Registrar.REQUEST_MILLIS + 100);
+    world.run(Proposer.REQUEST_MILLIS + 100);
 
     assertThat(answer.refusal().message()).startsWith("the outcome is unknown");
     loseNothing();

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.hosts.PendingRelease;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.HostState;
@@ -257,7 +259,7 @@ class DepartureTest {
     releaseIsLost(3);
     assertThat(world.await(world.leaving(3)).refusal().message()).contains("cannot leave");
     assertThat(world.get(3).saved.endpoints()).isEmpty();
-    world.run(ReleaseDoubt.SETTLED_MILLIS);
+    world.run(PendingRelease.SETTLED_MILLIS);
     world.network.filter = (from, to, channel, bytes) -> true;
     world.until("it has asked", () -> !world.get(3).saved.releaseAsked());
     world.attached(3, "blue");
@@ -280,7 +282,7 @@ class DepartureTest {
     world.until("the doubt's question is lost", () -> lose[1]);
     lose[0] = false;
     Answer<io.weft.security.identity.NodeId> second = world.leaving(2);
-    world.run(Registrar.ATTEMPT_MILLIS + 2_000); // it is put once more, and answered
+    world.run(Proposer.ATTEMPT_MILLIS + 2_000); // it is put once more, and answered
     assertThat(leaving.saved.releaseAsked()).isTrue();
     world.await(second).refusal();
     assertThat(world.await(world.attaching(2, world.order("blue"))).refusal().message())

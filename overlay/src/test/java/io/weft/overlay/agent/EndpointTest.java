@@ -2,6 +2,8 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.Detachments;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -121,7 +123,7 @@ class EndpointTest {
   @Test
   void theLeaseComesFirstTheAddressIsOnDiskBeforeTheWireAndThePlanBeforeTheAnswer() {
     network();
-    world.run(2 * Takeover.LOOK_MILLIS);
+    world.run(2 * TakeoverController.LOOK_MILLIS);
     SimHost host = world.get(1);
     long plan = host.planVersion;
     host.trail.clear();

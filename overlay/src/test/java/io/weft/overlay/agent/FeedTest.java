@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.Transport;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
+import io.weft.overlay.agent.replication.ReplicationController;
+import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.LabelSelector;
@@ -88,7 +91,7 @@ class FeedTest {
     world.submit(1, CreateNetwork.named("a"));
     world.run(100);
     world.network.filter = (from, to, channel, bytes) -> true;
-    world.run(RegistryFeed.RENEW_MILLIS + 100);
+    world.run(ReplicationController.RENEW_MILLIS + 100);
     assertThat(world.get(2).registry().network("a")).isPresent();
   }
 
@@ -97,7 +100,7 @@ class FeedTest {
     world.founded().joined(2, 1);
     same();
     world.get(2).crash();
-    for (int i = 0; i < RegistryMirror.MAX_KEPT_ENTRIES + 10; i++) {
+    for (int i = 0; i < RegistryReplica.MAX_KEPT_ENTRIES + 10; i++) {
       world.await(world.begin(1, new RemoveNetwork("none"))).refusal();
     }
     boolean[] snapshot = {false};
@@ -206,13 +209,13 @@ class FeedTest {
   @Test
   void aBurstOfChangesCostsFewWritesOfTheCopyAndNoneIsLateForLong() {
     world.founded();
-    world.run(RegistryFeed.SAVE_AFTER_MILLIS);
+    world.run(ReplicationController.SAVE_AFTER_MILLIS);
     SimHost host = world.get(1);
     host.trail.clear();
     for (int i = 0; i < 100; i++) {
       world.await(world.begin(1, new RemoveNetwork("none"))).refusal();
     }
-    world.run(RegistryFeed.SAVE_AFTER_MILLIS);
+    world.run(ReplicationController.SAVE_AFTER_MILLIS);
     long saves = host.trail.stream().filter(t -> t.startsWith("save registry")).count();
     assertThat(saves).isPositive().isLessThan(10);
     assertThat(host.trail).contains("save registry " + host.core().registryIndex());
@@ -279,7 +282,7 @@ class FeedTest {
   void theMirrorSurvivesARestartWithoutTheOthers() {
     world.founded().joined(2, 1);
     world.submit(2, CreateNetwork.named("a"));
-    world.run(RegistryFeed.SAVE_AFTER_MILLIS);
+    world.run(ReplicationController.SAVE_AFTER_MILLIS);
     world.get(1).crash();
     world.get(2).crash();
     world.get(2).restart();
@@ -322,7 +325,7 @@ class FeedTest {
     world.submit(1, CreateNetwork.named("a"));
     Policy policy = new Policy("db", "a", new LabelSelector(new TreeMap<>()), List.of());
     for (RegistryCommand change : List.of(new ApplyPolicy(policy), new RemovePolicy("db"))) {
-      world.run(2 * RegistryFeed.SAVE_AFTER_MILLIS);
+      world.run(2 * ReplicationController.SAVE_AFTER_MILLIS);
       world.get(2).trail.clear();
       world.submit(1, change);
       same();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.consensus.EngineStatus;

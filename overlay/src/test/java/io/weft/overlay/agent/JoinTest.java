@@ -3,6 +3,9 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.hosts.JoinController;
+import io.weft.overlay.agent.hosts.RefusedJoins;
 import io.weft.overlay.agent.proto.ForwardedJoin;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
@@ -95,7 +98,7 @@ class JoinTest {
   void whoIsSaidToComeFromAnEndlessPlaceIsNotGranted() {
     world.founded().joined(2, 1);
     JoinRequest request = HostWorld.request(3, world.token(1, 5));
-    passOn(request, "x".repeat(JoinDesk.MAX_TEXT + 1));
+    passOn(request, "x".repeat(JoinController.MAX_TEXT + 1));
     assertThat(world.get(1).core().registry().hosts()).hasSize(2);
     passOn(request, "10.0.9.9");
     assertThat(world.get(1).core().registry().hosts()).hasSize(3);
@@ -179,7 +182,7 @@ class JoinTest {
   @Test
   void oneSourceHasFewLinksWithoutACertificate() {
     world.founded();
-    for (int i = 0; i < JoinDesk.MAX_LINKS_OF_ONE_SOURCE; i++) {
+    for (int i = 0; i < JoinController.MAX_LINKS_OF_ONE_SOURCE; i++) {
       world.network.joiner(world.get(1));
     }
     ModelNetwork.Joiner tooMany = world.network.joiner(world.get(1));
@@ -204,7 +207,7 @@ class JoinTest {
   void aLinkWithoutACertificateIsClosedAfterAWhile() {
     world.founded();
     ModelNetwork.Joiner joiner = world.network.joiner(world.get(1));
-    world.run(JoinDesk.JOINER_MILLIS + 1_000);
+    world.run(JoinController.JOINER_MILLIS + 1_000);
     assertThat(joiner.closedByHost).isTrue();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;

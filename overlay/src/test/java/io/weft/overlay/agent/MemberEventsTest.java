@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.control.HostEvent;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

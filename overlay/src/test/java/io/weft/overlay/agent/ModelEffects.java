@@ -2,6 +2,12 @@ package io.weft.overlay.agent;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.EngineTask;
+import io.weft.overlay.agent.control.HostEffects;
+import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.registry.Blob;

@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;

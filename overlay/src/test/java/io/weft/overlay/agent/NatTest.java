@@ -5,6 +5,8 @@ import static io.weft.vxlan.desired.Encapsulation.ESP_IN_UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -77,9 +79,9 @@ class NatTest {
   @Test
   void aFewDatagramsFromElsewhereAreNoNat() {
     world.get(3).nat = NAT;
-    world.run(Nats.DOUBT_MILLIS - 1_000);
+    world.run(NatDetector.DOUBT_MILLIS - 1_000);
     world.get(3).nat = null;
-    world.run(6 * Nats.DOUBT_MILLIS);
+    world.run(6 * NatDetector.DOUBT_MILLIS);
 
     assertThat(third(ESP)).isTrue();
   }
@@ -88,9 +90,9 @@ class NatTest {
   void norAreTwoThatAreLongApart() {
     for (int stray = 0; stray < 2; stray++) {
       world.get(3).nat = NAT;
-      world.run(Nats.DOUBT_MILLIS - 1_000);
+      world.run(NatDetector.DOUBT_MILLIS - 1_000);
       world.get(3).nat = null;
-      world.run(Nats.LAPSE_MILLIS);
+      world.run(NatDetector.LAPSE_MILLIS);
     }
 
     assertThat(third(ESP)).isTrue();
@@ -102,7 +104,7 @@ class NatTest {
     world.get(3).crash();
     world.get(3).alwaysUdp = true;
     world.get(3).restart();
-    world.run(6 * Nats.DOUBT_MILLIS);
+    world.run(6 * NatDetector.DOUBT_MILLIS);
 
     assertThat(third(ESP_IN_UDP)).isTrue();
     assertThatTheFirstNamesNobody();
@@ -128,7 +130,7 @@ class NatTest {
           assertThat(List.of(planned(1, 3), planned(3, 1))).noneMatch(one -> one.contains(ESP));
           return third(ESP_IN_UDP);
         });
-    world.run(Nats.DOUBT_MILLIS / 2);
+    world.run(NatDetector.DOUBT_MILLIS / 2);
     assertThat(third(ESP_IN_UDP)).isTrue();
   }
 
@@ -142,7 +144,7 @@ class NatTest {
     host.crash();
     host.address = ModelNetwork.address(33);
     host.restart();
-    world.run(6 * Nats.DOUBT_MILLIS);
+    world.run(6 * NatDetector.DOUBT_MILLIS);
 
     assertThat(world.live()).noneMatch(each -> each.saw("nat-found"));
   }
@@ -157,7 +159,7 @@ class NatTest {
     host.restart();
 
     world.until("its tunnels speak protocol 50", () -> third(ESP));
-    world.run(6 * Nats.DOUBT_MILLIS);
+    world.run(6 * NatDetector.DOUBT_MILLIS);
     assertThat(third(ESP)).isTrue();
     assertThatTheFirstNamesNobody();
   }

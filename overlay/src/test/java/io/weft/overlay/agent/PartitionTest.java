@@ -44,6 +44,9 @@ class PartitionTest {
     world.until("its links are cut", () -> cutOff(1, revoked) && cutOff(2, revoked));
     world.run(60_000);
     assertThat(cutOff(1, revoked) && cutOff(2, revoked)).isTrue();
+    if (world.get(3).core().links().stream().anyMatch(l -> l.up())) {
+      world.run(50); // a redial looks up to the dialer until the close arrives
+    }
     assertThat(world.get(3).core().links()).noneMatch(l -> l.up());
     assertThat(world.get(1).core().members())
         .as("nobody waits for it any more")

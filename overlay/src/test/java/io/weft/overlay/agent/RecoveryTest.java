@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.endpoints.LeaseRecovery;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -196,7 +199,7 @@ class RecoveryTest {
     recover(world.get(2), backup.state());
     world.get(2).restart();
     world.until("it is given up", () -> world.get(1).saw("endpoint-given-up"));
-    world.run(4 * Holdings.RETRY_MILLIS);
+    world.run(4 * LeaseRecovery.RETRY_MILLIS);
     assertThat(world.get(2).events)
         .filteredOn(e -> e.type().equals("lease-conflict"))
         .hasSizeBetween(1, 6);
@@ -275,7 +278,7 @@ class RecoveryTest {
     world.until("3 hears of it", () -> inNewEra(3));
     assertThat(
             world.clock.runUntil(
-                () -> attached.stream().allMatch(e -> holds(3, e)), Holdings.LOOK_MILLIS / 2))
+                () -> attached.stream().allMatch(e -> holds(3, e)), LeaseRecovery.LOOK_MILLIS / 2))
         .isTrue();
   }
 

@@ -2,6 +2,8 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.NetworkCommands.RemoveNetwork;
@@ -129,7 +131,7 @@ class RegistrySafetyTest {
   @Test
   void requestsThatWaitAreBounded() {
     world.network.cut(1);
-    IntStream.range(0, Registrar.MAX_REQUESTS).forEach(this::ignoredWrite);
+    IntStream.range(0, Proposer.MAX_REQUESTS).forEach(this::ignoredWrite);
     assertThat(world.await(world.begin(1, CreateNetwork.named("blue"))).refusal().message())
         .contains("1024 requests to the registry are in flight");
   }

@@ -3,6 +3,9 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.TunnelRotation;
+import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.KeyCommands.BeginTunnelEpoch;
 import io.weft.overlay.registry.NetworkCommands;
@@ -155,11 +158,11 @@ class TunnelTest {
     world.get(4).crash();
     world.submit(1, new HostCommands.RevokeHost(world.get(3).id));
     two.restart();
-    world.run(2 * Takeover.LOOK_MILLIS);
+    world.run(2 * TakeoverController.LOOK_MILLIS);
     DesiredState plan = Objects.requireNonNull(two.plan);
     assertThat(plan.isSettled(world.get(3).address.ip())).isTrue();
     assertThat(plan.isSettled(world.get(4).address.ip())).as("4 may come back").isFalse();
-    world.run(Takeover.PATIENCE_MILLIS);
+    world.run(TakeoverController.PATIENCE_MILLIS);
     assertThat(settled(two)).isEqualTo(Settled.allBut(List.of(world.get(4).address.ip())));
   }
 
@@ -172,7 +175,7 @@ class TunnelTest {
     world.get(3).crash();
     two.restart();
 
-    world.run(Takeover.FORMER_KEYS_MILLIS - 1_000);
+    world.run(TakeoverController.FORMER_KEYS_MILLIS - 1_000);
     assertThat(settled(two)).isEqualTo(Settled.allBut(List.of(world.get(3).address.ip())));
     world.run(2_000);
     assertThat(settled(two)).isEqualTo(Settled.ALL);
@@ -185,7 +188,7 @@ class TunnelTest {
     List.of(1, 2, 3).forEach(host -> world.get(host).crash());
     world.get(2).restart();
 
-    world.run(Takeover.FORMER_KEYS_MILLIS - 1_000);
+    world.run(TakeoverController.FORMER_KEYS_MILLIS - 1_000);
     assertThat(settled(world.get(2)))
         .isEqualTo(Settled.allBut(List.of(world.get(1).address.ip(), world.get(3).address.ip())));
     world.run(2_000);
@@ -201,7 +204,7 @@ class TunnelTest {
     two.crash();
     two.restart();
 
-    world.run(Takeover.PATIENCE_MILLIS + Takeover.LOOK_MILLIS);
+    world.run(TakeoverController.PATIENCE_MILLIS + TakeoverController.LOOK_MILLIS);
     assertThat(settled(two)).isEqualTo(Settled.ALL);
   }
 
@@ -211,7 +214,7 @@ class TunnelTest {
     SimHost two = world.get(2);
     List.of(1, 2, 3).forEach(host -> world.get(host).crash());
     two.restart();
-    world.run(Takeover.FORMER_KEYS_MILLIS - 1_000);
+    world.run(TakeoverController.FORMER_KEYS_MILLIS - 1_000);
     assertThat(Objects.requireNonNull(two.plan).formerKeys()).isTrue();
     world.run(2_000);
     assertThat(Objects.requireNonNull(two.plan).formerKeys()).isFalse();

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.replication.StateHashCheck;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.ClusterCommands;

@@ -3,7 +3,7 @@ package io.weft.simulator.fleet;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;

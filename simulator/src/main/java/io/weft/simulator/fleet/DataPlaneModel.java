@@ -1,6 +1,6 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;

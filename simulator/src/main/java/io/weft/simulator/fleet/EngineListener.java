@@ -1,6 +1,6 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.security.identity.NodeId;

@@ -2,7 +2,7 @@ package io.weft.simulator.fleet;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.simulator.fleet.FrameWays.Broken;
 import io.weft.simulator.fleet.FrameWays.Way;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.agent.HostOptions;
-import io.weft.overlay.agent.KnownPeer;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
 import io.weft.raft.LogClock;

@@ -2,7 +2,7 @@ package io.weft.simulator.fleet;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.FabricHost;
 

@@ -2,7 +2,7 @@ package io.weft.simulator.fleet;
 
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;

@@ -5,7 +5,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipCounts;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostEvent;
+import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.request.Refusal;

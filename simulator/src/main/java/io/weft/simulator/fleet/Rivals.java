@@ -2,7 +2,7 @@ package io.weft.simulator.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.NetworkCommands;

@@ -71,13 +71,14 @@ class MutantsTest {
         Arguments.of(
             Mutant.of(
                 "a key message does not wait until the data plane has the new association",
-                new StoreIsLost(overlay + "agent.TunnelDesk", "installInbound", "installed")),
+                new StoreIsLost(
+                    overlay + "agent.tunnels.TunnelController", "installInbound", "installed")),
             "INV-SEC-3",
             5),
         Arguments.of(
             Mutant.of(
                 "a gossip key that a host lacks is not asked for",
-                new DoesNothing(overlay + "agent.KeyringDesk", "ask")),
+                new DoesNothing(overlay + "agent.keys.KeyringController", "ask")),
             "INV-SEC-3",
             20),
         Arguments.of(
@@ -138,7 +139,8 @@ class MutantsTest {
             Mutant.of(
                 "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
                     + " up",
-                new StoreIsLost(overlay + "agent.TunnelDesk", "useOutbound", "installed"),
+                new StoreIsLost(
+                    overlay + "agent.tunnels.TunnelController", "useOutbound", "installed"),
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
             "during tunnel key rotation",
             60,

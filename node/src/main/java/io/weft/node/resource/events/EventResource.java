@@ -18,7 +18,7 @@ import io.weft.node.control.MemberLookup;
 import io.weft.node.events.EventLog;
 import io.weft.node.events.UserViews;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,6 +1,5 @@
 package io.weft.node.resource.keys;
 
-import io.weft.overlay.registry.KeyCommands;
 import io.weft.node.api.Route;
 import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.KeysView;
@@ -8,12 +7,12 @@ import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.TunnelRotation;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.TunnelRotation;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.KeyCommands;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.keyring.GossipKeys;
 import java.security.SecureRandom;

@@ -7,7 +7,7 @@ import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.control.HostLookup;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.TunnelRotation;
+import io.weft.overlay.agent.control.TunnelRotation;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tunnel.TunnelKeyStatus;

@@ -14,7 +14,7 @@ import io.weft.node.api.view.PeersView;
 import io.weft.node.api.view.RttView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostInput;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;

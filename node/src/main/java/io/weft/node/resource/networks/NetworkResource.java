@@ -1,6 +1,5 @@
 package io.weft.node.resource.networks;
 
-import io.weft.overlay.registry.NetworkCommands;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -14,11 +13,11 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.docker.DockerSupport;
 import io.weft.node.resource.endpoints.EndpointViews;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostOptions;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.NetworkKind;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.weft.node.resource.policies;
 
-import io.weft.overlay.registry.PolicyCommands;
 import io.weft.node.api.Param;
 import io.weft.node.api.Route;
 import io.weft.node.api.view.FreshnessView;
@@ -9,7 +8,7 @@ import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.PolicyCommands;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves network policies. */

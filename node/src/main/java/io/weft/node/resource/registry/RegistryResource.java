@@ -16,9 +16,9 @@ import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyViews;
 import io.weft.node.resource.services.ServiceResource;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.HostInput;
-import io.weft.overlay.agent.HostOptions;
-import io.weft.overlay.agent.RegistryNews;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.registry.RegistryChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,13 +100,13 @@ public final class RegistryResource {
   }
 
   private RegistryChangesView changes(
-      HostCore core, Optional<List<RegistryNews>> news, long afterIndex) {
+      HostCore core, Optional<List<RegistryUpdate>> news, long afterIndex) {
     FreshnessView freshness = CoreClient.freshnessOf(core);
-    List<RegistryNews> told =
+    List<RegistryUpdate> told =
         news.orElseGet(
             () ->
                 List.of(
-                    new RegistryNews(
+                    new RegistryUpdate(
                         core.registryIndex(),
                         core.registry().timeMillis(),
                         true,
@@ -118,7 +118,7 @@ public final class RegistryResource {
         freshness.ageSeconds());
   }
 
-  private RegistryEntryView view(RegistryNews news) {
+  private RegistryEntryView view(RegistryUpdate news) {
     return new RegistryEntryView(
         news.index(),
         Instant.ofEpochMilli(news.timeMillis()).toString(),

@@ -1,6 +1,6 @@
 package io.weft.node.resource.registry;
 
-import io.weft.overlay.agent.RegistryNews;
+import io.weft.overlay.agent.control.RegistryUpdate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +19,7 @@ public final class RegistryWatch {
   /** The most changes in them: one entry may free all blocks of a large network. */
   static final int MAX_KEPT_CHANGES = 1 << 16;
 
-  private final Deque<RegistryNews> kept = new ArrayDeque<>();
+  private final Deque<RegistryUpdate> kept = new ArrayDeque<>();
 
   /** All that came after this index is kept. */
   private long from;
@@ -33,7 +33,7 @@ public final class RegistryWatch {
     listener = changed;
   }
 
-  public synchronized void add(RegistryNews news) {
+  public synchronized void add(RegistryUpdate news) {
     if (!news.reset() && news.changes().isEmpty()) {
       return; // of tokens, voters or keys
     }
@@ -46,7 +46,7 @@ public final class RegistryWatch {
       kept.addLast(news);
       changes += news.changes().size();
       while (kept.size() > MAX_KEPT || (changes > MAX_KEPT_CHANGES && kept.size() > 1)) {
-        RegistryNews dropped = kept.removeFirst();
+        RegistryUpdate dropped = kept.removeFirst();
         changes -= dropped.changes().size();
         from = dropped.index();
       }
@@ -73,7 +73,7 @@ public final class RegistryWatch {
    * @param afterIndex 0 for somebody who knows nothing
    * @return empty when they are not all kept any more
    */
-  synchronized Optional<List<RegistryNews>> after(long afterIndex) {
+  synchronized Optional<List<RegistryUpdate>> after(long afterIndex) {
     return afterIndex < from || (afterIndex == 0 && last > 0)
         ? Optional.empty()
         : Optional.of(kept.stream().filter(news -> news.index() > afterIndex).toList());

@@ -1,6 +1,5 @@
 package io.weft.node.resource.services;
 
-import io.weft.overlay.registry.ServiceCommands;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -14,6 +13,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceCommands;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.List;

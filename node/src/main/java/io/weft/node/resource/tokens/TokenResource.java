@@ -1,6 +1,5 @@
 package io.weft.node.resource.tokens;
 
-import io.weft.overlay.registry.TokenCommands;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -14,8 +13,8 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.Token;
+import io.weft.overlay.registry.TokenCommands;
 import io.weft.security.token.JoinToken;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.weft.node.resource.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.agent.RegistryNews;
+import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.registry.RegistryChange;
 import java.time.Duration;
 import java.util.Collections;
@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 final class RegistryWatchTest {
   private final RegistryWatch watch = new RegistryWatch();
 
-  private static RegistryNews news(long index, int changes) {
-    return new RegistryNews(
+  private static RegistryUpdate news(long index, int changes) {
+    return new RegistryUpdate(
         index,
         1_000,
         false,
         Collections.nCopies(changes, new RegistryChange.NetworkGone("n" + index)));
   }
 
-  private static RegistryNews reset(long index) {
-    return new RegistryNews(index, 1_000, true, List.of());
+  private static RegistryUpdate reset(long index) {
+    return new RegistryUpdate(index, 1_000, true, List.of());
   }
 
   @Test

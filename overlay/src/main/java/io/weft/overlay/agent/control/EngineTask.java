@@ -1,0 +1,35 @@
+package io.weft.overlay.agent.control;
+
+import io.weft.security.identity.NodeId;
+import java.util.List;
+
+/** What the consensus engine is asked to do; one task at a time. */
+public sealed interface EngineTask {
+  /** Found a cluster of one. */
+  public record Bootstrap() implements EngineTask {}
+
+  /** Go on from disk. */
+  public record Restart() implements EngineTask {}
+
+  /** Become a voter beside these. */
+  public record JoinVoters(List<NodeId> voters) implements EngineTask {
+    /** Copies the list. */
+    public JoinVoters {
+      voters = List.copyOf(voters);
+    }
+  }
+
+  /** Stop being a voter; these may know of a leader if this one's engine does not. */
+  public record LeaveVoters(List<NodeId> voters) implements EngineTask {
+    /** Copies the list. */
+    public LeaveVoters {
+      voters = List.copyOf(voters);
+    }
+  }
+
+  /** A later era of the registry has begun: give up the log, which is void. */
+  public record EnterEra(long era) implements EngineTask {}
+
+  /** Take out a voter that is gone for good. */
+  public record RemoveVoter(NodeId voter) implements EngineTask {}
+}

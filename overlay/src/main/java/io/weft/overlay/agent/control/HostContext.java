@@ -1,0 +1,123 @@
+package io.weft.overlay.agent.control;
+
+import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
+import io.weft.vxlan.desired.DesiredState;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the parts of a {@code HostCore} share within one step: the time, where effects go, and that
+ * the plan must be made anew.
+ */
+public final class HostContext {
+  public static final long NANOS_PER_MILLI = 1_000_000L;
+
+  public final HostOptions options;
+  public final NodeId self;
+  public final RandomGenerator random;
+  public final Bus bus = new Bus();
+  private final TreeMap<String, Long> rejected = new TreeMap<>();
+  private long planVersion;
+
+  /** As the options have it, but for what rotations of the CA have changed since. */
+  public NodeIdentity identity;
+
+  private @Nullable HostEffects out;
+  private long nowNanos;
+  private boolean planStale = true;
+  private Runnable saveRegistry = () -> {};
+
+  public HostContext(HostOptions options, RandomGenerator random) {
+    this.options = options;
+    this.self = options.identity().id();
+    this.identity = options.identity();
+    this.random = random;
+  }
+
+  public void enter(long now, HostEffects effects) {
+    nowNanos = now;
+    out = effects;
+  }
+
+  public long now() {
+    return nowNanos;
+  }
+
+  public long inMillis(long millis) {
+    return nowNanos + millis * NANOS_PER_MILLI;
+  }
+
+  public HostEffects out() {
+    return Objects.requireNonNull(out, "effects requested outside a step");
+  }
+
+  /** What brings the registry's copy to the disk, if it has changed. */
+  public void registryFirst(Runnable save) {
+    saveRegistry = save;
+  }
+
+  /** Keeps the endpoints, and before them the registry that their leases and networks are in. */
+  public void saveLocal(LocalState state) {
+    saveRegistry.run();
+    out().saveLocal(state);
+  }
+
+  /** Keeps fewer endpoints than before: those that are left rest on what is on the disk already. */
+  public void saveFewer(LocalState state) {
+    out().saveLocal(state);
+  }
+
+  /** Keeps the registry's copy now: what is asked for next rests on having read it. */
+  public void saveRegistry() {
+    saveRegistry.run();
+  }
+
+  /** Ends the process for good; its next start reads from the registry that it has left. */
+  public void left() {
+    saveRegistry.run();
+    out().left();
+  }
+
+  public void event(String type, String subject, String cause) {
+    out().emit(new HostEvent(type, subject, cause));
+  }
+
+  public void gossip(GossipInput input) {
+    bus.publish(new Signal.ToGossip(input));
+  }
+
+  /** Counts a link or message that was refused. */
+  public void reject(String cause) {
+    rejected.merge(cause, 1L, Long::sum);
+  }
+
+  public SortedMap<String, Long> rejected() {
+    return Collections.unmodifiableSortedMap(rejected);
+  }
+
+  /** Hands the data plane a new desired state, under the next version. */
+  public void plan(DesiredState desired) {
+    out().plan(++planVersion, desired);
+  }
+
+  public long planVersion() {
+    return planVersion;
+  }
+
+  public void planIsStale() {
+    planStale = true;
+  }
+
+  public boolean takePlanStale() {
+    boolean stale = planStale;
+    planStale = false;
+    return stale;
+  }
+}

@@ -1,0 +1,108 @@
+package io.weft.overlay.agent.control;
+
+import io.weft.gossip.GossipConfig;
+import io.weft.gossip.PeerAddress;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.registry.Blob;
+import io.weft.security.identity.NodeIdentity;
+import io.weft.security.keyring.GossipKeys;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a host's control plane begins with.
+ *
+ * @param identity who this is
+ * @param address where datagrams and links reach this host; its IP is also where tunnels end
+ * @param labels this member's labels
+ * @param generation of this start: higher than that of any earlier one
+ * @param gossip the knobs of gossip and links
+ * @param gossipKeys the secrets of the gossip keyring
+ * @param driver this host's data plane
+ * @param alwaysUdp whether ESP goes in UDP also between two kernel hosts
+ * @param espPort UDP port for ESP in UDP
+ * @param espProcessors for how many processors its data plane would have associations of their own
+ * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
+ * @param founding how to found the cluster, for its first host; null for all others
+ * @param engineHasState whether the consensus engine can go on from disk
+ * @param ranBefore whether an agent was started on this disk before
+ * @param seeds where the configuration says to look for other members
+ * @param former what {@link HostEffects#savePeers} was given last, or the command that joined
+ * @param registry the registry as it was last kept here, or null
+ * @param local what {@link HostEffects#saveLocal} was given last
+ * @param version of this program, for whoever asks
+ * @param maxFeatureLevel the highest feature level that this host advertises
+ */
+public record HostOptions(
+    NodeIdentity identity,
+    PeerAddress address,
+    SortedMap<String, String> labels,
+    long generation,
+    GossipConfig gossip,
+    GossipKeys gossipKeys,
+    DriverKind driver,
+    boolean alwaysUdp,
+    int espPort,
+    int espProcessors,
+    int innerMtu,
+    @Nullable Founding founding,
+    boolean engineHasState,
+    boolean ranBefore,
+    List<PeerAddress> seeds,
+    List<KnownPeer> former,
+    @Nullable SavedRegistry registry,
+    LocalState local,
+    String version,
+    int maxFeatureLevel) {
+
+  /**
+   * A host may begin this many lives within one run, of which its disk does not know: when others
+   * held it gone for good, or tell of records that it never wrote.
+   */
+  private static final long LIVES_OF_A_RUN = 10_000;
+
+  /**
+   * The generation of a start: above all lives of any earlier run, also when the clock went back,
+   * and about the wall clock's milliseconds, so that it rises even when the last one is not known.
+   *
+   * @param last of the start before; 0 for none
+   */
+  public static long nextGeneration(long last, long wallMillis) {
+    return last == 0 ? wallMillis : Math.max(last + LIVES_OF_A_RUN, wallMillis);
+  }
+
+  /** Copies the collections. */
+  public HostOptions {
+    labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    seeds = List.copyOf(seeds);
+    former = List.copyOf(former);
+  }
+
+  /** Where to look for other members: the seeds, then where members were; not here. */
+  public List<PeerAddress> whereOthersMayBe() {
+    return Stream.concat(seeds.stream(), former.stream().map(KnownPeer::address))
+        .distinct()
+        .filter(candidate -> !candidate.equals(address))
+        .toList();
+  }
+
+  /**
+   * How the first host founds the cluster.
+   *
+   * @param wrappedCaKey the CA's private key, sealed to this host
+   * @param quarantineMillis how long a released block rests
+   */
+  public record Founding(Blob wrappedCaKey, long quarantineMillis) {}
+
+  /**
+   * The registry as it was kept on this host.
+   *
+   * @param index the last index of the log that is in it
+   */
+  public record SavedRegistry(long index, Blob state) {}
+}

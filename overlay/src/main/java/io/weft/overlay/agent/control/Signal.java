@@ -1,0 +1,41 @@
+package io.weft.overlay.agent.control;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.core.GossipEvent;
+import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.transport.Channel;
+import io.weft.security.identity.NodeId;
+
+/** A notification between controllers. A feature may define its own in its package. */
+public interface Signal {
+  /** The first link to a peer opened. */
+  record LinkUp(NodeId peer) implements Signal {}
+
+  /** The last link to a peer closed. */
+  record LinkDown(NodeId peer, String cause) implements Signal {}
+
+  /** A message from an authenticated peer, on a channel other than the registry's. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record PeerMessage(NodeId peer, Channel channel, byte[] bytes) implements Signal {}
+
+  /** An input for the gossip core. */
+  record ToGossip(GossipInput input) implements Signal {}
+
+  /** An event of the gossip core, about any member. */
+  record FromGossip(GossipEvent event) implements Signal {}
+
+  /** Another member's state, address or labels changed. */
+  record PeerChanged(Member member) implements Signal {}
+
+  /** A peer left, was revoked or was forgotten. */
+  record PeerGone(NodeId peer) implements Signal {}
+
+  /** Members or their records changed, and the directory is current. At most once per step. */
+  record MembersChanged() implements Signal {}
+
+  /** The replica applied an entry or a snapshot. */
+  record RegistryUpdated(RegistryUpdate update) implements Signal {}
+
+  /** Like {@link RegistryUpdated}, but at most once per step, and also in the first step. */
+  record RegistryChanged() implements Signal {}
+}

@@ -1,0 +1,15 @@
+package io.weft.overlay.agent.control;
+
+import io.weft.security.identity.NodeId;
+import io.weft.security.tunnel.TunnelKeyStatus;
+import java.util.List;
+
+/**
+ * What a rotation of this host's tunnel keys has to do.
+ *
+ * @param number it is done with a peer once {@link TunnelKeyStatus#rotation} is no less
+ * @param replaced how it stands with the peers that have keys and a link
+ * @param unlinked the others that have not left: frames may pass under former keys, even those of a
+ *     former run, until there is a link over which keys have been agreed on
+ */
+public record TunnelRotation(long number, List<TunnelKeyStatus> replaced, List<NodeId> unlinked) {}

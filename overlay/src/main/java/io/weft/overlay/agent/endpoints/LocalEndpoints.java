@@ -1,0 +1,138 @@
+package io.weft.overlay.agent.endpoints;
+
+import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.Proposer;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.endpoint.EndpointHost;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.WireOrder;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.RecordCodec;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+
+/** Connects the endpoint lifecycle to the other parts of a {@code HostCore}. */
+public final class LocalEndpoints implements Controller, EndpointHost {
+  private final HostContext context;
+  private final RegistryReplica replica;
+  private final Proposer proposer;
+  private final EndpointController lifecycle;
+
+  public LocalEndpoints(Cluster cluster) {
+    this.context = cluster.context();
+    this.replica = cluster.replica();
+    this.proposer = cluster.proposer();
+    this.lifecycle = new EndpointController(this, context.options.local());
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.EndpointStep.class, s -> lifecycle.handle(s.request()));
+    bus.on(HostInput.Attach.class, a -> lifecycle.attach(a.order(), a.reply()));
+    bus.on(HostInput.Detach.class, d -> lifecycle.detach(d.idOrName(), d.reply()));
+    bus.on(HostInput.Wired.class, w -> lifecycle.wired(w.endpointId(), w.error()));
+    bus.on(HostInput.Unwired.class, u -> lifecycle.unwired(u.endpointId(), u.error()));
+    bus.on(HostInput.Vanished.class, v -> lifecycle.vanished(v.endpointId()));
+    bus.on(HostInput.PlanApplied.class, p -> lifecycle.planApplied(p.version(), p.failures()));
+  }
+
+  public EndpointController lifecycle() {
+    return lifecycle;
+  }
+
+  @Override
+  public void start() {
+    lifecycle.start();
+  }
+
+  @Override
+  public void runDue() {
+    lifecycle.runDue();
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return lifecycle.nextDeadlineNanos();
+  }
+
+  @Override
+  public NodeId self() {
+    return context.self;
+  }
+
+  @Override
+  public long now() {
+    return context.now();
+  }
+
+  @Override
+  public long inMillis(long millis) {
+    return context.inMillis(millis);
+  }
+
+  @Override
+  public int innerMtu() {
+    return context.options.innerMtu();
+  }
+
+  @Override
+  public RegistryView registry() {
+    return replica.view();
+  }
+
+  @Override
+  public void submit(RegistryCommand command, Reply<CommandResult.Answer> reply) {
+    proposer.submit(command, reply);
+  }
+
+  @Override
+  public void save(LocalState state) {
+    context.saveLocal(state);
+  }
+
+  @Override
+  public void saveFewer(LocalState state) {
+    context.saveFewer(state);
+  }
+
+  @Override
+  public void publish(EndpointRecord record) {
+    context.gossip(new GossipInput.PutRecord(record.key(), RecordCodec.encode(record)));
+    context.planIsStale();
+  }
+
+  @Override
+  public void withdraw(EndpointRecord record) {
+    context.gossip(new GossipInput.RemoveRecord(record.key()));
+    context.planIsStale();
+  }
+
+  @Override
+  public long planVersion() {
+    return context.planVersion();
+  }
+
+  @Override
+  public void wire(WireOrder order) {
+    context.out().wire(order);
+  }
+
+  @Override
+  public void unwire(String endpointId) {
+    context.out().unwire(endpointId);
+  }
+
+  @Override
+  public void event(String type, String subject, String cause) {
+    context.event(type, subject, cause);
+  }
+}

@@ -1,0 +1,78 @@
+package io.weft.overlay.agent.hosts;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.security.identity.NodeId;
+
+/**
+ * Hosts that are in the cluster no more by an operator's word: those that are shut out, and those
+ * that will not come back. They are given up as left once they are found dead, as everybody finds
+ * them.
+ */
+public final class EvictionController implements Controller {
+  private final HostContext context;
+  private final RegistryReplica replica;
+  private final Directory directory;
+  private final Links links;
+
+  public EvictionController(Cluster cluster) {
+    this.context = cluster.context();
+    this.replica = cluster.replica();
+    this.directory = cluster.directory();
+    this.links = cluster.links();
+  }
+
+  /**
+   * INV-SEC-3: whoever is shut out has neither links nor keys with this host, and is not heard or
+   * counted on any more.
+   */
+  void registryChanged() {
+    for (Host host : replica.view().hosts()) {
+      NodeId peer = host.id();
+      if (host.state() == HostState.REVOKED && !directory.isExpelled(peer)) {
+        cut(peer);
+      } else if (host.state() == HostState.FENCED) {
+        context.gossip(new GossipInput.ForceLeave(peer)); // if it has failed; else nothing happens
+      }
+    }
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.RegistryChanged.class, _ -> registryChanged());
+    bus.on(Signal.PeerChanged.class, p -> memberState(p.member()));
+  }
+
+  private void cut(NodeId peer) {
+    context.saveRegistry(); // or the next start would begin with it as a member
+    context.out().shutOut(peer);
+    directory.expel(peer);
+    links.cut(peer);
+    context.bus.publish(new Signal.PeerGone(peer));
+    context.gossip(new GossipInput.ForceLeave(peer));
+    context.planIsStale();
+  }
+
+  void memberState(Member member) {
+    if (member.state() == MemberState.FAILED
+        && (directory.isExpelled(member.id())
+            || replica
+                .view()
+                .host(member.id())
+                .filter(host -> host.state() == HostState.FENCED)
+                .isPresent())) {
+      context.gossip(new GossipInput.ForceLeave(member.id()));
+    }
+  }
+}

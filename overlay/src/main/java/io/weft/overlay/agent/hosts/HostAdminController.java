@@ -1,0 +1,231 @@
+package io.weft.overlay.agent.hosts;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.keys.CaController;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.LocalCa;
+import io.weft.overlay.agent.replication.Proposer;
+import io.weft.overlay.agent.replication.Voters;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.VoterCommands;
+import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.Pem;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an operator decides about hosts: who votes, who is shut out, and who will not come back. The
+ * registry knows its hosts, but not who is alive; so that is looked at here, where it is asked for.
+ */
+public final class HostAdminController implements Controller {
+  /** After its start a host may not have heard of all others yet. */
+  static final long ACQUAINTED_MILLIS = 60_000;
+
+  private final HostContext context;
+  private final Directory directory;
+  private final Voters voters;
+  private final RegistryReplica replica;
+  private final Proposer proposer;
+  private final LocalCa localCa;
+  private long acquaintedNanos;
+
+  public HostAdminController(Cluster cluster) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.voters = cluster.voters();
+    this.replica = cluster.replica();
+    this.proposer = cluster.proposer();
+    this.localCa = cluster.localCa();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.SetVoterPolicy.class, s -> setVoterPolicy(s.policy(), s.reply()));
+    bus.on(HostInput.RevokeHost.class, r -> revoke(r.host(), r.reply()));
+    bus.on(HostInput.RotateCa.class, r -> rotateCa(r.next(), r.reply()));
+    bus.on(HostInput.RemoveHost.class, r -> remove(r.host(), r.reply()));
+  }
+
+  @Override
+  public void start() {
+    acquaintedNanos = context.inMillis(ACQUAINTED_MILLIS);
+  }
+
+  void setVoterPolicy(VoterPolicy policy, Reply<CommandResult.Answer> reply) {
+    String wrong = noVoter("can set the voters");
+    wrong = wrong != null ? wrong : noMajority(policy.pinned());
+    submit(wrong, new VoterCommands.SetVoterPolicy(policy), reply);
+  }
+
+  void remove(NodeId host, Reply<CommandResult.Answer> reply) {
+    String wrong = noVoter("can remove hosts");
+    wrong = wrong != null ? wrong : notGone(host);
+    submit(wrong, new HostCommands.FenceHost(host), reply);
+  }
+
+  void revoke(NodeId host, Reply<CommandResult.Answer> reply) {
+    String wrong =
+        host.equals(context.self)
+            ? "a host cannot revoke itself: use 'weft leave', or revoke it from another voter"
+            : noVoter("can revoke hosts");
+    wrong = wrong != null ? wrong : needed(host);
+    submit(wrong, new HostCommands.RevokeHost(host), reply);
+  }
+
+  /**
+   * Why the registry cannot do without a host, or null. Its links are cut at once, so the others
+   * must be a majority by themselves to take it out of the voters.
+   */
+  private @Nullable String needed(NodeId host) {
+    if (!voters.engineServes()) {
+      return "this host is still becoming a voter; use another voter";
+    }
+    List<NodeId> all = voters.status().voterIds();
+    List<NodeId> left = all.stream().filter(id -> !id.equals(host) && votes(id)).toList();
+    return !all.contains(host) || left.size() * 2 > all.size()
+        ? null
+        : ("without %s the registry would lose quorum: only %s of %d voters would be alive; start"
+                + " the others first, or select the remaining hosts with 'weft voters set'")
+            .formatted(name(host), names(left), all.size());
+  }
+
+  void rotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) {
+    RegistryView view = replica.view();
+    ClusterCa present = localCa.ca();
+    String wrong = noVoter("can rotate the CA");
+    wrong = wrong != null ? wrong : notAllHere();
+    if (wrong == null
+        && !new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(view.wantedVoters()))) {
+      wrong = "a voter change is in progress; try again shortly";
+    }
+    if (wrong != null || present == null) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              wrong != null ? wrong : "this host does not have the CA key; use another voter"));
+      return;
+    }
+    TreeMap<NodeId, Blob> keys = new TreeMap<>();
+    view.wantedVoters()
+        .forEach(voter -> keys.computeIfAbsent(voter, id -> localCa.sealed(next, id)));
+    proposer.submit(
+        new CaCommands.RotateCa(
+            view.caRotation().number() + 1,
+            Blob.of(Pem.der(next.certificate())),
+            Blob.of(present.vouch(CaController.endorsement(next.certificate()))),
+            keys),
+        reply);
+  }
+
+  private @Nullable String notAllHere() {
+    List<NodeId> away =
+        replica.view().hosts().stream()
+            .filter(host -> host.state() == HostState.ACTIVE && !isHere(host.id()))
+            .map(Host::id)
+            .toList();
+    return away.isEmpty()
+        ? null
+        : ("every host needs a new certificate, but %s cannot be reached: start them, or remove"
+                + " them with 'weft node remove' (they must then rejoin)")
+            .formatted(names(away));
+  }
+
+  private void submit(
+      @Nullable String wrong, RegistryCommand command, Reply<CommandResult.Answer> reply) {
+    if (wrong != null) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, wrong));
+    } else {
+      proposer.submit(command, reply);
+    }
+  }
+
+  private @Nullable String noVoter(String does) {
+    List<NodeId> wanted = replica.view().wantedVoters();
+    return wanted.contains(context.self)
+        ? null
+        : "only a voter %s: run this on one of %s".formatted(does, names(wanted));
+  }
+
+  private String names(List<NodeId> hosts) {
+    return hosts.stream().map(this::name).collect(Collectors.joining(", "));
+  }
+
+  private String name(NodeId id) {
+    return replica.view().host(id).map(Host::name).orElse(id.shortForm());
+  }
+
+  /**
+   * Why these hosts cannot be the voters as things are, or null; unknown ones are refused later.
+   */
+  private @Nullable String noMajority(List<NodeId> pinned) {
+    RegistryView view = replica.view();
+    for (NodeId id : pinned) {
+      HostState state = view.host(id).map(Host::state).orElse(HostState.ACTIVE);
+      if (state != HostState.ACTIVE) {
+        return "%s is no longer in the cluster; specify current members".formatted(name(id));
+      }
+    }
+    List<NodeId> away = pinned.stream().filter(id -> !isHere(id)).toList();
+    return pinned.isEmpty() || away.size() * 2 < pinned.size()
+        ? null
+        : ("the registry would have no quorum because %s cannot be reached; specify hosts that are"
+                + " alive")
+            .formatted(names(away));
+  }
+
+  private boolean votes(NodeId id) {
+    return id.equals(context.self) || (isHere(id) && voters.voterHosts().containsKey(id));
+  }
+
+  private boolean isHere(NodeId id) {
+    Member member = member(id);
+    return id.equals(context.self) || (member != null && member.state() == MemberState.ALIVE);
+  }
+
+  private @Nullable Member member(NodeId id) {
+    return directory.others().stream().filter(m -> m.id().equals(id)).findFirst().orElse(null);
+  }
+
+  /** Why a host cannot be said to be gone, or null. */
+  private @Nullable String notGone(NodeId id) {
+    String name = name(id);
+    if (id.equals(context.self)) {
+      return "%s is the local host: use 'weft leave' to remove it from the cluster".formatted(name);
+    }
+    Member member = member(id);
+    if (member == null) {
+      return acquaintedNanos <= context.now()
+          ? null
+          : "this host has just started and does not know the state of %s yet; try again in a minute"
+              .formatted(name);
+    }
+    return switch (member.state()) {
+      case ALIVE, SUSPECT ->
+          ("%s is alive: run 'weft leave' on it to remove it gracefully, or 'weft node revoke %s'"
+                  + " to revoke it permanently")
+              .formatted(name, id.shortForm());
+      case FAILED, LEFT -> null;
+    };
+  }
+}

@@ -1,0 +1,267 @@
+package io.weft.overlay.agent.hosts;
+
+import io.weft.gossip.core.GossipEvent;
+import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.Proposer;
+import io.weft.overlay.agent.replication.Voters;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.endpoint.Detachments;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leaving in good order: the host's addresses are given up, then its blocks are given back, its
+ * vote goes to another, its peers are told, and only then does it end.
+ *
+ * <p>Addresses go before blocks: from when a block's release is written down its quarantine runs,
+ * and a host that hears of that late, or is frozen, would use them past its end (INV-IPAM-2). It
+ * first finds out whether the registry answers, so that where it does not nothing is lost
+ * (docs/internals/registry.md).
+ */
+public final class LeaveController implements Controller {
+  /**
+   * How long to wait until another host has taken over this one's vote. After that it goes if the
+   * others have a majority without it, and else stays until it can go: a host that leaves in good
+   * order never takes the registry with it.
+   */
+  static final long HANDOVER_MILLIS = 15_000;
+
+  /** How long the endpoints' interfaces may take to be removed. */
+  static final long EMPTY_MILLIS = Detachments.REMOVE_MILLIS;
+
+  /** How often it looks, after that time, whether it can go. */
+  static final long LOOK_MILLIS = 500;
+
+  private enum Phase {
+    STAYING,
+    PROBING,
+    EMPTYING,
+    RELEASING,
+    HANDING_OVER,
+    SAYING_GOODBYE,
+    GONE
+  }
+
+  private final HostContext context;
+  private final Voters voters;
+  private final RegistryReplica replica;
+  private final Proposer proposer;
+  private final EndpointController endpoints;
+  private Phase phase = Phase.STAYING;
+  private long emptyDeadlineNanos = Long.MAX_VALUE;
+  private long handoverDeadlineNanos = Long.MAX_VALUE;
+  private final PendingRelease doubt;
+  private @Nullable Reply<NodeId> reply;
+
+  public LeaveController(Cluster cluster, EndpointController endpoints) {
+    this.context = cluster.context();
+    this.voters = cluster.voters();
+    this.replica = cluster.replica();
+    this.proposer = cluster.proposer();
+    this.endpoints = endpoints;
+    this.doubt = new PendingRelease(context, proposer, endpoints);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        Signal.FromGossip.class,
+        s -> {
+          if (s.event() instanceof GossipEvent.LeaveComplete) {
+            goodbyeSaid();
+          }
+        });
+  }
+
+  /** Goes on where the last run ended. */
+  @Override
+  public void start() {
+    doubt.start();
+  }
+
+  /** Whether this host is about to leave, or has left. */
+  boolean isUnderWay() {
+    return phase != Phase.STAYING;
+  }
+
+  /** Answered when this host has left, or stays and why. */
+  void begin(Reply<NodeId> whom) {
+    if (phase != Phase.STAYING) {
+      whom.refused(new Refusal(Refusal.Kind.REFUSED, "this host is already leaving"));
+      return;
+    }
+    phase = Phase.PROBING;
+    reply = whom;
+    proposer.probe(
+        this::empty,
+        unanswered -> {
+          if (phase == Phase.PROBING) {
+            stay(
+                unanswered.kind(),
+                "cannot leave: failed to release this host's blocks: " + unanswered.message());
+          }
+        });
+  }
+
+  private void empty() {
+    if (phase != Phase.PROBING) {
+      return;
+    }
+    if (replica.view().caRotation().isUnderWay()) {
+      stay(
+          Refusal.Kind.REFUSED, "the CA is being replaced; leave when 'weft keys' shows that done");
+      return;
+    }
+    phase = Phase.EMPTYING;
+    emptyDeadlineNanos = context.inMillis(EMPTY_MILLIS);
+    endpoints.close();
+    releaseIfEmpty();
+  }
+
+  private void releaseIfEmpty() {
+    if (!endpoints.nothingLeft()) {
+      if (emptyDeadlineNanos <= context.now()) {
+        stay(
+            Refusal.Kind.FAILED,
+            "cannot leave: endpoints were detached, but an interface could not be removed, so this"
+                + " host's blocks were not released; check the agent's log, restart the agent to clean up,"
+                + " and leave again");
+      }
+      return;
+    }
+    if (!endpoints.hasGivenBack() && emptyDeadlineNanos > context.now()) {
+      return; // what is given back by itself need not rest
+    }
+    phase = Phase.RELEASING;
+    doubt.asked();
+    proposer.submit(
+        new HostCommands.ReleaseHost(context.self),
+        new Reply<CommandResult.Answer>() {
+          @Override
+          public void done(CommandResult.Answer answer) {
+            handOver();
+          }
+
+          @Override
+          public void refused(Refusal refusal) {
+            if (refusal.kind() == Refusal.Kind.NO_QUORUM) {
+              doubt.begin();
+            } else if (!doubt.isOpen()) {
+              endpoints.releaseAsked(false);
+            }
+            stay(
+                refusal.kind(),
+                "cannot leave: endpoints were detached, but this host's blocks could not be released: "
+                    + refusal.message());
+          }
+        });
+  }
+
+  private void stay(Refusal.Kind kind, String message) {
+    phase = Phase.STAYING;
+    endpoints.open();
+    Reply<NodeId> whom = reply;
+    reply = null;
+    if (whom != null) {
+      whom.refused(new Refusal(kind, message));
+    }
+  }
+
+  private void handOver() {
+    phase = Phase.HANDING_OVER;
+    endpoints.close(); // released by another way, such as an earlier run's wish, it has some yet
+    doubt.end();
+    voters.leaving();
+    handoverDeadlineNanos = context.inMillis(HANDOVER_MILLIS);
+  }
+
+  @Override
+  public void runDue() {
+    if (phase == Phase.STAYING) {
+      doubt.runDue();
+    } else if (phase == Phase.EMPTYING) {
+      releaseIfEmpty();
+    }
+    if (mayStay() && released()) {
+      // A release whose answer never came, or came to a process that was killed, took effect after
+      // all: others may soon be given the blocks (INV-IPAM-1).
+      context.event(
+          "leaving", context.self.shortForm(), "the pending release of its blocks succeeded");
+      handOver();
+    }
+    if (phase != Phase.HANDING_OVER) {
+      return;
+    }
+    boolean alone =
+        voters.status().voterIds().equals(List.of(context.self))
+            && voters.voterHosts().isEmpty()
+            && !voters.othersPresent();
+    boolean late = handoverDeadlineNanos <= context.now();
+    if (!voters.engineServes() || alone || (late && voters.dispensable())) {
+      phase = Phase.SAYING_GOODBYE;
+      context.gossip(new GossipInput.Leave());
+    } else if (late) {
+      handoverDeadlineNanos = context.inMillis(LOOK_MILLIS);
+      tellThatItStays();
+    }
+  }
+
+  private void tellThatItStays() {
+    Reply<NodeId> whom = reply;
+    if (whom != null) {
+      reply = null;
+      whom.refused(
+          new Refusal(
+              Refusal.Kind.NO_QUORUM,
+              "this host's blocks were released, but the registry has no quorum without its vote; the"
+                  + " agent will stop once other voters are reachable"));
+    }
+  }
+
+  /** Whether no release is under way, so that one that took effect is an earlier one. */
+  private boolean mayStay() {
+    return phase == Phase.STAYING || phase == Phase.PROBING || phase == Phase.EMPTYING;
+  }
+
+  private boolean released() {
+    return replica
+        .view()
+        .host(context.self)
+        .filter(host -> host.state() == HostState.LEFT)
+        .isPresent();
+  }
+
+  void goodbyeSaid() {
+    if (phase != Phase.SAYING_GOODBYE) {
+      return;
+    }
+    phase = Phase.GONE;
+    Reply<NodeId> whom = reply;
+    if (whom != null) {
+      whom.done(context.self);
+    }
+    context.left();
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return switch (phase) {
+      case STAYING -> doubt.nextDeadlineNanos();
+      case EMPTYING -> emptyDeadlineNanos;
+      case HANDING_OVER -> handoverDeadlineNanos;
+      case PROBING, RELEASING, SAYING_GOODBYE, GONE -> Long.MAX_VALUE;
+    };
+  }
+}

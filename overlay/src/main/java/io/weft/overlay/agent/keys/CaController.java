@@ -1,0 +1,256 @@
+package io.weft.overlay.agent.keys;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Ignored;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.LocalCa;
+import io.weft.overlay.agent.replication.Proposer;
+import io.weft.overlay.agent.replication.Voters;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CaCommands;
+import io.weft.overlay.registry.CaRotation;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.security.identity.CertificateRequest;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.InvalidRequestException;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
+import io.weft.security.identity.Pem;
+import java.security.KeyPair;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes this host through a {@link CaRotation}. Each step is on the disk before the registry is
+ * told of it, and none is ever taken back, however old the registry's copy is after a crash.
+ */
+public final class CaController implements Controller {
+  /** A step that is not done is tried so often. */
+  static final long AGAIN_MILLIS = 500;
+
+  private final HostContext context;
+  private final Links links;
+  private final Voters voters;
+  private final RegistryReplica replica;
+  private final Proposer proposer;
+  private final LocalCa localCa;
+
+  /** What was last acted on. */
+  private CaRotation seen = CaRotation.NONE;
+
+  /** The last rotation that could not be followed; that is told once. */
+  private int refused;
+
+  private long againNanos = Long.MAX_VALUE;
+  private long renewNanos = Long.MIN_VALUE;
+  private boolean telling;
+  private boolean retiring;
+  private int turns;
+
+  public CaController(Cluster cluster) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.replica = cluster.replica();
+    this.proposer = cluster.proposer();
+    this.localCa = cluster.localCa();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.onMessage(
+        BodyCase.RENEWAL_REQUEST, (peer, m) -> asked(peer, m.getRenewalRequest().toByteArray()));
+    bus.onMessage(BodyCase.RENEWAL, (_, m) -> renewed(m.getRenewal().toByteArray()));
+  }
+
+  /** What a CA signs for its successor: else any member that feeds a copy could name one. */
+  public static String endorsement(X509Certificate next) {
+    return "weft CA is followed by " + ClusterCa.fingerprint(next);
+  }
+
+  @Override
+  public void runDue() {
+    CaRotation rotation = replica.view().caRotation();
+    if (rotation.equals(seen) && againNanos > context.now()) {
+      return;
+    }
+    seen = rotation;
+    againNanos = Long.MAX_VALUE;
+    if (rotation.unrenewed().contains(context.self)) {
+      againNanos = context.inMillis(AGAIN_MILLIS);
+      follow(rotation);
+    } else if (!rotation.isUnderWay()) {
+      retire(rotation);
+    }
+  }
+
+  private void follow(CaRotation rotation) {
+    if (isPresentCa(context.identity.caCertificate())) {
+      tell(rotation, true);
+    } else if (isPresentCa(context.identity.otherCa()) || believe(rotation)) {
+      if (rotation.unaware().contains(context.self)) {
+        tell(rotation, false);
+      } else if (rotation.unaware().isEmpty() && renewNanos <= context.now()) {
+        renewNanos = againNanos;
+        renew();
+      }
+    }
+  }
+
+  private boolean isPresentCa(@Nullable X509Certificate ca) {
+    return is(ca, replica.view().caCertificate().orElse(Blob.EMPTY));
+  }
+
+  private static boolean is(@Nullable X509Certificate ca, Blob der) {
+    return ca != null && Blob.of(Pem.der(ca)).equals(der);
+  }
+
+  private boolean believe(CaRotation rotation) {
+    NodeIdentity own = context.identity;
+    try {
+      X509Certificate next =
+          Pem.certificate(replica.view().caCertificate().orElse(Blob.EMPTY).toByteArray());
+      if (ClusterCa.vouched(
+          own.caCertificate(), endorsement(next), rotation.endorsement().toByteArray())) {
+        return take(own.believing(next));
+      }
+      refuse("the new CA is not signed by this host's CA");
+    } catch (CertificateException e) {
+      refuse("the new CA's certificate cannot be read");
+    }
+    return false;
+  }
+
+  private void tell(CaRotation rotation, boolean renewed) {
+    if (!telling) {
+      telling = true;
+      proposer.submit(
+          new CaCommands.FollowCa(rotation.number(), context.self, renewed),
+          new Ignored<>(() -> telling = false));
+    }
+  }
+
+  private void renew() {
+    NodeIdentity own = context.identity;
+    KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.privateKey());
+    byte[] request = CertificateRequest.create(keys, own.name()).encoded();
+    byte[] certificate = sign(context.self, request);
+    NodeId voter = voters.linkedVoter(++turns);
+    if (certificate != null) {
+      renewed(certificate);
+    } else if (voter != null) {
+      send(voter, RegistryMessage.newBuilder().setRenewalRequest(ByteString.copyFrom(request)));
+    }
+  }
+
+  /** A member asks for a certificate of the new CA. */
+  void asked(NodeId from, byte[] request) {
+    byte[] certificate = sign(from, request);
+    if (certificate != null) {
+      send(from, RegistryMessage.newBuilder().setRenewal(ByteString.copyFrom(certificate)));
+    }
+  }
+
+  /** Only for a host that was in the cluster when the rotation began, and only for its own key. */
+  private byte @Nullable [] sign(NodeId host, byte[] request) {
+    RegistryView view = replica.view();
+    ClusterCa ca = isDue(host) ? localCa.ca() : null;
+    if (ca == null) {
+      return null;
+    }
+    try {
+      CertificateRequest parsed = CertificateRequest.parse(request);
+      String name = view.host(host).map(Host::name).orElse(host.shortForm());
+      return parsed.nodeId().equals(host)
+          ? Pem.der(ca.sign(parsed, name, Instant.ofEpochMilli(view.timeMillis())))
+          : null;
+    } catch (InvalidRequestException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private boolean isDue(NodeId host) {
+    CaRotation rotation = replica.view().caRotation();
+    return rotation.unaware().isEmpty() && rotation.unrenewed().contains(host);
+  }
+
+  /** A voter's answer. */
+  void renewed(byte[] certificate) {
+    NodeIdentity own = context.identity;
+    X509Certificate next = own.otherCa();
+    if (next == null || !isPresentCa(next) || !isDue(context.self)) {
+      return;
+    }
+    try {
+      NodeIdentity made = NodeIdentity.of(own.privateKey(), Pem.certificate(certificate), next);
+      if (take(made.believing(own.caCertificate()))) {
+        context.event("certificate-renewed", own.name(), "by CA " + made.caFingerprint());
+        againNanos = context.now();
+      }
+    } catch (CertificateException | IllegalArgumentException e) {
+      refuse("received an invalid certificate: " + e.getMessage());
+    }
+  }
+
+  /** INV-SEC-3: the former CA opens no door any more, and who came in by it alone is put out. */
+  private void retire(CaRotation rotation) {
+    NodeIdentity own = context.identity;
+    boolean believed = is(own.otherCa(), rotation.former());
+    if (believed && take(own.believing(null))) {
+      context.event(
+          "ca-retired", "rotation " + rotation.number(), "all hosts have a new certificate");
+      againNanos = context.inMillis(AGAIN_MILLIS); // for links that this host has not heard of yet
+    }
+    if (believed || retiring) {
+      cutStrangers();
+    }
+    retiring = believed;
+  }
+
+  private void cutStrangers() {
+    for (NodeId peer : links.up()) {
+      if (replica.view().host(peer).filter(host -> host.state() == HostState.ACTIVE).isEmpty()) {
+        links.cut(peer);
+      }
+    }
+  }
+
+  private boolean take(NodeIdentity identity) {
+    context.saveRegistry();
+    if (!context.out().saveIdentity(identity)) {
+      againNanos = context.inMillis(AGAIN_MILLIS);
+      refuse("disk write failed; see the log");
+      return false;
+    }
+    context.identity = identity;
+    return true;
+  }
+
+  private void refuse(String why) {
+    if (refused != seen.number()) {
+      refused = seen.number();
+      context.event("ca-refused", context.identity.name(), why);
+    }
+  }
+
+  private void send(NodeId to, RegistryMessage.Builder message) {
+    links.send(to, Channel.REGISTRY, message.build().toByteArray());
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return againNanos;
+  }
+}

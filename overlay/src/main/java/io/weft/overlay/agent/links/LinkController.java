@@ -1,0 +1,94 @@
+package io.weft.overlay.agent.links;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.link.LinkInput;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.security.identity.NodeId;
+
+/** Authorizes links, and dispatches their messages. */
+public final class LinkController implements Controller {
+  private final HostContext context;
+  private final Links links;
+  private final RegistryReplica replica;
+
+  public LinkController(HostContext context, Links links, RegistryReplica replica) {
+    this.context = context;
+    this.links = links;
+    this.replica = replica;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.Dialed.class, this::dialed);
+    bus.on(HostInput.Accepted.class, this::accepted);
+    bus.on(
+        HostInput.DialFailed.class,
+        f -> links.step(new LinkInput.DialFailed(f.linkId(), f.cause())));
+    bus.on(HostInput.Closed.class, c -> links.step(new LinkInput.Closed(c.linkId(), c.cause())));
+    bus.on(HostInput.Message.class, m -> message(m.linkId(), m.channel(), m.bytes()));
+    bus.on(HostInput.EngineSends.class, e -> links.send(e.to(), Channel.RAFT, e.message()));
+  }
+
+  @Override
+  public void runDue() {
+    if (nextDeadlineNanos() <= context.now()) {
+      links.step(new LinkInput.Timer());
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return links.core().nextDeadlineNanos();
+  }
+
+  /** A link that this host dialled is open. */
+  void dialed(HostInput.Dialed link) {
+    if (replica.view().revoked(link.peer())) {
+      context.out().closeLink(link.linkId());
+      links.step(new LinkInput.DialFailed(link.linkId(), "the peer's identity is revoked"));
+    } else {
+      links.step(new LinkInput.Dialed(link.linkId(), link.peer()));
+    }
+  }
+
+  /** A member opened a link. */
+  void accepted(HostInput.Accepted link) {
+    if (replica.view().revoked(link.peer())) {
+      context.reject("LINK_OF_REVOKED");
+      context.out().closeLink(link.linkId());
+    } else {
+      links.step(new LinkInput.Accepted(link.linkId(), link.peer(), link.from()));
+    }
+  }
+
+  /** Who came without a certificate may ask to join, and nothing else. */
+  void message(long linkId, Channel channel, byte[] bytes) {
+    NodeId peer = links.peerOf(linkId);
+    if (channel == Channel.JOIN || peer == null || !links.admit(linkId, channel, bytes)) {
+      return;
+    }
+    if (channel == Channel.REGISTRY) {
+      registryMessage(peer, bytes);
+    } else {
+      context.bus.publish(new Signal.PeerMessage(peer, channel, bytes));
+    }
+  }
+
+  private void registryMessage(NodeId peer, byte[] bytes) {
+    RegistryMessage message;
+    try {
+      message = RegistryMessage.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      context.reject("MALFORMED_REGISTRY_MESSAGE");
+      return;
+    }
+    context.bus.deliver(peer, message);
+  }
+}

@@ -1,0 +1,155 @@
+package io.weft.overlay.agent.links;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.proto.Hello;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Host;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The feature level handshake on each link. The level belongs to the link rather than to a gossiped
+ * record, which would be stale right after a downgrade.
+ *
+ * <p>A level 1 build skips log entries that it does not know, so it must never receive one. Above
+ * level 1, outbound messages wait until the peer has advertised a sufficient level.
+ */
+public final class LinkLevels {
+  /** Messages that may wait for one handshake; the link is closed beyond that. */
+  private static final int MAX_PENDING = 1024;
+
+  private static final class Handshake {
+    final NodeId peer;
+    final List<Runnable> pending = new ArrayList<>();
+    OptionalInt level = OptionalInt.empty();
+
+    Handshake(NodeId peer) {
+      this.peer = peer;
+    }
+  }
+
+  private final HostContext context;
+  private final RegistryReplica replica;
+  private final TreeMap<Long, Handshake> handshakes = new TreeMap<>();
+
+  /** The levels of the peers that were refused and have not been upgraded since. */
+  private final TreeMap<NodeId, Integer> refused = new TreeMap<>();
+
+  private boolean warned;
+
+  LinkLevels(HostContext context, RegistryReplica replica) {
+    this.context = context;
+    this.replica = replica;
+  }
+
+  void opened(long linkId, NodeId peer) {
+    handshakes.put(linkId, new Handshake(peer));
+    Hello.Builder hello =
+        Hello.newBuilder()
+            .setSupportedLevel(context.options.maxFeatureLevel())
+            .setClusterLevel(clusterLevel());
+    context
+        .out()
+        .sendLink(
+            linkId,
+            Channel.REGISTRY,
+            RegistryMessage.newBuilder().setHello(hello).build().toByteArray());
+  }
+
+  void closed(long linkId) {
+    handshakes.remove(linkId);
+  }
+
+  public void send(long linkId, Channel channel, byte[] bytes) {
+    Handshake handshake = handshakes.get(linkId);
+    if (handshake == null) {
+      return;
+    }
+    if (handshake.pending.isEmpty()
+        && handshake.level.orElse(FeatureLevel.BASE) >= clusterLevel()) {
+      context.out().sendLink(linkId, channel, bytes);
+    } else if (handshake.pending.size() >= MAX_PENDING) {
+      context.out().closeLink(linkId);
+    } else if (handshake.level.isEmpty()) {
+      handshake.pending.add(() -> send(linkId, channel, bytes));
+    }
+  }
+
+  /** The first inbound message completes the handshake. */
+  void received(long linkId, Channel channel, byte[] bytes) {
+    Handshake handshake = handshakes.get(linkId);
+    if (handshake == null || handshake.level.isPresent()) {
+      return;
+    }
+    Hello hello = hello(channel, bytes);
+    int level = FeatureLevel.decode(hello.getSupportedLevel());
+    handshake.level = OptionalInt.of(level);
+    if (level >= clusterLevel()) {
+      refused.remove(handshake.peer);
+    }
+    List<Runnable> pending = List.copyOf(handshake.pending);
+    handshake.pending.clear();
+    pending.forEach(Runnable::run);
+    // Only a warning: one peer's claim must not stop this agent.
+    if (hello.getClusterLevel() > context.options.maxFeatureLevel() && !warned) {
+      warned = true;
+      context.event(
+          "upgrade-required",
+          context.identity.name(),
+          tooOld(context.options.maxFeatureLevel(), hello.getClusterLevel()));
+    }
+  }
+
+  private static Hello hello(Channel channel, byte[] bytes) {
+    try {
+      return channel == Channel.REGISTRY
+          ? RegistryMessage.parseFrom(bytes).getHello()
+          : Hello.getDefaultInstance();
+    } catch (InvalidProtocolBufferException e) {
+      return Hello.getDefaultInstance();
+    }
+  }
+
+  /** Refuses the link's peer if it is below the cluster's level; returns the reason, or null. */
+  @Nullable String refuseIfOutdated(long linkId) {
+    Handshake handshake = handshakes.get(linkId);
+    if (handshake == null || handshake.level.orElse(clusterLevel()) >= clusterLevel()) {
+      return null;
+    }
+    int level = handshake.level.getAsInt();
+    String reason = tooOld(level, clusterLevel());
+    if (refused.put(handshake.peer, level) == null) {
+      context.event(
+          "host-outdated",
+          replica.view().host(handshake.peer).map(Host::name).orElse(handshake.peer.shortForm()),
+          reason);
+    }
+    return reason;
+  }
+
+  boolean isRefused(NodeId peer) {
+    return refused.getOrDefault(peer, Integer.MAX_VALUE) < clusterLevel();
+  }
+
+  OptionalInt level(long linkId) {
+    Handshake handshake = handshakes.get(linkId);
+    return handshake == null ? OptionalInt.empty() : handshake.level;
+  }
+
+  private int clusterLevel() {
+    return replica.view().featureLevel();
+  }
+
+  public static String tooOld(int hostLevel, int clusterLevel) {
+    return "the cluster is at feature level %d, but the host supports only level %d; upgrade Weft on it or remove its maxFeatureLevel setting"
+        .formatted(clusterLevel, hostLevel);
+  }
+}

@@ -1,0 +1,136 @@
+package io.weft.overlay.agent.membership;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.core.GossipCore;
+import io.weft.gossip.core.GossipCounts;
+import io.weft.gossip.core.GossipEffects;
+import io.weft.gossip.core.GossipEvent;
+import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.GossipKeyring;
+import io.weft.security.keyring.Opened;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Feeds the gossip core, seals and opens its datagrams. What the core tells leads to further inputs
+ * for it (a member that left is no longer linked); both wait their turn, so that the core is never
+ * stepped from within its own step.
+ */
+public final class GossipController implements Controller {
+  private final HostContext context;
+  private final GossipKeyring keyring;
+  private final GossipCore core;
+  private final Links links;
+  private final NatDetector nats;
+  private final Directory directory;
+  private final Deque<GossipInput> inputs = new ArrayDeque<>();
+  private final Deque<GossipEvent> news = new ArrayDeque<>();
+  private final TreeMap<String, Long> rejected = new TreeMap<>();
+  private boolean stepping;
+
+  private final GossipEffects effects =
+      new GossipEffects() {
+        @Override
+        public void sendDatagram(PeerAddress to, byte[] payload) {
+          context.out().sendDatagram(to, keyring.seal(payload));
+        }
+
+        @Override
+        public void sendLink(NodeId to, byte[] payload) {
+          links.send(to, Channel.GOSSIP, payload);
+        }
+
+        @Override
+        public void emit(GossipEvent event) {
+          news.addLast(event);
+        }
+      };
+
+  public GossipController(
+      Cluster cluster, GossipKeyring keyring, GossipCore core, NatDetector nats) {
+    this.context = cluster.context();
+    this.keyring = keyring;
+    this.core = core;
+    this.links = cluster.links();
+    this.nats = nats;
+    this.directory = cluster.directory();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.Datagram.class, d -> datagram(d.from(), d.bytes()));
+    bus.on(Signal.ToGossip.class, s -> step(s.input()));
+    bus.on(Signal.LinkUp.class, l -> step(new GossipInput.LinkUp(l.peer())));
+    bus.on(Signal.LinkDown.class, l -> step(new GossipInput.LinkDown(l.peer(), l.cause())));
+    bus.onChannel(Channel.GOSSIP, (peer, bytes) -> step(new GossipInput.LinkMessage(peer, bytes)));
+  }
+
+  void step(GossipInput input) {
+    inputs.addLast(input);
+    if (stepping) {
+      return;
+    }
+    stepping = true;
+    while (!inputs.isEmpty() || !news.isEmpty()) {
+      if (!news.isEmpty()) {
+        context.bus.publish(new Signal.FromGossip(news.removeFirst()));
+      } else {
+        core.step(context.now(), inputs.removeFirst(), effects);
+      }
+    }
+    stepping = false;
+  }
+
+  void datagram(PeerAddress from, byte[] sealed) {
+    switch (keyring.open(sealed)) {
+      case Opened.Rejected r -> rejected.merge(r.cause().name(), 1L, Long::sum);
+      case Opened.Accepted a -> {
+        if (directory.isExpelled(a.sender())) {
+          rejected.merge("SENDER_REVOKED", 1L, Long::sum);
+        } else if (links.isOutdated(a.sender())) {
+          rejected.merge("SENDER_OUTDATED", 1L, Long::sum);
+        } else {
+          nats.heard(a.sender(), from.ip());
+          step(new GossipInput.DatagramReceived(from, a.sender(), a.payload()));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void runDue() {
+    if (core.nextDeadlineNanos() <= context.now()) {
+      step(new GossipInput.Timer());
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return core.nextDeadlineNanos();
+  }
+
+  public GossipCounts counts() {
+    return core.counts();
+  }
+
+  public SortedMap<String, Long> rejected() {
+    TreeMap<String, Long> counts = new TreeMap<>(rejected);
+    core.malformed().forEach((cause, count) -> counts.put("MALFORMED_" + cause, count));
+    if (core.refusedCoordinates() > 0) {
+      counts.put("MALFORMED_COORDINATE", core.refusedCoordinates());
+    }
+    return counts;
+  }
+}

@@ -1,0 +1,100 @@
+package io.weft.overlay.agent.membership;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.core.GossipCore;
+import io.weft.gossip.core.GossipEvent;
+import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.link.LinkInput;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import java.util.List;
+
+/** Joins the seeds, and turns gossip events into operator events, wanted links and signals. */
+public final class MembershipController implements Controller {
+  private final HostContext context;
+  private final Cluster cluster;
+  private final GossipCore gossip;
+  private final NameConflicts nameConflicts = new NameConflicts();
+  private boolean changed;
+
+  public MembershipController(Cluster cluster, GossipCore gossip) {
+    this.context = cluster.context();
+    this.cluster = cluster;
+    this.gossip = gossip;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(HostInput.Start.class, _ -> joinSeeds());
+    bus.on(Signal.FromGossip.class, signal -> handle(signal.event()));
+  }
+
+  @Override
+  public void start() {
+    context.gossip(
+        new GossipInput.PutRecord(
+            Directory.PUBLIC_KEY,
+            context.options.identity().certificate().getPublicKey().getEncoded()));
+  }
+
+  private void joinSeeds() {
+    List<PeerAddress> seeds = context.options.whereOthersMayBe();
+    if (!seeds.isEmpty()) {
+      context.gossip(new GossipInput.Join(seeds));
+      seeds.forEach(seed -> cluster.links().step(new LinkInput.Seed(seed)));
+    }
+  }
+
+  private void handle(GossipEvent event) {
+    if (event instanceof GossipEvent.OfUser) {
+      return;
+    }
+    MemberEvents.tell(context, event);
+    changed = true;
+    context.planIsStale();
+    Member member = event.member();
+    boolean peer = !member.id().equals(context.self);
+    if (peer) {
+      updateLink(member, event instanceof GossipEvent.MemberForgotten);
+    }
+    if (!(event instanceof GossipEvent.RecordChanged)) {
+      nameConflicts.changed();
+      if (peer) {
+        context.bus.publish(new Signal.PeerChanged(member));
+      }
+    }
+  }
+
+  private void updateLink(Member member, boolean forgotten) {
+    Links links = cluster.links();
+    if (forgotten
+        || member.state() == MemberState.LEFT
+        || cluster.replica().view().revoked(member.id())) {
+      links.step(new LinkInput.Unwant(member.id()));
+      context.bus.publish(new Signal.PeerGone(member.id()));
+    } else {
+      links.step(new LinkInput.Want(member.id(), member.address()));
+      if (member.state() == MemberState.ALIVE) {
+        links.step(new LinkInput.Evidence(member.id()));
+      }
+    }
+  }
+
+  @Override
+  public void runDue() {
+    if (changed) {
+      changed = false;
+      nameConflicts.tell(context, gossip::members);
+      cluster.directory().refresh();
+      context.bus.publish(new Signal.MembersChanged());
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package io.weft.overlay.agent.plan;
+
+import io.weft.gossip.Member;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.membership.NatDetector;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.tunnels.TakeoverController;
+import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.planner.Finding;
+import io.weft.overlay.planner.Plan;
+import io.weft.overlay.planner.PlannedPeer;
+import io.weft.overlay.planner.Planner;
+import io.weft.overlay.planner.PlannerInput;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.DesiredState;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the plan anew when something that it depends on has changed, and numbers the plans. */
+public final class PlanController implements Controller {
+  private final HostContext context;
+  private final Directory directory;
+  private final RegistryReplica replica;
+  private final TunnelController tunnels;
+  private final TakeoverController takeover;
+  private final EndpointController local;
+  private final NatDetector nats;
+  private @Nullable DesiredState last;
+  private @Nullable DesiredState applied;
+  private Set<Finding> findings = Set.of();
+  private long topologyRevision;
+
+  public PlanController(
+      Cluster cluster,
+      TunnelController tunnels,
+      TakeoverController takeover,
+      EndpointController local,
+      NatDetector nats) {
+    this.local = local;
+    this.nats = nats;
+    this.takeover = takeover;
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.replica = cluster.replica();
+    this.tunnels = tunnels;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    String name = context.options.identity().name();
+    bus.on(HostInput.PlanApplied.class, p -> applied(p.version()));
+    bus.on(HostInput.Mended.class, m -> context.event("dataplane-mended", name, m.found()));
+    bus.on(HostInput.Unenforced.class, u -> context.event("policy-unenforced", name, u.why()));
+  }
+
+  @Override
+  public void settle() {
+    // An endpoint that is rolled back because the plan failed makes it stale again.
+    while (context.takePlanStale()) {
+      topologyRevision++;
+      replan();
+      tunnels.planned(context.planVersion());
+      local.planned(context.planVersion());
+    }
+  }
+
+  private void replan() {
+    SortedMap<NodeId, List<EndpointRecord>> endpoints = directory.lastEndpoints();
+    List<PlannedPeer> peers = new ArrayList<>();
+    for (Member member : directory.others()) {
+      peers.add(
+          new PlannedPeer(
+              member.id(),
+              member.state(),
+              member.generation(),
+              directory.host(member.id()),
+              endpoints.getOrDefault(member.id(), List.of()),
+              tunnels.keys(member.id())));
+    }
+    HostOptions options = context.options;
+    Plan plan =
+        Planner.plan(
+            new PlannerInput(
+                context.self,
+                options.address().ip(),
+                options.driver(),
+                nats.wish(),
+                options.innerMtu(),
+                replica.view(),
+                local.records(),
+                peers,
+                local::netnsOf));
+    report(plan.findings());
+    forgetKeysOfLosers(plan.findings());
+    DesiredState desired = takeover.addedTo(plan.desired());
+    if (!desired.equals(last)) {
+      last = desired;
+      context.plan(desired);
+    }
+  }
+
+  /**
+   * Whoever lost its address to another member, or moved, has no associations in the kernel any
+   * more. Were its keys kept, and the address fell back to it, they would be put to use a second
+   * time, with sequence numbers from the beginning (INV-SEC-2).
+   */
+  private void forgetKeysOfLosers(List<Finding> found) {
+    tunnels.heed(found);
+  }
+
+  private void report(List<Finding> found) {
+    // One thing may be found twice, in two networks for example; it is told once.
+    Set<Finding> distinct = new LinkedHashSet<>(found);
+    for (Finding finding : distinct) {
+      if (!findings.contains(finding)) {
+        context.event(
+            "plan-finding",
+            finding.getClass().getSimpleName(),
+            FindingText.of(finding, directory::nameOf));
+      }
+    }
+    findings = distinct;
+  }
+
+  public long topologyRevision() {
+    return topologyRevision;
+  }
+
+  /** The data plane has applied a plan. */
+  void applied(long appliedVersion) {
+    if (appliedVersion == context.planVersion()) {
+      applied = last;
+    }
+  }
+
+  /** The last plan that the data plane is known to have applied; null before the first. */
+  public @Nullable DesiredState inForce() {
+    return applied;
+  }
+}

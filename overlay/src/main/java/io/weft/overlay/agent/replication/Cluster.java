@@ -1,0 +1,41 @@
+package io.weft.overlay.agent.replication;
+
+import io.weft.gossip.core.GossipCore;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.RegistryState;
+
+/** What most controllers need to read the cluster's state and to change it. */
+public record Cluster(
+    HostContext context,
+    Directory directory,
+    RegistryReplica replica,
+    Links links,
+    Voters voters,
+    Proposer proposer,
+    LocalCa localCa) {
+  public static Cluster of(HostContext context, GossipCore gossip)
+      throws MalformedRegistryException {
+    HostOptions.SavedRegistry saved = context.options.registry();
+    RegistryReplica replica =
+        saved == null
+            ? new RegistryReplica(new RegistryState(), 0)
+            : new RegistryReplica(
+                RegistryState.restore(saved.state().toByteArray()), saved.index());
+    Directory directory = new Directory(context.self, gossip);
+    Links links = new Links(context, replica);
+    Voters voters = new Voters(context.self, directory, links, replica);
+    return new Cluster(
+        context,
+        directory,
+        replica,
+        links,
+        voters,
+        new Proposer(context, links, voters, replica),
+        new LocalCa(context, directory, replica));
+  }
+}

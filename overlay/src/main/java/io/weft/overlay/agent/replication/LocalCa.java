@@ -1,0 +1,65 @@
+package io.weft.overlay.agent.replication;
+
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Blob;
+import io.weft.security.custody.CaCustody;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.KeyPairs;
+import io.weft.security.identity.NodeId;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.PublicKey;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster's CA, where this host is one of those that hold its key. */
+public final class LocalCa {
+  private final HostContext context;
+  private final Directory directory;
+  private final RegistryReplica replica;
+  private @Nullable ClusterCa ca;
+  private Blob opened = Blob.EMPTY;
+
+  LocalCa(HostContext context, Directory directory, RegistryReplica replica) {
+    this.context = context;
+    this.directory = directory;
+    this.replica = replica;
+  }
+
+  /** Null where this host holds no key. */
+  public @Nullable ClusterCa ca() {
+    Blob wrapped = replica.view().wrappedCaKey(context.self).orElse(null);
+    if (wrapped == null || !wrapped.equals(opened)) {
+      ca = null; // another votes in this host's place and signs, or the CA was replaced
+    }
+    if (wrapped != null && ca == null) {
+      try {
+        ca = CaCustody.unwrap(wrapped.toByteArray(), context.identity);
+        opened = wrapped;
+      } catch (GeneralSecurityException e) {
+        context.event("ca-refused", context.self.shortForm(), String.valueOf(e.getMessage()));
+      }
+    }
+    return ca;
+  }
+
+  /** A CA's key, sealed to a voter; null while that one's public key is not known. */
+  public @Nullable Blob sealed(ClusterCa shared, NodeId voter) {
+    byte[] key =
+        voter.equals(context.self)
+            ? context.identity.certificate().getPublicKey().getEncoded()
+            : directory.publicKey(voter);
+    if (key == null) {
+      return null;
+    }
+    try {
+      PublicKey publicKey = KeyPairs.publicKey(key);
+      return NodeId.of(publicKey).equals(voter) ? Blob.of(CaCustody.wrap(shared, publicKey)) : null;
+    } catch (InvalidKeyException | IllegalArgumentException e) {
+      context.event(
+          "ca-refused", directory.nameOf(voter), "its public key is unusable: " + e.getMessage());
+      return null;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.weft.overlay.agent.replication;
+
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.RegistryUpdate;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.CommandOutcome;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.RegistryCommand;
+
+/** Takes operators' registry requests, and announces what the registry has applied. */
+public final class RegistryController implements Controller {
+  private final HostContext context;
+  private final Cluster cluster;
+  private boolean changed = true;
+
+  public RegistryController(Cluster cluster) {
+    this.context = cluster.context();
+    this.cluster = cluster;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    Proposer proposer = cluster.proposer();
+    bus.on(HostInput.Submit.class, s -> proposer.submit(completed(s.command()), s.reply()));
+    bus.on(
+        HostInput.Confirm.class,
+        c -> proposer.probe(() -> c.reply().done(cluster.replica().index()), c.reply()::refused));
+    bus.on(RegistryReplica.Applied.class, this::announce);
+    bus.on(Signal.RegistryUpdated.class, signal -> updated(signal.update()));
+  }
+
+  /** Adds the underlay addresses, which the registry does not know. */
+  private RegistryCommand completed(RegistryCommand command) {
+    return command instanceof NetworkCommands.CreateNetwork network
+        ? HostAddresses.avoid(
+            network, cluster.directory().addresses(context.options.address().ip()))
+        : command;
+  }
+
+  private void announce(RegistryReplica.Applied applied) {
+    if (applied.result() instanceof CommandResult.Done done) {
+      applied
+          .command()
+          .announce(new CommandOutcome(done.answer(), applied.changedHosts(), context::event));
+    }
+  }
+
+  private void updated(RegistryUpdate update) {
+    changed = true;
+    if (update.isOfAddresses()) {
+      context.planIsStale();
+    }
+  }
+
+  @Override
+  public void runDue() {
+    if (changed) {
+      changed = false;
+      context.bus.publish(new Signal.RegistryChanged());
+    }
+  }
+}

@@ -1,0 +1,445 @@
+package io.weft.overlay.agent.replication;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.RegistryUpdate;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.proto.Entries;
+import io.weft.overlay.agent.proto.Entry;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
+import io.weft.overlay.agent.proto.StateSnapshot;
+import io.weft.overlay.agent.proto.Watch;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NewEra;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the replica fed: on a voter by its own engine, elsewhere by watching a voter, which sends
+ * what came after an index and then each entry as it is committed. An entry names the one before
+ * it, so a gap is seen at once and asked for again.
+ */
+public final class ReplicationController implements Controller {
+  /** A watch is renewed so often: a voter that has lost it, or lags, is found out. */
+  public static final long RENEW_MILLIS = 5_000;
+
+  /** A voter answers each renewal; one that has not for so long has no majority any more. */
+  static final long SILENT_MILLIS = 2 * RENEW_MILLIS;
+
+  /** The most members that this voter serves. */
+  static final int MAX_WATCHERS = 4096;
+
+  /** The most entries in one message. */
+  static final int MAX_BATCH = 32;
+
+  private final HostContext context;
+  private final Links links;
+  private final Voters voters;
+  private final RegistryReplica replica;
+  private final LocalCa localCa;
+
+  private final StateHashCheck hashes;
+
+  /** A watcher that does not renew is forgotten: it has another source by now. */
+  static final long WATCH_MILLIS = 3 * RENEW_MILLIS;
+
+  /** What came after a gap is on its way already when the next message shows the same gap. */
+  static final long REPEAT_MILLIS = 500;
+
+  private record Watcher(long sentIndex, long untilNanos) {}
+
+  /** Watchers and the index up to which each was sent everything. */
+  private final TreeMap<NodeId, Watcher> watchers = new TreeMap<>();
+
+  /** The copy on this host's disk is at most so old, or older by what a write takes. */
+  public static final long SAVE_AFTER_MILLIS = 500;
+
+  /** A large one may be older, or a host would do little else while much changes. */
+  static final long SAVE_LARGE_AFTER_MILLIS = 2_000;
+
+  private static final int SAVED_BYTES_A_MILLI = 1_000;
+
+  private final SnapshotParts.Sender outgoing = new SnapshotParts.Sender();
+  private final SnapshotParts.Receiver incoming = new SnapshotParts.Receiver();
+  private @Nullable NodeId source;
+  private long saveNanos = Long.MAX_VALUE;
+  private int savedBytes;
+  private long policyRevision;
+  private long renewNanos;
+  private long askAgainNanos;
+  private int turns;
+
+  /** The era that somebody told of last and had no proof for. */
+  private long unproven;
+
+  /** Whether the engine here took part in a majority when this last looked. */
+  private boolean followed;
+
+  public ReplicationController(Cluster cluster) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.replica = cluster.replica();
+    this.localCa = cluster.localCa();
+
+    this.hashes = new StateHashCheck(context, links, voters, replica);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    context.registryFirst(this::save);
+    bus.on(Signal.LinkDown.class, l -> linkDown(l.peer()));
+    bus.on(HostInput.Committed.class, c -> committed(c.index(), c.timeMillis(), c.command()));
+    bus.on(HostInput.Restored.class, r -> restored(r.index(), r.state()));
+    bus.onMessage(BodyCase.WATCH, (peer, m) -> watch(peer, m.getWatch()));
+    bus.onMessage(BodyCase.ENTRIES, (peer, m) -> entries(peer, m.getEntries()));
+    bus.onMessage(BodyCase.SNAPSHOT, (peer, m) -> snapshot(peer, m.getSnapshot()));
+    bus.onMessage(BodyCase.STATE_HASHES, (peer, m) -> hashes.compare(peer, m.getStateHashes()));
+  }
+
+  public StateHashCheck hashes() {
+    return hashes;
+  }
+
+  @Override
+  public void start() {
+    policyRevision = replica.view().policyRevision();
+    renewNanos = context.now();
+    askAgainNanos = context.now();
+    replica.isCurrent(context.now());
+    if (replica.view().created()) {
+      context.out().registryNews(reset());
+    }
+  }
+
+  private RegistryUpdate reset() {
+    return new RegistryUpdate(replica.index(), replica.view().timeMillis(), true, List.of());
+  }
+
+  /** See {@code HostCore#registryAgeMillis}. */
+  public OptionalLong ageMillis() {
+    long age = replica.ageMillis(context.now());
+    boolean inTouch = voters.engineFollows() || (!voters.engineServes() && age <= SILENT_MILLIS);
+    return inTouch && replica.view().created() ? OptionalLong.empty() : OptionalLong.of(age);
+  }
+
+  void committed(long index, long timeMillis, byte[] command) {
+    long before = replica.index();
+    long beforeMillis = replica.view().timeMillis();
+    long era = replica.view().era();
+    Optional<RegistryReplica.Applied> applied = replica.apply(index, timeMillis, command);
+    if (replica.index() == before) {
+      applied.ifPresent(context.bus::publish);
+      return;
+    }
+    hashes.applied(beforeMillis);
+    RegistryUpdate news = replica.news(era);
+    context.out().registryNews(news);
+    applied.ifPresent(context.bus::publish);
+    boolean read =
+        applied.isPresent() && applied.get().command() instanceof ClusterCommands.Barrier;
+    if (read && news.changes().isEmpty()) {
+      tellWatchers(); // no host writes its copy because somebody reads
+    } else {
+      changed(news);
+    }
+  }
+
+  void restored(long index, byte[] state) {
+    try {
+      long era = NewEra.of(replica.index());
+      if (replica.restore(index, state)) {
+        RegistryUpdate news = reset();
+        context.out().registryNews(news);
+        if (NewEra.of(index) != era) {
+          watchers.clear(); // they find one that can prove the new era to them
+        }
+        changed(news);
+      }
+    } catch (MalformedRegistryException e) {
+      e.haltIfUnsupported();
+      context.event(
+          "registry-refused",
+          context.self.shortForm(),
+          "a snapshot was malformed: " + e.getMessage());
+    }
+  }
+
+  private void changed(RegistryUpdate news) {
+    saveNanos = Math.min(saveNanos, context.inMillis(saveAfterMillis(savedBytes)));
+    if (policyRevision != replica.view().policyRevision()) {
+      policyRevision = replica.view().policyRevision();
+      // In this step, or a start after a crash would attach open what a policy closes.
+      saveNanos = context.now();
+    }
+    context.bus.publish(new Signal.RegistryUpdated(news));
+    tellWatchers();
+  }
+
+  private void tellWatchers() {
+    watchers.values().removeIf(w -> w.untilNanos() <= context.now());
+    watchers.replaceAll((peer, w) -> new Watcher(sendNews(peer, w.sentIndex()), w.untilNanos()));
+  }
+
+  /**
+   * Keeps the registry on this host's disk, a while after it changed, so that a burst of changes
+   * costs one write. It is a copy: the voters hold the registry itself.
+   */
+  @Override
+  public void settle() {
+    if (saveNanos <= context.now()) {
+      save();
+    }
+  }
+
+  /** Keeps the registry now, if it changed: something that goes to the disk next rests on it. */
+  void save() {
+    if (saveNanos != Long.MAX_VALUE) {
+      saveNanos = Long.MAX_VALUE;
+      byte[] state = replica.snapshot();
+      savedBytes = state.length;
+      context.out().saveRegistry(replica.index(), state);
+    }
+  }
+
+  /** How long after a change the copy is written, by the size of the one before. */
+  static long saveAfterMillis(int bytes) {
+    return Math.clamp(bytes / SAVED_BYTES_A_MILLI, SAVE_AFTER_MILLIS, SAVE_LARGE_AFTER_MILLIS);
+  }
+
+  /** Sends a watcher what it lacks and says up to where it then is. */
+  private long sendNews(NodeId watcher, long sent) {
+    Optional<List<RegistryReplica.Entry>> news = replica.after(sent);
+    if (news.isEmpty()) {
+      StateSnapshot first = outgoing.first(replica.index(), replica.snapshot(), new byte[0]);
+      send(watcher, RegistryMessage.newBuilder().setSnapshot(first));
+      return replica.index();
+    }
+    List<RegistryReplica.Entry> entries = news.get();
+    for (int from = 0; from < entries.size(); from += MAX_BATCH) {
+      List<RegistryReplica.Entry> batch =
+          entries.subList(from, Math.min(entries.size(), from + MAX_BATCH));
+      Entries.Builder message = Entries.newBuilder().setAfterIndex(batch.getFirst().afterIndex());
+      for (RegistryReplica.Entry entry : batch) {
+        message.addEntry(
+            Entry.newBuilder()
+                .setIndex(entry.index())
+                .setTimeMillis(entry.timeMillis())
+                .setCommand(ByteString.copyFrom(entry.command())));
+      }
+      send(watcher, RegistryMessage.newBuilder().setEntries(message));
+    }
+    return replica.index();
+  }
+
+  /**
+   * Sends the state to who knows of an earlier era only, signed with the CA's key; without that it
+   * says no more than that there is a later one.
+   *
+   * @return whether this host has the key
+   */
+  private boolean sendEra(NodeId watcher) {
+    long index = replica.index();
+    ClusterCa ca = localCa.ca();
+    StateSnapshot first = StateSnapshot.newBuilder().setIndex(index).build();
+    if (ca != null) {
+      byte[] state = replica.snapshot();
+      first = outgoing.first(index, state, ca.vouch(NewEra.statement(index, state)));
+    }
+    send(watcher, RegistryMessage.newBuilder().setSnapshot(first));
+    return ca != null;
+  }
+
+  private void send(NodeId to, RegistryMessage.Builder message) {
+    links.send(to, Channel.REGISTRY, message.build().toByteArray());
+  }
+
+  /** A member wants to be told; only a voter tells. */
+  void watch(NodeId watcher, Watch message) {
+    if (!voters.engineFollows()) {
+      return;
+    }
+    if (message.getSnapshotIndex() != 0) {
+      Optional<StateSnapshot> part =
+          outgoing.further(message.getSnapshotIndex(), message.getSnapshotOffset());
+      if (part.isPresent()) {
+        send(watcher, RegistryMessage.newBuilder().setSnapshot(part.get()));
+        return;
+      }
+    }
+    if (watchers.containsKey(watcher) || watchers.size() < MAX_WATCHERS) {
+      long known = Math.clamp(message.getAfterIndex(), 0, replica.index());
+      if (known == replica.index()) {
+        // Nothing is new: said all the same, so that the watcher knows.
+        send(
+            watcher,
+            RegistryMessage.newBuilder().setEntries(Entries.newBuilder().setAfterIndex(known)));
+      }
+      boolean sameEra = NewEra.of(known) == NewEra.of(replica.index());
+      if (sameEra || sendEra(watcher)) {
+        long sent = sameEra ? sendNews(watcher, known) : replica.index();
+        watchers.put(watcher, new Watcher(sent, context.inMillis(WATCH_MILLIS)));
+      }
+    }
+  }
+
+  void entries(NodeId from, Entries message) {
+    if (!from.equals(source) || voters.engineFollows()) {
+      return;
+    }
+    if (message.getAfterIndex() > replica.index()) {
+      renewNanos = Math.min(renewNanos, askAgainNanos);
+      return;
+    }
+    replica.isCurrent(context.now());
+    for (Entry entry : message.getEntryList()) {
+      if (NewEra.of(entry.getIndex()) != NewEra.of(replica.index())) {
+        return; // a later era begins here only with a state that the CA has signed
+      }
+      committed(entry.getIndex(), entry.getTimeMillis(), entry.getCommand().toByteArray());
+    }
+  }
+
+  public void snapshot(NodeId from, StateSnapshot message) {
+    if (!from.equals(source)) {
+      return;
+    }
+    if (message.getTotalBytes() == 0) {
+      told(from, message, message.getState().toByteArray());
+      return;
+    }
+    if (message.getIndex() <= replica.index()) {
+      return;
+    }
+    long before = incoming.index() == message.getIndex() ? incoming.offset() : 0;
+    byte[] whole = incoming.take(message);
+    if (whole != null) {
+      told(from, message, whole);
+    }
+    // Not after a part that came twice, or the same parts would be on their way twice from then on;
+    // nor after a state that was refused, or it would come again at once.
+    boolean taken = whole != null && replica.index() >= message.getIndex();
+    if (taken || (incoming.isUnderWay() && incoming.offset() > before)) {
+      ask();
+    }
+  }
+
+  /** A member gives a whole state; the message is the last part of it. */
+  private void told(NodeId from, StateSnapshot message, byte[] state) {
+    long index = message.getIndex();
+    long era = NewEra.of(index);
+    long known = NewEra.of(replica.index());
+    if (index <= replica.index() || (voters.engineFollows() && era == known)) {
+      return;
+    }
+    if (era > known && !isProven(message, state)) {
+      if (era != unproven) {
+        unproven = era;
+        context.event(
+            "registry-refused",
+            from.shortForm(),
+            "it announced a registry recovery that the CA has not signed; if the"
+                + " CA key is lost, see 'weft registry follow --help'");
+      }
+      return;
+    }
+    if (era > known && replica.view().created()) {
+      context.event(
+          "registry-era",
+          from.shortForm(),
+          "the registry was recovered or restored: recovery epoch " + era);
+    }
+    replica.isCurrent(context.now());
+    restored(index, state);
+  }
+
+  /**
+   * Whether the cluster's CA vouches for a state of a later era. That makes voters' logs void, and
+   * takes everything that hosts know of the registry: no member may do so on its own.
+   */
+  private boolean isProven(StateSnapshot message, byte[] state) {
+    String statement = NewEra.statement(message.getIndex(), state);
+    return context.identity.believed().stream()
+        .anyMatch(ca -> ClusterCa.vouched(ca, statement, message.getProof().toByteArray()));
+  }
+
+  void linkDown(NodeId peer) {
+    watchers.remove(peer);
+    if (peer.equals(source)) {
+      source = null;
+      incoming.reset();
+      renewNanos = context.now();
+    }
+  }
+
+  /** A voter may have come up, or this host may have become one. */
+  @Override
+  public void runDue() {
+    hashes.runDue();
+    boolean follows = voters.engineFollows();
+    if (follows) {
+      replica.isCurrent(context.now());
+    }
+    if (follows != followed) {
+      followed = follows;
+      source = null;
+      incoming.reset();
+      renewNanos = context.now();
+    }
+    if (renewNanos <= context.now()) {
+      NodeId later = voters.ofLaterEra(follows ? turns : turns / 2);
+      if (follows && later == null) {
+        source = null;
+        renewNanos = context.inMillis(RENEW_MILLIS);
+        return;
+      }
+      turns++;
+      // By turns: a member may say that it is of a later era, and not be.
+      boolean ofLater = later != null && (follows || turns % 2 == 1);
+      NodeId next = ofLater ? later : voters.linkedVoter(turns);
+      if (!Objects.equals(next, source)) {
+        incoming.reset();
+      }
+      source = next;
+      ask();
+    }
+  }
+
+  private void ask() {
+    if (incoming.index() <= replica.index()) {
+      incoming.reset(); // overtaken: further parts are of no use, and entries are wanted again
+    }
+    NodeId voter = source;
+    askAgainNanos = context.inMillis(REPEAT_MILLIS);
+    renewNanos = context.inMillis(voter == null ? Proposer.RETRY_MILLIS : RENEW_MILLIS);
+    if (voter != null) {
+      send(
+          voter,
+          RegistryMessage.newBuilder()
+              .setWatch(
+                  Watch.newBuilder()
+                      .setAfterIndex(replica.index())
+                      .setSnapshotIndex(incoming.index())
+                      .setSnapshotOffset(incoming.offset())));
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return Math.min(saveNanos, renewNanos);
+  }
+}

@@ -1,0 +1,65 @@
+package io.weft.overlay.agent.replication;
+
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Ignored;
+import io.weft.overlay.agent.links.LinkLevels;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.RegistryView;
+
+/** Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. */
+public final class UpgradeController implements Controller {
+  private static final long CHECK_MILLIS = 500;
+
+  private final HostContext context;
+  private final Links links;
+  private final Voters voters;
+  private final RegistryReplica replica;
+  private final Proposer proposer;
+  private int enforced = FeatureLevel.BASE;
+  private long checkNanos = Long.MIN_VALUE;
+  private boolean raising;
+
+  public UpgradeController(Cluster cluster) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.voters = cluster.voters();
+    this.replica = cluster.replica();
+    this.proposer = cluster.proposer();
+  }
+
+  /** Needs no deadline: {@link EngineController} wakes the core just as often. */
+  @Override
+  public void runDue() {
+    RegistryView view = replica.view();
+    int level = view.featureLevel();
+    int supported = context.options.maxFeatureLevel();
+    if (level > supported) {
+      throw new ReplicaHaltedException(LinkLevels.tooOld(supported, level));
+    }
+    if (level != enforced) {
+      enforced = level;
+      context.saveRegistry(); // the saved level is what blocks a downgrade
+      links.closeOutdated();
+    }
+    if (level < supported
+        && view.created()
+        && voters.leads()
+        && !raising
+        && checkNanos <= context.now()) {
+      checkNanos = context.inMillis(CHECK_MILLIS);
+      if (blockers(level + 1).isEmpty()) {
+        raising = true;
+        proposer.submit(
+            FeatureLevel.raiseTo(level + 1, view), new Ignored<>(() -> raising = false));
+      }
+    }
+  }
+
+  public UpgradeBlockers blockers(int level) {
+    return UpgradeBlockers.of(level, context, replica.view(), links);
+  }
+}

@@ -1,0 +1,195 @@
+package io.weft.overlay.agent.replication;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.NewEra;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Who the registry's voters are, as far as this host knows, and whether it is one itself. */
+public final class Voters {
+  /** What a host's record says of its part in the registry when it is no voter. */
+  static final String CLIENT = "client";
+
+  /** What a host's record says while it leaves: it is not to be made a voter. */
+  public static final String LEAVING = "leaving";
+
+  private final Directory directory;
+  private final Links links;
+  private final NodeId self;
+  private final RegistryReplica replica;
+  private EngineStatus status = EngineStatus.STOPPED;
+  private boolean leaving;
+
+  Voters(NodeId self, Directory directory, Links links, RegistryReplica replica) {
+    this.replica = replica;
+    this.self = self;
+    this.directory = directory;
+    this.links = links;
+  }
+
+  public void engineChanged(EngineStatus newStatus) {
+    status = newStatus;
+  }
+
+  public void leaving() {
+    leaving = true;
+  }
+
+  public boolean isLeaving() {
+    return leaving;
+  }
+
+  public EngineStatus status() {
+    return status;
+  }
+
+  /** Whether the engine here takes commands: it is a voter and has joined. */
+  public boolean engineServes() {
+    return switch (status.role()) {
+      case FOLLOWER, CANDIDATE, LEADER -> true;
+      case STOPPED, JOINING -> false;
+    };
+  }
+
+  /**
+   * Whether the engine here takes part in a majority, as far as it knows. One that has no leader
+   * may be alone, or was voted out while it was away: then the other voters are asked.
+   */
+  public boolean engineFollows() {
+    return switch (status.role()) {
+      case LEADER -> true;
+      case FOLLOWER -> status.leader().isPresent();
+      case STOPPED, JOINING, CANDIDATE -> false;
+    };
+  }
+
+  /** Whether the engine here takes itself for a voter and hears no leader, though one is linked. */
+  public boolean missesLinkedLeader() {
+    return engineServes()
+        && !engineFollows()
+        && voterHosts().entrySet().stream()
+            .anyMatch(e -> e.getValue().registryRole().equals("leader") && links.isUp(e.getKey()));
+  }
+
+  public boolean leads() {
+    return status.role() == EngineStatus.Role.LEADER;
+  }
+
+  /** What this host tells the others of its part. */
+  public String ownRole() {
+    if (leaving && !engineServes()) {
+      return LEAVING;
+    }
+    return switch (status.role()) {
+      case STOPPED, JOINING -> CLIENT;
+      case FOLLOWER, CANDIDATE -> "follower";
+      case LEADER -> "leader";
+    };
+  }
+
+  static boolean isVoterRole(String role) {
+    return role.equals("follower") || role.equals("leader");
+  }
+
+  /** A linked voter: the leader at first, then by turns; null when none is linked. */
+  public @Nullable NodeId linkedVoter(int attempt) {
+    List<NodeId> candidates = new ArrayList<>();
+    for (var entry : voterHosts().entrySet()) {
+      if (links.isUp(entry.getKey())) {
+        if (entry.getValue().registryRole().equals("leader")) {
+          candidates.addFirst(entry.getKey());
+        } else {
+          candidates.add(entry.getKey());
+        }
+      }
+    }
+    return candidates.isEmpty()
+        ? null
+        : candidates.get(Math.floorMod(attempt - 1, candidates.size()));
+  }
+
+  /**
+   * A linked voter of a later era than this host knows of, by what it says; null when there is
+   * none. By turns: one may say so that is not, or that has not got the CA's key to prove it.
+   */
+  @Nullable NodeId ofLaterEra(int turn) {
+    long known = NewEra.of(replica.index());
+    List<NodeId> found = new ArrayList<>();
+    for (var entry : voterHosts().entrySet()) {
+      if (NewEra.of(entry.getValue().registryIndex()) > known && links.isUp(entry.getKey())) {
+        found.add(entry.getKey());
+      }
+    }
+    return found.isEmpty() ? null : found.get(Math.floorMod(turn, found.size()));
+  }
+
+  /**
+   * Other members that say they are voters and have not left. One of an earlier era votes on
+   * nothing that counts.
+   */
+  public SortedMap<NodeId, HostRecord> voterHosts() {
+    TreeMap<NodeId, HostRecord> found = new TreeMap<>();
+    for (Member member : directory.others()) {
+      HostRecord host = directory.host(member.id());
+      if (host != null
+          && member.state() != MemberState.LEFT
+          && isVoterRole(host.registryRole())
+          && NewEra.of(host.registryIndex()) >= NewEra.of(replica.index())) {
+        found.put(member.id(), host);
+      }
+    }
+    return found;
+  }
+
+  /** The voters as this host knows them, by id, with their part. */
+  public SortedMap<NodeId, String> roles() {
+    TreeMap<NodeId, String> roles = new TreeMap<>();
+    voterHosts().forEach((id, host) -> roles.put(id, host.registryRole()));
+    if (engineServes()) {
+      roles.keySet().retainAll(status().voterIds());
+      status().voterIds().forEach(id -> roles.putIfAbsent(id, "follower"));
+      roles.put(self, ownRole());
+    }
+    return roles;
+  }
+
+  /** Whether the registry has a majority without this host, by the members that are there. */
+  public boolean dispensable() {
+    List<NodeId> ids = status.voterIds();
+    long others =
+        directory.others().stream().filter(m -> m.present() && ids.contains(m.id())).count();
+    return !engineServes() || others * 2 > ids.size();
+  }
+
+  /** Whether any other member is there. */
+  public boolean othersPresent() {
+    return directory.others().stream().anyMatch(Member::present);
+  }
+
+  /** The names of the voters that this host has no link to or does not hear, for people. */
+  String unreachableVoters() {
+    List<NodeId> ids = engineServes() ? status.voterIds() : replica.view().wantedVoters();
+    List<String> names = new ArrayList<>();
+    for (NodeId id : ids) {
+      // A link over a cut seems to be up for longer than its peer seems alive.
+      boolean silent =
+          directory.others().stream()
+              .anyMatch(m -> m.id().equals(id) && m.state() != MemberState.ALIVE);
+      if (!id.equals(self) && (silent || !links.isUp(id))) {
+        names.add(directory.nameOf(id));
+      }
+    }
+    names.sort(null);
+    return String.join(", ", names);
+  }
+}

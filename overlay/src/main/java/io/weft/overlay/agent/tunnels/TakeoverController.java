@@ -1,0 +1,212 @@
+package io.weft.overlay.agent.tunnels;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.HostState;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.Settled;
+import io.weft.vxlan.ip.AddressOrder;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Knows after a start which other hosts this one has heard out. The kernel still carries frames on
+ * what the former run had told it; a plan that is made before the others' endpoints are known here
+ * again must not take that away (INV-NET-4).
+ */
+public final class TakeoverController implements Controller {
+  /** How often it is looked, and so long a host's tunnel must have been open for it to count. */
+  public static final long LOOK_MILLIS = 5_000;
+
+  /**
+   * Until then all stays that the former run has left. After it only the ways to hosts that are
+   * awaited do, whose agents may be down or slow, for as long as the former keys serve.
+   */
+  public static final long PATIENCE_MILLIS = 45_000;
+
+  /**
+   * So long the former run's keys serve where no new ones come into use: whoever holds them may
+   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3).
+   */
+  public static final long FORMER_KEYS_MILLIS = 300_000;
+
+  private final HostContext context;
+  private final Directory directory;
+  private final RegistryReplica replica;
+  private final TunnelController tunnels;
+
+  private final TreeMap<NodeId, Long> openSince = new TreeMap<>();
+  private final TreeSet<NodeId> removedBefore = new TreeSet<>();
+
+  private Settled settled = Settled.only(List.of());
+  private long giveUpNanos = Long.MAX_VALUE;
+  private long lookNanos = Long.MAX_VALUE;
+  private long keysEndNanos = Long.MAX_VALUE;
+  private boolean formerKeys = true;
+
+  public TakeoverController(Cluster cluster, TunnelController tunnels) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.replica = cluster.replica();
+    this.tunnels = tunnels;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.RegistryChanged.class, _ -> registryChanged());
+  }
+
+  @Override
+  public void start() {
+    replica.view().hosts().stream()
+        .filter(host -> host.state() == HostState.FENCED)
+        .forEach(host -> removedBefore.add(host.id()));
+    giveUpNanos = context.inMillis(PATIENCE_MILLIS);
+    lookNanos = context.inMillis(LOOK_MILLIS);
+    keysEndNanos = context.inMillis(FORMER_KEYS_MILLIS);
+  }
+
+  /** A plan, with what of the former run's may stay beside it. */
+  public DesiredState addedTo(DesiredState planned) {
+    DesiredState desired = planned.settled(settled);
+    return formerKeys ? desired : desired.withoutFormerKeys();
+  }
+
+  /** Somebody may have been shut out, and is to get nothing more. */
+  void registryChanged() {
+    if (lookNanos != Long.MAX_VALUE) {
+      lookNanos = context.now();
+    }
+  }
+
+  @Override
+  public void runDue() {
+    if (keysEndNanos <= context.now()) {
+      keysEndNanos = Long.MAX_VALUE;
+      formerKeys = false;
+      lookNanos = Long.MAX_VALUE;
+      settled = Settled.ALL;
+      context.planIsStale();
+    }
+    if (lookNanos > context.now()) {
+      return;
+    }
+    Settled now = look();
+    lookNanos = now.equals(Settled.ALL) ? Long.MAX_VALUE : context.inMillis(LOOK_MILLIS);
+    if (!now.equals(settled)) {
+      settled = now;
+      context.planIsStale();
+    }
+  }
+
+  private Settled look() {
+    removedBefore.removeIf(id -> !isGone(id) || replica.view().revoked(id));
+    Roll roll = callTheRoll();
+    if (areAll(roll.heard)) {
+      return Settled.ALL;
+    }
+    return context.now() < giveUpNanos ? whilePatient(roll) : afterwards(roll);
+  }
+
+  /**
+   * Of whom gossip tells, and who of those is done with; where the latter are, and where the
+   * others. An address may be in both.
+   */
+  private static final class Roll {
+    final TreeSet<NodeId> told = new TreeSet<>();
+    final TreeSet<NodeId> heard = new TreeSet<>();
+    final TreeSet<InetAddress> done = new TreeSet<>(AddressOrder.BY_OCTETS);
+    final TreeSet<InetAddress> awaited = new TreeSet<>(AddressOrder.BY_OCTETS);
+  }
+
+  private Roll callTheRoll() {
+    Roll roll = new Roll();
+    for (Member member : directory.everybody()) {
+      NodeId id = member.id();
+      roll.told.add(id);
+      boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
+      TreeSet<InetAddress> where = done ? roll.done : roll.awaited;
+      where.add(member.address().ip());
+      HostRecord host = directory.host(id);
+      if (host != null) {
+        where.add(host.vtep());
+      }
+      if (done) {
+        roll.heard.add(id);
+      }
+    }
+    return roll;
+  }
+
+  /** Only those who are done with; of two at one address the awaited one counts. */
+  private Settled whilePatient(Roll roll) {
+    // A host that was installed anew is where its former self was, also before gossip tells of it.
+    for (KnownPeer peer : context.options.former()) {
+      NodeId id = peer.id();
+      if (id != null && isGone(id)) {
+        // A removed host may have come back just before the end, unknown to the copy on the disk.
+        if (!removedBefore.contains(id)) {
+          roll.done.add(peer.address().ip());
+        }
+      } else if (id != null && !roll.heard.contains(id)) {
+        roll.awaited.add(peer.address().ip());
+      }
+    }
+    roll.done.removeAll(roll.awaited);
+    return Settled.only(roll.done);
+  }
+
+  /** All but those who are awaited; of two at one address the one done with counts. */
+  private Settled afterwards(Roll roll) {
+    for (KnownPeer peer : context.options.former()) {
+      NodeId id = peer.id();
+      if (id != null && isGone(id)) {
+        roll.done.add(peer.address().ip());
+      } else if (id != null && !roll.told.contains(id)) {
+        roll.awaited.add(peer.address().ip());
+      }
+    }
+    roll.awaited.removeAll(roll.done);
+    roll.awaited.remove(context.options.address().ip());
+    return Settled.allBut(roll.awaited);
+  }
+
+  private boolean areAll(Set<NodeId> heard) {
+    return replica.view().created()
+        && replica.view().hosts().stream()
+            .filter(host -> host.state() == HostState.ACTIVE)
+            .allMatch(host -> host.id().equals(context.self) || heard.contains(host.id()));
+  }
+
+  private boolean isGone(NodeId id) {
+    return replica.view().host(id).filter(h -> h.state() != HostState.ACTIVE).isPresent();
+  }
+
+  private boolean isHeardOut(NodeId id) {
+    if (!tunnels.isOpen(id)) {
+      openSince.remove(id);
+      return false;
+    }
+    long since = openSince.computeIfAbsent(id, opened -> context.now());
+    return context.now() - since >= LOOK_MILLIS * HostContext.NANOS_PER_MILLI
+        && directory.isWhole(id);
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return Math.min(lookNanos, keysEndNanos);
+  }
+}

@@ -1,0 +1,403 @@
+package io.weft.overlay.agent.tunnels;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.control.TunnelRotation;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.planner.Finding;
+import io.weft.overlay.planner.PeerKeys;
+import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import io.weft.security.tunnel.KeyExchange;
+import io.weft.security.tunnel.SaKeys;
+import io.weft.security.tunnel.TunnelKeyConfig;
+import io.weft.security.tunnel.TunnelKeyCore;
+import io.weft.security.tunnel.TunnelKeyEffects;
+import io.weft.security.tunnel.TunnelKeyInput;
+import io.weft.security.tunnel.TunnelKeyStatus;
+import io.weft.vxlan.desired.SecurityAssociation;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The security associations with each peer, as the planner needs them.
+ *
+ * <p>A message of the key exchange that follows a new association waits until the data plane has
+ * said that it applied the plan with that association: else the peer could send on it too early, or
+ * drop the one before though this host still sends on it, and frames were lost (INV-SEC-3).
+ */
+public final class TunnelController implements Controller, TunnelKeyEffects {
+  /** The most messages that wait for the data plane; older ones are dropped, the core repeats. */
+  static final int MAX_HELD = 1024;
+
+  private static final class Tunnel {
+    /** The peer's tunnel address that the associations are for. */
+    @Nullable InetAddress madeFor;
+
+    /** Whether the key core was told of the peer's link. */
+    boolean up;
+
+    /** By SPI, the newest last. */
+    final Map<Integer, SecurityAssociation> inbound = new LinkedHashMap<>();
+
+    @Nullable SecurityAssociation outbound;
+
+    /** The associations in use that others took from the kernel, as last heard. */
+    Set<Integer> lost = Set.of();
+
+    boolean uses(int spi) {
+      return inbound.containsKey(spi) || (outbound != null && outbound.spi() == spi);
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Held(long planVersion, NodeId peer, byte[] payload) {}
+
+  private final HostContext context;
+  private final Directory directory;
+  private final Links links;
+  private final RegistryReplica replica;
+  private final TunnelKeyCore core;
+  private final TreeMap<NodeId, Tunnel> tunnels = new TreeMap<>();
+  private final Deque<Held> held = new ArrayDeque<>();
+
+  /** Peers that have no tunnel because another has their address. */
+  private final TreeSet<NodeId> displaced = new TreeSet<>();
+
+  /** Addresses of the peers whose associations the data plane has yet to put to work. */
+  private Set<InetAddress> keysPending = Set.of();
+
+  private boolean installed;
+  private long appliedVersion;
+  private long plannedVersion;
+  private long epoch;
+
+  public TunnelController(Cluster cluster, KeyExchange exchange) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.links = cluster.links();
+    this.replica = cluster.replica();
+    this.core =
+        new TunnelKeyCore(
+            context.self,
+            TunnelKeyConfig.forProcessors(context.options.espProcessors()),
+            exchange,
+            context.random);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        Signal.LinkUp.class,
+        l -> {
+          directory.refresh();
+          refresh(l.peer());
+        });
+    bus.on(Signal.LinkDown.class, l -> refresh(l.peer()));
+    bus.on(Signal.PeerGone.class, g -> gone(g.peer()));
+    bus.on(
+        Signal.MembersChanged.class,
+        _ -> directory.others().forEach(member -> refresh(member.id())));
+    bus.on(Signal.RegistryChanged.class, _ -> follow(replica.view().tunnelEpoch()));
+    bus.on(HostInput.PlanApplied.class, p -> applied(p.version(), p.keysPending()));
+    bus.on(HostInput.KeysLost.class, k -> lost(k.peer(), k.spis()));
+    bus.on(HostInput.Carried.class, c -> carried(c.peer(), c.packets(), c.bytes()));
+    bus.on(HostInput.RotateTunnelKeys.class, r -> rotate(replica.view(), r.reply()));
+    bus.onChannel(Channel.TUNNEL, this::message);
+  }
+
+  /** Brings the key core in line with what links and host records say of a peer now. */
+  void refresh(NodeId peer) {
+    HostRecord host = directory.host(peer);
+    boolean clear = isClear(host);
+    Tunnel tunnel = tunnels.get(peer);
+    if (clear && tunnel != null) {
+      gone(peer);
+    }
+    if (host == null || clear || displaced.contains(peer)) {
+      return;
+    }
+    boolean moved = tunnel != null && !host.vtep().equals(tunnel.madeFor);
+    if (moved) {
+      gone(peer);
+      tunnel = null;
+    }
+    // Keys for an address that the peer has left would be dropped here once it sends on them.
+    boolean linked = links.isUp(peer) && directory.isAt(peer, host.vtep());
+    if (tunnel == null && !linked) {
+      return;
+    }
+    if (tunnel == null) {
+      tunnel = new Tunnel();
+      tunnel.madeFor = host.vtep();
+      tunnels.put(peer, tunnel);
+    }
+    if (linked != tunnel.up) {
+      tunnel.up = linked;
+      step(linked ? new TunnelKeyInput.PeerUp(peer) : new TunnelKeyInput.PeerDown(peer));
+    }
+  }
+
+  private boolean isClear(@Nullable HostRecord host) {
+    return context.options.driver() == DriverKind.CLEAR
+        || (host != null && host.driver() == DriverKind.CLEAR);
+  }
+
+  /** Whether frames can go to the peer: there are keys, or it is known that none are needed. */
+  boolean isOpen(NodeId peer) {
+    HostRecord host = directory.host(peer);
+    return host != null && (isClear(host) || keys(peer).outbound() != null);
+  }
+
+  /** The peer has left, or is forgotten, or moved: its keys are of no use any more. */
+  void gone(NodeId peer) {
+    if (tunnels.containsKey(peer)) {
+      step(new TunnelKeyInput.PeerGone(peer));
+      tunnels.remove(peer);
+      held.removeIf(h -> h.peer().equals(peer));
+      context.planIsStale();
+    }
+  }
+
+  /**
+   * Drops the associations that the last plan could not take in. A plan that leaves one out takes
+   * it from the kernel, and if it came back later the kernel would count its packets from one
+   * again: so it must never come back (INV-SEC-2). Who moved gets a new exchange at once, who lost
+   * its address to another when it has one of its own again.
+   */
+  public void heed(List<Finding> findings) {
+    TreeSet<NodeId> losers = new TreeSet<>();
+    TreeSet<NodeId> moved = new TreeSet<>();
+    for (Finding finding : findings) {
+      switch (finding) {
+        case Finding.SharedTunnelAddress f -> losers.add(f.loser());
+        case Finding.StaleKeys f -> moved.add(f.peer());
+        case Finding.ForeignClaim f -> {}
+        case Finding.AddressConflict f -> {}
+        case Finding.OutsideNetwork f -> {}
+        case Finding.WrongVni f -> {}
+        case Finding.UnknownNetwork f -> {}
+        case Finding.NoTunnelAddress f -> {}
+        case Finding.MtuTooSmall f -> {}
+        case Finding.MacConflict f -> {}
+      }
+    }
+    TreeSet<NodeId> again = new TreeSet<>(displaced);
+    again.removeAll(losers);
+    again.addAll(moved);
+    displaced.clear();
+    displaced.addAll(losers);
+    losers.forEach(this::gone);
+    moved.forEach(this::gone);
+    again.forEach(this::refresh);
+  }
+
+  void message(NodeId peer, byte[] payload) {
+    Tunnel tunnel = tunnels.get(peer);
+    if (tunnel != null && tunnel.up) {
+      step(new TunnelKeyInput.Message(peer, payload));
+    }
+  }
+
+  void carried(InetAddress peerAddress, long packets, long bytes) {
+    for (var entry : new ArrayList<>(tunnels.entrySet())) {
+      if (peerAddress.equals(entry.getValue().madeFor)) {
+        step(new TunnelKeyInput.Sent(entry.getKey(), packets, bytes));
+      }
+    }
+  }
+
+  /**
+   * Somebody took associations from the kernel. They never come back, as their sequence would begin
+   * anew (INV-SEC-2): others are agreed on, once.
+   */
+  void lost(InetAddress peerAddress, Set<Integer> spis) {
+    for (var entry : new ArrayList<>(tunnels.entrySet())) {
+      Tunnel tunnel = entry.getValue();
+      if (peerAddress.equals(tunnel.madeFor)) {
+        Set<Integer> before = tunnel.lost;
+        tunnel.lost = spis.stream().filter(tunnel::uses).collect(toSet());
+        if (!before.containsAll(tunnel.lost)) {
+          step(new TunnelKeyInput.Rekey(entry.getKey()));
+        }
+      }
+    }
+  }
+
+  void rotate(RegistryView registry, Reply<TunnelRotation> reply) {
+    TunnelRotation rotation = nextRotation(registry);
+    step(new TunnelKeyInput.Rotate());
+    reply.done(rotation);
+  }
+
+  /** The registry knows peers of whom gossip has not told since a restart. */
+  public TunnelRotation nextRotation(RegistryView registry) {
+    List<TunnelKeyStatus> replaced =
+        core.statuses().stream().filter(keys -> keys.linked() && keys.spiOut() != 0).toList();
+    TreeSet<NodeId> unlinked = new TreeSet<>(tunnels.keySet());
+    registry.hosts().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .map(Host::id)
+        .filter(id -> !id.equals(context.self) && !isClear(directory.host(id)))
+        .forEach(unlinked::add);
+    replaced.forEach(keys -> unlinked.remove(keys.peer()));
+    return new TunnelRotation(core.rotations() + 1, replaced, List.copyOf(unlinked));
+  }
+
+  /** No key outlives the epoch of the registry in which it was agreed on. */
+  void follow(long tunnelEpoch) {
+    if (tunnelEpoch != epoch) {
+      epoch = tunnelEpoch;
+      step(new TunnelKeyInput.Rekey(null));
+    }
+  }
+
+  @Override
+  public void runDue() {
+    if (nextDeadlineNanos() <= context.now()) {
+      step(new TunnelKeyInput.Timer());
+    }
+  }
+
+  private void step(TunnelKeyInput input) {
+    core.step(context.now(), input, this);
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return core.nextDeadlineNanos();
+  }
+
+  public List<TunnelKeyStatus> statuses() {
+    return core.statuses();
+  }
+
+  public PeerKeys keys(NodeId peer) {
+    Tunnel tunnel = tunnels.get(peer);
+    return tunnel == null
+        ? PeerKeys.NONE
+        : new PeerKeys(tunnel.madeFor, List.copyOf(tunnel.inbound.values()), tunnel.outbound);
+  }
+
+  /** The plan of this step was made, as this version (or it was the same as the one before). */
+  public void planned(long version) {
+    plannedVersion = version;
+    installed = false;
+    // An association that the planner left out (the peer's host record is gone) is in no version.
+    List<Held> waiting = List.copyOf(held);
+    held.clear();
+    waiting.forEach(
+        h -> held.add(new Held(Math.min(h.planVersion(), version), h.peer(), h.payload())));
+    release();
+  }
+
+  /** The data plane has applied a plan, but for associations with the peers at these addresses. */
+  void applied(long version, Set<InetAddress> pending) {
+    if (version >= appliedVersion) {
+      appliedVersion = version;
+      keysPending = pending;
+      release();
+    }
+  }
+
+  private void release() {
+    List<Held> due = held.stream().filter(this::isDue).toList();
+    held.removeIf(this::isDue);
+    due.forEach(h -> links.send(h.peer(), Channel.TUNNEL, h.payload()));
+  }
+
+  private boolean isDue(Held message) {
+    return message.planVersion() <= appliedVersion && !isPending(message.peer());
+  }
+
+  private boolean isPending(NodeId peer) {
+    Tunnel tunnel = tunnels.get(peer);
+    return tunnel != null && tunnel.madeFor != null && keysPending.contains(tunnel.madeFor);
+  }
+
+  @Override
+  public void send(NodeId peer, byte[] payload) {
+    if (!installed && held.isEmpty() && !isPending(peer)) {
+      links.send(peer, Channel.TUNNEL, payload);
+      return;
+    }
+    if (held.size() >= MAX_HELD) {
+      held.removeFirst();
+    }
+    // What was installed in this step is in the next plan.
+    held.addLast(new Held(plannedVersion + (installed ? 1 : 0), peer, payload));
+    release(); // what is held before it may only wait for the keys of other peers
+  }
+
+  @Override
+  public void installInbound(NodeId peer, SaKeys keys) {
+    Tunnel tunnel = tunnels.get(peer);
+    if (tunnel != null) {
+      tunnel.inbound.put(keys.spi(), association(keys));
+      installed = true;
+      context.planIsStale();
+    }
+  }
+
+  @Override
+  public void useOutbound(NodeId peer, SaKeys keys) {
+    Tunnel tunnel = tunnels.get(peer);
+    if (tunnel != null) {
+      boolean first = tunnel.outbound == null;
+      tunnel.outbound = association(keys);
+      installed = true; // who hears that it is used lets go of the one before
+      context.planIsStale();
+      context.event(
+          first ? "tunnel-keyed" : "key-rotated",
+          directory.nameOf(peer),
+          first ? "keys negotiated with the peer" : "new keys negotiated with the peer");
+    }
+  }
+
+  @Override
+  public void removeInbound(NodeId peer, int spi) {
+    Tunnel tunnel = tunnels.get(peer);
+    if (tunnel != null && tunnel.inbound.remove(spi) != null) {
+      context.planIsStale();
+    }
+  }
+
+  @Override
+  public void removeOutbound(NodeId peer, int spi) {
+    Tunnel tunnel = tunnels.get(peer);
+    SecurityAssociation outbound = tunnel == null ? null : tunnel.outbound;
+    if (tunnel != null && outbound != null && outbound.spi() == spi) {
+      tunnel.outbound = null;
+      context.planIsStale();
+      context.event(
+          "tunnel-down", directory.nameOf(peer), "the peer is gone; its keys were removed");
+    }
+  }
+
+  private static SecurityAssociation association(SaKeys keys) {
+    return new SecurityAssociation(keys.spi(), keys.key32(), keys.salt4(), keys.processors());
+  }
+}

@@ -1,0 +1,5 @@
+/** Security associations with peers. */
+@NullMarked
+package io.weft.overlay.agent.tunnels;
+
+import org.jspecify.annotations.NullMarked;

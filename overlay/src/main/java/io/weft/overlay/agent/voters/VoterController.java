@@ -1,0 +1,146 @@
+package io.weft.overlay.agent.voters;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Ignored;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.Proposer;
+import io.weft.overlay.agent.replication.Voters;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.voters.VoterChoice.Candidate;
+import io.weft.overlay.agent.voters.VoterChoice.Standing;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.VoterCommands;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's part in who votes: it knows how the hosts are, has {@link VoterChoice} choose, and
+ * brings the choice before the registry. Nothing changes without a majority, because the choice is
+ * a command.
+ */
+public final class VoterController implements Controller {
+  /** The label that says in which region a host is. */
+  static final String REGION = "region";
+
+  /** The label that says in which zone of its region a host is. */
+  static final String ZONE = "zone";
+
+  private final HostContext context;
+  private final Directory directory;
+  private final Voters voters;
+  private final RegistryReplica replica;
+  private final Proposer proposer;
+
+  /** Since when hosts have been held failed, or missed by this one. */
+  private final TreeMap<NodeId, Long> awaySince = new TreeMap<>();
+
+  private boolean asked;
+
+  public VoterController(Cluster cluster) {
+    this.context = cluster.context();
+    this.directory = cluster.directory();
+    this.voters = cluster.voters();
+    this.replica = cluster.replica();
+    this.proposer = cluster.proposer();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.PeerChanged.class, p -> memberState(p.member()));
+  }
+
+  void memberState(Member member) {
+    if (member.state() == MemberState.FAILED) {
+      awaySince.putIfAbsent(member.id(), context.now());
+    } else {
+      awaySince.remove(member.id());
+    }
+  }
+
+  /** To be called now and then while this host leads. */
+  void choose() {
+    RegistryView view = replica.view();
+    if (!view.created() || asked) {
+      return;
+    }
+    List<NodeId> wanted = view.wantedVoters();
+    List<NodeId> chosen =
+        VoterChoice.of(candidates(view), wanted, context.self, view.voterPolicy(), settled(view));
+    if (!chosen.equals(wanted)) {
+      asked = true;
+      proposer.submit(
+          new VoterCommands.SetWantedVoters(chosen), new Ignored<>(() -> asked = false));
+    }
+  }
+
+  /** Whether those who should vote do, and each could stand in for the others altogether. */
+  private boolean settled(RegistryView view) {
+    List<NodeId> wanted = view.wantedVoters();
+    return new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(wanted))
+        && wanted.stream().allMatch(voter -> view.wrappedCaKey(voter).isPresent());
+  }
+
+  private List<Candidate> candidates(RegistryView view) {
+    TreeMap<NodeId, Member> members = new TreeMap<>();
+    directory.others().forEach(member -> members.put(member.id(), member));
+    List<Candidate> candidates = new ArrayList<>();
+    for (Host host : view.hosts()) {
+      if (host.state() != HostState.ACTIVE) {
+        continue;
+      }
+      boolean self = host.id().equals(context.self);
+      Member member = members.get(host.id());
+      Standing standing =
+          self ? (voters.isLeaving() ? Standing.LEAVING : Standing.FIT) : standing(host, member);
+      if (standing != null) {
+        SortedMap<String, String> labels =
+            self ? directory.ownLabels() : member == null ? new TreeMap<>() : member.labels();
+        candidates.add(
+            new Candidate(
+                host.id(),
+                standing,
+                labels.getOrDefault(REGION, ""),
+                labels.getOrDefault(ZONE, "")));
+      }
+    }
+    return candidates;
+  }
+
+  /** How another host stands, or null when it is gone. */
+  private @Nullable Standing standing(Host host, @Nullable Member member) {
+    MemberState state = member == null ? MemberState.FAILED : member.state();
+    return switch (state) {
+      case ALIVE -> {
+        var record = directory.host(host.id());
+        if (record != null && record.registryRole().equals(Voters.LEAVING)) {
+          yield Standing.LEAVING;
+        }
+        boolean known = record != null && directory.publicKey(host.id()) != null;
+        yield known ? Standing.FIT : Standing.AWAY;
+      }
+      case SUSPECT -> Standing.AWAY;
+      case LEFT -> null;
+      case FAILED -> {
+        long since = awaySince.computeIfAbsent(host.id(), any -> context.now());
+        long patience = replica.view().voterPolicy().replaceAfterMillis();
+        boolean lately = context.now() - since < patience * HostContext.NANOS_PER_MILLI;
+        // Whom an operator has pinned no clock replaces.
+        boolean pinned = replica.view().voterPolicy().pinned().contains(host.id());
+        yield lately || pinned ? Standing.AWAY : Standing.LOST;
+      }
+    };
+  }
+}
