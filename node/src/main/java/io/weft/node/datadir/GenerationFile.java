@@ -43,6 +43,11 @@ record GenerationFile(Path path) {
     }
   }
 
+  /** Whether level 1 builds refuse this data directory. */
+  boolean excludesLevel1() throws IOException {
+    return Files.exists(path) && isGuarded(read());
+  }
+
   private String read() throws IOException {
     return Files.readString(path, StandardCharsets.ISO_8859_1).strip();
   }

@@ -73,10 +73,12 @@ public final class HostFiles {
   private static final List<String> STATE = List.of("raft", "registry", "endpoints.json");
 
   private final Path directory;
+  private final EndpointJournal journal;
 
   /** The files under this data directory. */
   public HostFiles(Path directory) {
     this.directory = directory;
+    this.journal = new EndpointJournal(endpoints());
   }
 
   /** The data directory. */
@@ -243,7 +245,7 @@ public final class HostFiles {
       return LocalState.NONE;
     }
     try {
-      return LocalStateFile.read(readBounded(endpoints(), MAX_STATE_BYTES));
+      return EndpointJournal.read(readBounded(endpoints(), MAX_STATE_BYTES));
     } catch (IOException e) {
       throw damaged(endpoints(), e);
     }
@@ -251,7 +253,7 @@ public final class HostFiles {
 
   /** Keeps it. */
   public void saveLocal(LocalState state) throws IOException {
-    SecretFiles.write(endpoints(), LocalStateFile.write(state));
+    journal.save(state, new GenerationFile(generation()).excludesLevel1());
   }
 
   /** The registry as it was last kept here, or null. */

@@ -26,15 +26,23 @@ import java.util.zip.CRC32C;
  * disk must not be taken for one that was given out.
  */
 final class LocalStateFile {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  static final ObjectMapper JSON = new ObjectMapper();
 
   private LocalStateFile() {}
 
   static byte[] write(LocalState state) throws IOException {
+    ObjectNode content = content(state, state.endpoints());
+    ObjectNode file = JSON.createObjectNode();
+    file.put("crc32c", checksum(content)).set("state", content);
+    return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
+  }
+
+  /** The state with only these of its endpoints. */
+  static ObjectNode content(LocalState state, List<LocalEndpoint> listed) {
     ObjectNode content = JSON.createObjectNode();
     content.put("releaseAsked", state.releaseAsked());
     ArrayNode endpoints = content.putArray("endpoints");
-    state.endpoints().forEach(e -> write(endpoints.addObject(), e));
+    listed.forEach(e -> write(endpoints.addObject(), e));
     ArrayNode given = content.putArray("lastGiven");
     for (LastGiven last : state.lastGiven()) {
       given
@@ -42,9 +50,7 @@ final class LocalStateFile {
           .put("networkId", last.networkId())
           .put("ip", last.address().getHostAddress());
     }
-    ObjectNode file = JSON.createObjectNode();
-    file.put("crc32c", checksum(content)).set("state", content);
-    return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
+    return content;
   }
 
   private static void write(ObjectNode node, LocalEndpoint endpoint) {
@@ -84,11 +90,18 @@ final class LocalStateFile {
    * @throws IOException when it is not that, or not any more
    */
   static LocalState read(byte[] bytes) throws IOException {
-    JsonNode file = JSON.readTree(bytes);
-    JsonNode content = file.path("state");
-    if (!content.isObject() || file.path("crc32c").asLong(-1) != checksum(content)) {
+    return state(verified(JSON.readTree(bytes), "state"));
+  }
+
+  static JsonNode verified(JsonNode document, String key) throws IOException {
+    JsonNode content = document.path(key);
+    if (!content.isObject() || document.path("crc32c").asLong(-1) != checksum(content)) {
       throw new IOException("checksum mismatch");
     }
+    return content;
+  }
+
+  static LocalState state(JsonNode content) throws IOException {
     try {
       List<LocalEndpoint> endpoints = new ArrayList<>();
       content.path("endpoints").forEach(node -> endpoints.add(endpoint(node)));
@@ -148,7 +161,7 @@ final class LocalStateFile {
   }
 
   /** Of the content without white space, which people may change. */
-  private static long checksum(JsonNode content) throws IOException {
+  static long checksum(JsonNode content) throws IOException {
     CRC32C crc = new CRC32C();
     crc.update(JSON.writeValueAsBytes(content));
     return crc.getValue();

@@ -2,12 +2,17 @@ package io.weft.node.dns;
 
 import io.weft.node.control.ControlLoop;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.Network;
+import io.weft.vxlan.collect.PersistentMap;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Pushes changes from the control thread to the DNS service. It copies only references. */
 public final class DnsFeed {
@@ -15,6 +20,10 @@ public final class DnsFeed {
   private static final int SYNC_SECONDS = 5;
 
   private final DnsService service;
+  private final Map<String, Integer> clientsByNetwork = new TreeMap<>();
+  private PersistentMap<String, LocalEndpoint> local = PersistentMap.empty();
+  private PersistentMap<String, DnsState.Client> clients = PersistentMap.empty();
+  private int resolvers;
   private long revision = -1;
 
   private DnsFeed(DnsService service) {
@@ -41,23 +50,34 @@ public final class DnsFeed {
     }
   }
 
-  private static DnsState capture(HostCore core) {
-    List<LocalEndpoint> local = core.localEndpoints();
-    if (local.stream().noneMatch(endpoint -> endpoint.options().dns())) {
+  private DnsState capture(HostCore core) {
+    var now = core.controller(LocalEndpoints.class).lifecycle().published();
+    now.diff(
+        local,
+        (id, _, endpoint) -> {
+          DnsState.Client client =
+              endpoint == null || endpoint.netns().isEmpty() ? null : client(endpoint);
+          count(clients.get(id), -1);
+          count(client, 1);
+          clients = clients.with(id, client);
+        });
+    local = now;
+    if (resolvers == 0) {
       return DnsState.UNUSED;
     }
-    List<DnsState.Client> clients =
-        local.stream()
-            .filter(endpoint -> !endpoint.netns().isEmpty())
-            .map(DnsFeed::client)
-            .toList();
     List<Network> networks =
-        clients.stream()
-            .map(DnsState.Client::networkId)
-            .distinct()
+        clientsByNetwork.keySet().stream()
             .flatMap(id -> core.registry().networkById(id).stream())
             .toList();
-    return new DnsState(clients, networks, List.copyOf(core.endpoints().values()));
+    return new DnsState(clients, networks, core.liveEndpoints());
+  }
+
+  private void count(DnsState.@Nullable Client client, int sign) {
+    if (client != null) {
+      resolvers += client.dns() ? sign : 0;
+      clientsByNetwork.merge(client.networkId(), sign, Integer::sum);
+      clientsByNetwork.remove(client.networkId(), 0);
+    }
   }
 
   private static DnsState.Client client(LocalEndpoint endpoint) {

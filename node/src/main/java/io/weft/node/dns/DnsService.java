@@ -91,6 +91,16 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
+  private synchronized void recheck() {
+    try {
+      if (resolvers != null) {
+        resolvers.recheck();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("event=dns-update-failed", e);
+    }
+  }
+
   private synchronized void reconcile() {
     DnsState current = state;
     boolean unused = current.clients().isEmpty();
@@ -100,7 +110,7 @@ public final class DnsService implements AutoCloseable {
     if (!unused && recheck == null) {
       recheck =
           worker.scheduleWithFixedDelay(
-              this::refresh, RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
+              this::recheck, RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
     } else if (unused && recheck != null) {
       recheck.cancel(false);
       recheck = null;

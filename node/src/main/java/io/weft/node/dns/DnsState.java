@@ -1,21 +1,23 @@
 package io.weft.node.dns;
 
-import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Network;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
 
 /**
  * What the DNS service needs from the control plane. Nothing in it changes after publication.
  *
- * @param clients the local endpoints that have a namespace
+ * @param clients the local endpoints that have a namespace, by ID
  * @param networks their networks
- * @param endpointsByHost the endpoints of alive and suspect hosts
+ * @param endpoints the endpoints of alive and suspect hosts
  */
 public record DnsState(
-    List<Client> clients, List<Network> networks, List<List<EndpointRecord>> endpointsByHost) {
+    PersistentMap<String, Client> clients, List<Network> networks, ClusterEndpoints endpoints) {
   /** The state of a host on which no endpoint uses DNS. */
-  public static final DnsState UNUSED = new DnsState(List.of(), List.of(), List.of());
+  public static final DnsState UNUSED =
+      new DnsState(PersistentMap.empty(), List.of(), ClusterEndpoints.NONE);
 
   /**
    * A local endpoint.

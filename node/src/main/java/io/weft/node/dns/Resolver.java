@@ -20,6 +20,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The listening sockets in one namespace. They keep the namespace alive until closed. */
@@ -36,7 +37,8 @@ final class Resolver implements AutoCloseable {
   private @Nullable TableOwner redirect;
 
   /** Starts serving. Takes ownership of {@code namespace}, even on failure. */
-  Resolver(DnsLoop loop, NetworkNamespace namespace, boolean docker, Responder.Scope scope) {
+  Resolver(
+      DnsLoop loop, NetworkNamespace namespace, boolean docker, Supplier<Responder.Scope> scope) {
     this.loop = loop;
     this.namespace = namespace;
     channels = new DefaultChannelGroup(loop.eventLoop(), true);
@@ -113,7 +115,7 @@ final class Resolver implements AutoCloseable {
     }
   }
 
-  void update(Responder.Scope scope) {
+  void update(Supplier<Responder.Scope> scope) {
     responder.update(scope);
   }
 

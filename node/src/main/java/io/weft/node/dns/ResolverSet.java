@@ -1,21 +1,25 @@
 package io.weft.node.dns;
 
 import io.weft.node.dns.DnsState.Client;
-import io.weft.overlay.dns.Zone;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +30,25 @@ import org.slf4j.LoggerFactory;
 final class ResolverSet {
   private static final Logger LOG = LoggerFactory.getLogger(ResolverSet.class);
 
+  /** Paths checked per {@link #recheck}: nothing announces that one is gone. */
+  private static final int RECHECK_BATCH = 128;
+
   private final DnsLoop loop;
   private final Path resolvConf;
   private final Consumer<Resolver> retire;
   private final Map<Inode, Running> running = new HashMap<>();
   private final long nsfsDevice = Inode.of("/proc/self/ns/net").orElseThrow().device();
-  private Map<String, String> failures = Map.of();
-  private DnsState indexed = DnsState.UNUSED;
-  private Zone zone = Zone.EMPTY;
+  private final Scopes scopes = new Scopes();
+  private final Map<Inode, Map<String, Client>> wanted = new HashMap<>();
+  private final Map<Inode, String> failures = new HashMap<>();
+
+  /** Each client's namespace, least recently checked first. */
+  private final Map<String, Inode> located = new LinkedHashMap<>();
+
+  /** Clients whose path is not a namespace, or not yet. */
+  private final Set<String> unlocated = new HashSet<>();
+
+  private PersistentMap<String, Client> clientsById = PersistentMap.empty();
 
   private record Running(Resolver resolver, boolean docker, List<Client> clients) {}
 
@@ -58,48 +73,95 @@ final class ResolverSet {
   }
 
   void reconcile(DnsState state) {
-    if (!state.equals(indexed)) {
-      zone = zone.rebuild(state.networks(), state.endpointsByHost());
-    }
-    indexed = state;
-    Map<Inode, List<Client>> wanted = new HashMap<>();
-    for (Client client : state.clients()) {
-      // Docker's sandbox path is an ordinary file until the namespace is mounted on it.
-      Inode.of(client.netns())
-          .filter(inode -> inode.device() == nsfsDevice)
-          .ifPresent(inode -> wanted.computeIfAbsent(inode, _ -> new ArrayList<>()).add(client));
-    }
-    wanted.values().removeIf(clients -> clients.stream().noneMatch(Client::dns));
-    List.copyOf(running.keySet()).stream()
-        .filter(inode -> !wanted.containsKey(inode))
-        .forEach(this::stop);
-
-    boolean attached = state.clients().stream().anyMatch(c -> c.dns() && !c.docker());
-    List<InetSocketAddress> hostServers = attached ? ResolvConf.nameservers(resolvConf) : List.of();
-    Map<String, String> failed = new HashMap<>();
-    wanted.forEach(
-        (inode, clients) -> {
-          try {
-            serve(inode, clients, hostServers);
-          } catch (RuntimeException e) {
-            stop(inode);
-            String netns = clients.getFirst().netns();
-            String cause = String.valueOf(e.getMessage());
-            clients.forEach(client -> failed.put(client.netns(), cause));
-            if (!cause.equals(failures.get(netns))) {
-              LOG.warn("event=dns-unavailable netns=\"{}\" cause=\"{}\"", netns, cause);
-            }
-          }
-        });
-    failures = failed;
+    scopes.update(state);
+    List<String> changed = new ArrayList<>();
+    state.clients().diff(clientsById, (id, _, _) -> changed.add(id));
+    clientsById = state.clients();
+    check(changed);
   }
 
-  /** Whether a resolver is running in the namespace at this path. */
+  /** Retries failures, and releases namespaces whose path is gone. */
+  void recheck() {
+    List<String> ids = new ArrayList<>(unlocated);
+    located.keySet().stream().limit(RECHECK_BATCH).forEach(ids::add);
+    check(ids);
+    List.copyOf(failures.keySet()).forEach(this::update);
+  }
+
+  private void check(List<String> ids) {
+    if (ids.isEmpty()) {
+      return;
+    }
+    scopes.forwardTo(ResolvConf.nameservers(resolvConf));
+    Set<Inode> changed = new LinkedHashSet<>();
+    ids.forEach(id -> locate(id, changed));
+    changed.forEach(this::update);
+  }
+
+  private void locate(String id, Set<Inode> changed) {
+    Client client = clientsById.get(id);
+    // Docker's sandbox path is an ordinary file until the namespace is mounted on it.
+    Inode now =
+        client == null
+            ? null
+            : Inode.of(client.netns()).filter(inode -> inode.device() == nsfsDevice).orElse(null);
+    Inode before = located.remove(id);
+    unlocated.remove(id);
+    if (before != null && !before.equals(now)) {
+      clientsIn(before).remove(id);
+      changed.add(before);
+    }
+    if (client == null) {
+      return;
+    }
+    if (now == null) {
+      unlocated.add(id);
+      return;
+    }
+    located.put(id, now);
+    if (!client.equals(clientsIn(now).put(id, client))) {
+      changed.add(now);
+    }
+  }
+
+  private Map<String, Client> clientsIn(Inode inode) {
+    return wanted.computeIfAbsent(inode, _ -> new TreeMap<>());
+  }
+
+  private void update(Inode inode) {
+    List<Client> claimed = List.copyOf(clientsIn(inode).values());
+    wanted.remove(inode, Map.of());
+    String lastCause = failures.remove(inode);
+    try {
+      serve(inode, claimed.stream().anyMatch(Client::dns) ? claimed : List.of());
+    } catch (RuntimeException e) {
+      stop(inode);
+      String cause = String.valueOf(e.getMessage());
+      failures.put(inode, cause);
+      if (!cause.equals(lastCause)) {
+        LOG.warn(
+            "event=dns-unavailable netns=\"{}\" cause=\"{}\"", claimed.getFirst().netns(), cause);
+      }
+    }
+  }
+
+  /** Checks this path now, and returns whether a resolver runs in its namespace. */
   boolean serves(String netns) {
-    return Inode.of(netns).filter(running::containsKey).isPresent();
+    scopes.forwardTo(ResolvConf.nameservers(resolvConf));
+    Inode inode = Inode.of(netns).orElse(null);
+    if (inode != null && failures.containsKey(inode)) {
+      update(inode);
+    } else if (!running.containsKey(inode)) {
+      check(
+          clientsById.entrySet().stream()
+              .filter(e -> e.getValue().netns().equals(netns))
+              .map(Map.Entry::getKey)
+              .toList());
+    }
+    return running.containsKey(inode);
   }
 
-  private void serve(Inode inode, List<Client> claimed, List<InetSocketAddress> hostServers) {
+  private void serve(Inode inode, List<Client> claimed) {
     Running old = running.get(inode);
     List<Client> clients =
         claimed.stream()
@@ -111,11 +173,8 @@ final class ResolverSet {
       return;
     }
     boolean docker = clients.stream().anyMatch(Client::docker);
-    Zone visible = zone.restrictTo(Set.copyOf(clients.stream().map(Client::networkId).toList()));
-    Responder.Scope scope =
-        docker
-            ? new Responder.Scope(visible, List.of(Resolver.ADDRESS))
-            : new Responder.Scope(visible, visible.isInternal() ? null : hostServers);
+    Set<String> networks = Set.copyOf(clients.stream().map(Client::networkId).toList());
+    Supplier<Responder.Scope> scope = () -> scopes.of(networks, docker);
     Resolver resolver;
     if (old != null && old.docker() == docker) {
       resolver = old.resolver();

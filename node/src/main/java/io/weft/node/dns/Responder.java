@@ -8,12 +8,13 @@ import io.weft.overlay.dns.ZoneRecord;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to one namespace's queries from its zone, and forwards the rest. */
 final class Responder {
   private final Forwarder forwarder;
-  private volatile Scope scope;
+  private volatile Supplier<Scope> scope;
 
   /**
    * What a namespace may resolve.
@@ -22,12 +23,12 @@ final class Responder {
    */
   record Scope(Zone zone, @Nullable List<InetSocketAddress> upstreams) {}
 
-  Responder(Forwarder forwarder, Scope scope) {
+  Responder(Forwarder forwarder, Supplier<Scope> scope) {
     this.forwarder = forwarder;
     this.scope = scope;
   }
 
-  void update(Scope next) {
+  void update(Supplier<Scope> next) {
     scope = next;
   }
 
@@ -40,7 +41,7 @@ final class Responder {
       reply.accept(new ResponseWriter(query, message.alloc()).finish(query.status()));
       return;
     }
-    Scope current = scope;
+    Scope current = scope.get();
     Lookup result = current.zone().lookup(query.name(), query.type());
     List<InetSocketAddress> upstreams = current.upstreams();
     if (result instanceof Lookup.Found(List<ZoneRecord> records)) {

@@ -1,7 +1,10 @@
 package io.weft.node.dns;
 
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
@@ -38,7 +41,7 @@ final class WarmUp {
       kernel.change(new KernelChange.SetUp("lo", true));
       DnsState state = state("/proc/self/fd/" + scratch.fd());
       resolvers.reconcile(state);
-      resolvers.reconcile(state); // An update takes a different path from a start.
+      resolvers.recheck(); // An update takes a different path from a start.
       byte[] query = HexFormat.of().parseHex(QUERY);
       DatagramPacket packet = new DatagramPacket(query, query.length);
       client.setSoTimeout(TIMEOUT_MILLIS);
@@ -60,8 +63,9 @@ final class WarmUp {
     EndpointRecord endpoint =
         new EndpointRecord("000000000000", "a", network.id(), 1, ips, mac, new TreeMap<>(), 0);
     return new DnsState(
-        List.of(new DnsState.Client(netns, network.id(), mac, true, true)),
+        PersistentMap.<String, DnsState.Client>empty()
+            .with(endpoint.id(), new DnsState.Client(netns, network.id(), mac, true, true)),
         List.of(network),
-        List.of(List.of(endpoint)));
+        ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), List.of(endpoint)));
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
@@ -34,7 +35,14 @@ final class ContainerController {
   private final Absences<Owner> unlisted = new Absences<>(Duration.ofSeconds(20));
 
   private final Set<Owner> failing = new HashSet<>();
+
+  /** What each joined container's record was made from. A pass skips it while that is unchanged. */
+  private final Map<Owner, Source> published = new HashMap<>();
+
   private long policyRevision;
+
+  private record Source(
+      LocalEndpoint endpoint, Containers.Description description, int labelBudget) {}
 
   ContainerController(
       ControlPlane control, Engine engine, Containers containers, Sandboxes sandboxes) {
@@ -62,6 +70,8 @@ final class ContainerController {
     local.forEach(e -> stale.remove(e.owner()));
     containers.owners().removeAll(stale);
     failing.removeAll(stale);
+    published.keySet().removeAll(stale);
+    int labelBudget = control.endpoints(EndpointController::labelBudget);
 
     Map<String, String> names = new HashMap<>();
     Set<InetAddress> addresses = new HashSet<>();
@@ -78,7 +88,7 @@ final class ContainerController {
       Owner owner = endpoint.owner();
       String name = names.get(owner.id());
       if (name != null) {
-        settled &= refresh(owner, name);
+        settled &= refresh(endpoint, name, labelBudget);
       } else if (endpoint.stage().isPublished()
           && control.look(HostCore::localEndpoints).contains(endpoint)) {
         control.release(owner, true);
@@ -105,10 +115,17 @@ final class ContainerController {
     return listed;
   }
 
-  private boolean refresh(Owner owner, String name) {
+  private boolean refresh(LocalEndpoint endpoint, String name, int labelBudget) {
+    Owner owner = endpoint.owner();
     try {
       Containers.Description described = containers.describe(owner, name);
-      return advance(owner, name) && described != null && described.complete();
+      if (described == null || !described.complete()) {
+        advance(owner, name);
+        return false;
+      }
+      Source source = new Source(endpoint, described, labelBudget);
+      boolean current = endpoint.stage() == Stage.JOINED && !failing.contains(owner);
+      return (source.equals(published.put(owner, source)) && current) || advance(owner, name);
     } catch (IOException | ApiException _) {
       return false; // one stuck container must not hold up the others
     }

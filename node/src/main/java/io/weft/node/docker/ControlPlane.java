@@ -4,6 +4,8 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
@@ -29,6 +31,11 @@ public interface ControlPlane {
 
   /** Emits an event. */
   void event(String type, String subject, String cause);
+
+  /** Reads this host's endpoints between two steps. */
+  default <T> T endpoints(Function<EndpointController, T> question) {
+    return look(core -> question.apply(core.controller(LocalEndpoints.class).lifecycle()));
+  }
 
   /** Queues one step of an endpoint's lifecycle. */
   default <T> CompletableFuture<T> step(Function<Reply<T>, EndpointRequest> request) {

@@ -3,7 +3,7 @@ package io.weft.node.docker;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
-import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
@@ -128,11 +128,10 @@ final class Sandboxes implements AutoCloseable {
   /** Reads and queues under the lock, so that a stale join cannot follow a leave. */
   private synchronized CompletableFuture<LocalEndpoint> submit(
       Owner owner, String joining, boolean optionalLabels) {
-    List<LocalEndpoint> all = control.look(HostCore::allocations);
+
     LocalEndpoint endpoint =
-        all.stream()
-            .filter(e -> e.owner().equals(owner))
-            .findFirst()
+        control
+            .endpoints(local -> local.of(owner))
             .orElseThrow(
                 () ->
                     new ApiException(
@@ -158,7 +157,7 @@ final class Sandboxes implements AutoCloseable {
                 record.id(),
                 described.metadata(),
                 policies,
-                optionalLabels ? MetadataBudget.share(all.size()) : 0);
+                optionalLabels ? control.endpoints(EndpointController::labelBudget) : 0);
     Stage stage;
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
       stage = endpoint.stage(); // without labels any policy might select it

@@ -3,10 +3,13 @@ package io.weft.node.dns;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.testing.Dig;
 import io.weft.node.testing.Netns;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ip.IpPrefix;
@@ -81,7 +84,11 @@ final class DnsRig {
   }
 
   boolean publish(Sandbox sandbox) {
-    service.update(new DnsState(List.copyOf(clients), NETWORKS, List.of(List.copyOf(records))));
+    service.update(
+        new DnsState(
+            PersistentMap.index(clients, Client::toString),
+            NETWORKS,
+            ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records)));
     return service.serveNow(sandbox.path().toString());
   }
 

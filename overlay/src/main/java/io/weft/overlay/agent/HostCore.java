@@ -27,6 +27,7 @@ import io.weft.overlay.agent.tunnels.WatchedPeers;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.path.WatchedPeer;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Blob;
@@ -264,9 +265,19 @@ public final class HostCore {
 
   /** The endpoints of all hosts that are present, this one included, by host. */
   public SortedMap<NodeId, List<EndpointRecord>> endpoints() {
-    TreeMap<NodeId, List<EndpointRecord>> all = new TreeMap<>(cluster.directory().endpoints());
-    all.put(context.self, new ArrayList<>(controller(LocalEndpoints.class).lifecycle().records()));
+    TreeMap<NodeId, List<EndpointRecord>> all = new TreeMap<>();
+    all.put(context.self, List.of());
+    liveEndpoints().byHost().forEach((host, own) -> all.put(host, List.copyOf(own.values())));
     return all;
+  }
+
+  /** The same as a snapshot, which costs no copy and can be compared with an earlier one. */
+  public ClusterEndpoints liveEndpoints() {
+    return cluster
+        .directory()
+        .endpoints()
+        .live()
+        .with(context.self, controller(LocalEndpoints.class).lifecycle().records());
   }
 
   /** Increases in every step that may have changed networks, members or endpoints. */

@@ -1,38 +1,38 @@
 package io.weft.overlay.dns;
 
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable index of endpoints by name and address. It is sharded so that a change to one
- * endpoint reindexes only a fraction of the others.
+ * An immutable index of one network's endpoints.
+ *
+ * @param parents the number of names below each domain
  */
-final class EndpointIndex {
-  private static final int SHARDS = 16;
+record EndpointIndex(
+    PersistentMap<String, PersistentMap<Key, EndpointRecord>> byName,
+    PersistentMap<InetAddress, PersistentMap<Key, EndpointRecord>> byAddress,
+    PersistentMap<String, Integer> parents) {
+  static final EndpointIndex EMPTY =
+      new EndpointIndex(
+          PersistentMap.empty(),
+          PersistentMap.empty(AddressOrder.BY_OCTETS),
+          PersistentMap.empty());
+
   private static final int SHORT_ID_DIGITS = 12;
 
-  private final List<Shard> shards = new ArrayList<>(SHARDS);
-
-  EndpointIndex(List<EndpointRecord> endpoints, @Nullable EndpointIndex previous) {
-    List<List<EndpointRecord>> parts = new ArrayList<>(SHARDS);
-    for (int i = 0; i < SHARDS; i++) {
-      parts.add(new ArrayList<>());
-    }
-    for (EndpointRecord endpoint : endpoints) {
-      parts.get(Math.floorMod(endpoint.id().hashCode(), SHARDS)).add(endpoint);
-    }
-    for (int i = 0; i < SHARDS; i++) {
-      Shard old = previous == null ? null : previous.shards.get(i);
-      shards.add(old != null && old.endpoints.equals(parts.get(i)) ? old : new Shard(parts.get(i)));
+  /** IDs are unique only within a host. */
+  record Key(String id, NodeId host) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      int order = id.compareTo(other.id);
+      return order != 0 ? order : host.compareTo(other.host);
     }
   }
 
@@ -42,57 +42,56 @@ final class EndpointIndex {
   }
 
   List<EndpointRecord> named(String name) {
-    List<EndpointRecord> found = new ArrayList<>();
-    for (Shard shard : shards) {
-      List<EndpointRecord> matches = shard.byName.get(name);
-      if (matches != null) {
-        found.addAll(matches);
-      }
-    }
-    return found;
+    var matches = byName.get(name);
+    return matches == null ? List.of() : List.copyOf(matches.values());
   }
 
   boolean hasNamesBelow(String name) {
-    return shards.stream().anyMatch(shard -> shard.parents.contains(name));
+    return parents.containsKey(name);
   }
 
   Optional<EndpointRecord> at(InetAddress address) {
-    return shards.stream()
-        .flatMap(shard -> Stream.ofNullable(shard.byAddress.get(address)))
-        .findFirst();
+    return Optional.ofNullable(byAddress.get(address)).map(all -> all.values().iterator().next());
   }
 
-  private static final class Shard {
-    final List<EndpointRecord> endpoints;
-    final Map<String, List<EndpointRecord>> byName = new LinkedHashMap<>();
-    final Map<InetAddress, EndpointRecord> byAddress = new LinkedHashMap<>();
-    final Set<String> parents = new LinkedHashSet<>();
-
-    Shard(List<EndpointRecord> endpoints) {
-      this.endpoints = endpoints;
-      for (EndpointRecord endpoint : endpoints) {
-        add(endpoint.name(), endpoint);
-        endpoint.aliases().forEach(alias -> add(alias, endpoint));
-        if (!endpoint.ports().isEmpty()) {
-          add(shortId(endpoint), endpoint);
-        }
-        endpoint.ips().forEach(address -> byAddress.put(address, endpoint));
-      }
-      byName.replaceAll((name, matches) -> List.copyOf(matches));
-    }
-
-    private void add(String text, EndpointRecord endpoint) {
-      String name = DomainNames.normalize(text);
-      if (name.isEmpty()) {
-        return;
-      }
-      List<EndpointRecord> matches = byName.computeIfAbsent(name, _ -> new ArrayList<>(1));
-      if (matches.isEmpty() || !matches.getLast().equals(endpoint)) {
-        matches.add(endpoint);
-      }
+  /** Adds or removes an endpoint. */
+  EndpointIndex update(NodeId host, EndpointRecord endpoint, boolean added) {
+    Key key = new Key(endpoint.id(), host);
+    EndpointRecord value = added ? endpoint : null;
+    var names = byName;
+    var domains = parents;
+    for (String name : namesOf(endpoint)) {
+      names = put(names, name, key, value);
       for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
-        parents.add(name.substring(dot + 1));
+        String domain = name.substring(dot + 1);
+        int count = domains.getOrDefault(domain, 0) + (added ? 1 : -1);
+        domains = domains.with(domain, count == 0 ? null : count);
       }
     }
+    var addresses = byAddress;
+    for (InetAddress address : endpoint.ips()) {
+      addresses = put(addresses, address, key, value);
+    }
+    return new EndpointIndex(names, addresses, domains);
+  }
+
+  private static List<String> namesOf(EndpointRecord endpoint) {
+    List<String> names = new ArrayList<>(endpoint.aliases());
+    names.add(endpoint.name());
+    if (!endpoint.ports().isEmpty()) {
+      names.add(shortId(endpoint));
+    }
+    names.replaceAll(DomainNames::normalize);
+    names.removeIf(String::isEmpty);
+    return names;
+  }
+
+  private static <T> PersistentMap<T, PersistentMap<Key, EndpointRecord>> put(
+      PersistentMap<T, PersistentMap<Key, EndpointRecord>> index,
+      T term,
+      Key key,
+      @Nullable EndpointRecord endpoint) {
+    var matches = index.getOrDefault(term, PersistentMap.empty()).with(key, endpoint);
+    return index.with(term, matches.isEmpty() ? null : matches);
   }
 }

@@ -1,13 +1,13 @@
 package io.weft.overlay.dns;
 
-import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,43 +19,61 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Zone {
   /** The zone without networks. */
-  public static final Zone EMPTY = new Zone(List.of());
+  public static final Zone EMPTY = new Zone(List.of(), ClusterEndpoints.NONE);
 
   static final String DOMAIN = "weft";
 
   private final List<NetworkZone> networks;
 
-  private Zone(List<NetworkZone> networks) {
+  private final ClusterEndpoints endpoints;
+
+  private Zone(List<NetworkZone> networks, ClusterEndpoints endpoints) {
+    this.endpoints = endpoints;
     this.networks = networks;
   }
 
   /**
    * Builds the zone of the given networks, reusing the unchanged parts of this one.
    *
-   * @param endpointsByHost the endpoints of alive and suspect hosts
+   * @param live the endpoints of alive and suspect hosts
    */
-  public Zone rebuild(List<Network> wanted, Iterable<List<EndpointRecord>> endpointsByHost) {
-    Map<String, List<EndpointRecord>> byNetwork = new LinkedHashMap<>();
-    for (List<EndpointRecord> endpoints : endpointsByHost) {
-      for (EndpointRecord endpoint : endpoints) {
-        byNetwork.computeIfAbsent(endpoint.networkId(), _ -> new ArrayList<>()).add(endpoint);
-      }
+  public Zone rebuild(List<Network> wanted, ClusterEndpoints live) {
+    Map<String, EndpointIndex> indexes = new TreeMap<>();
+    networks.forEach(zone -> indexes.put(zone.network().id(), zone.index()));
+    update(indexes, endpoints, live);
+    Map<String, EndpointIndex> added = new TreeMap<>();
+    wanted.stream()
+        .filter(network -> !indexes.containsKey(network.id()))
+        .forEach(network -> added.put(network.id(), EndpointIndex.EMPTY));
+    update(added, ClusterEndpoints.NONE, live);
+    indexes.putAll(added);
+    return new Zone(
+        wanted.stream()
+            .sorted(Comparator.comparing(Network::name))
+            .map(
+                network ->
+                    new NetworkZone(network, Objects.requireNonNull(indexes.get(network.id()))))
+            .toList(),
+        live);
+  }
+
+  private static void update(
+      Map<String, EndpointIndex> indexes, ClusterEndpoints before, ClusterEndpoints now) {
+    if (!indexes.isEmpty()) {
+      now.diff(
+          before,
+          (host, e) ->
+              indexes.computeIfPresent(e.networkId(), (_, index) -> index.update(host, e, false)),
+          (host, e) ->
+              indexes.computeIfPresent(e.networkId(), (_, index) -> index.update(host, e, true)));
     }
-    Map<String, EndpointIndex> previous = new LinkedHashMap<>();
-    networks.forEach(zone -> previous.put(zone.network().id(), zone.index()));
-    Map<String, NetworkZone> byName = new TreeMap<>();
-    for (Network network : wanted) {
-      List<EndpointRecord> endpoints = byNetwork.getOrDefault(network.id(), List.of());
-      EndpointIndex index = new EndpointIndex(endpoints, previous.get(network.id()));
-      byName.put(network.name(), new NetworkZone(network, index));
-    }
-    return new Zone(List.copyOf(byName.values()));
   }
 
   /** The part of this zone that a member of the given networks may see. */
   public Zone restrictTo(Set<String> networkIds) {
     return new Zone(
-        networks.stream().filter(zone -> networkIds.contains(zone.network().id())).toList());
+        networks.stream().filter(zone -> networkIds.contains(zone.network().id())).toList(),
+        endpoints);
   }
 
   /** Whether none of the networks allows traffic to leave the cluster. */

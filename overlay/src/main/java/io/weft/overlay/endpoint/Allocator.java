@@ -111,13 +111,13 @@ final class Allocator {
         && (request.families() == Families.IPV6 || (wanted != null && wanted.isIpv6()))) {
       return new Refusal(Refusal.Kind.INVALID, "network " + network.name() + " has no IPv6 subnet");
     }
-    for (LocalEndpoint other : table.all()) {
+    for (LocalEndpoint other : table.rivals(request.id(), request.metadata().name())) {
       Refusal taken = OrderCheck.taken(request, other);
       if (taken != null) {
         return taken;
       }
     }
-    return null;
+    return table.quota().checkCount();
   }
 
   private List<Lease> leases(Network network) {
@@ -190,7 +190,7 @@ final class Allocator {
             fence(network, ips),
             metadata.aliases(),
             metadata.ports());
-    Refusal tooMuch = OrderCheck.tooMuch(record, table.inUse());
+    Refusal tooMuch = table.quota().checkSize(null, record);
     if (tooMuch != null) {
       reply.refused(tooMuch);
       return;

@@ -4,6 +4,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -142,7 +143,7 @@ final class Attachments {
 
   /** Exact matches of ID or name, else matches of an ID prefix. */
   private List<LocalEndpoint> named(String text) {
-    List<LocalEndpoint> all = table.published();
+    Collection<LocalEndpoint> all = table.published().values();
     List<LocalEndpoint> exact =
         all.stream()
             .filter(e -> e.record().id().equals(text) || e.record().name().equals(text))

@@ -2,8 +2,10 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.collect.PersistentMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane's entry to this host's endpoints. {@link Lifecycle} lists the transitions. */
@@ -38,7 +40,7 @@ public final class EndpointController {
     if (table.all().size() < stored.size()) {
       table.save();
     }
-    records().forEach(host::publish);
+    records().values().forEach(host::publish);
   }
 
   private void recover(LocalEndpoint endpoint) {
@@ -147,12 +149,32 @@ public final class EndpointController {
 
   /** The published endpoints. */
   public List<LocalEndpoint> all() {
+    return List.copyOf(table.published().values());
+  }
+
+  /** The same by ID, as a snapshot. */
+  public PersistentMap<String, LocalEndpoint> published() {
     return table.published();
   }
 
+  /** The owner's endpoint, in any stage. */
+  public Optional<LocalEndpoint> of(Owner owner) {
+    return Optional.ofNullable(table.of(owner));
+  }
+
+  /** Bytes of optional labels that each container may publish. */
+  public int labelBudget() {
+    return MetadataBudget.share(table.size(), sharesLabels());
+  }
+
+  /** Whether records may refer to shared label sets. */
+  public boolean sharesLabels() {
+    return table.quota().sharesLabels();
+  }
+
   /** The published endpoints' records. */
-  public List<EndpointRecord> records() {
-    return all().stream().map(LocalEndpoint::record).toList();
+  public PersistentMap<String, EndpointRecord> records() {
+    return table.records();
   }
 
   /** The endpoints of every stage. */

@@ -2,8 +2,14 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.IpAddress;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,12 +21,23 @@ final class EndpointTable {
   private final EndpointHost host;
   private final AddressRing ring;
   private final Detachments detachments;
-  private final TreeMap<String, LocalEndpoint> byId = new TreeMap<>();
+  private final EndpointQuota quota;
+  private final Map<Owner, LocalEndpoint> byOwner = new LinkedHashMap<>();
+  private final Map<String, LocalEndpoint> byDevice = new LinkedHashMap<>();
+  private final Map<String, SortedSet<IpAddress>> addressesByNetwork = new TreeMap<>();
+
+  /** Without containers, whose names need not be unique. */
+  private final Map<String, LocalEndpoint> byName = new LinkedHashMap<>();
+
+  private PersistentMap<String, LocalEndpoint> byId = PersistentMap.empty();
+  private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
+  private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
   private boolean releaseAsked;
 
   EndpointTable(EndpointHost host, LocalState stored, AddressRing ring, Detachments detachments) {
     this.host = host;
     this.ring = ring;
+    this.quota = new EndpointQuota(host);
     this.detachments = detachments;
     this.releaseAsked = stored.releaseAsked();
     stored.endpoints().forEach(this::put);
@@ -31,23 +48,82 @@ final class EndpointTable {
   }
 
   @Nullable LocalEndpoint of(Owner owner) {
-    return byId.values().stream().filter(e -> e.owner().equals(owner)).findFirst().orElse(null);
+    return byOwner.get(owner);
+  }
+
+  /** The endpoints that a new one could collide with, by device name or by name. */
+  List<LocalEndpoint> rivals(String id, String name) {
+    return Stream.of(byDevice.get(DeviceNames.port(id)), byName.get(name))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  int size() {
+    return byId.size();
+  }
+
+  EndpointQuota quota() {
+    return quota;
   }
 
   void put(LocalEndpoint endpoint) {
-    byId.put(endpoint.record().id(), endpoint);
+    replace(endpoint.record().id(), endpoint);
   }
 
   void remove(LocalEndpoint endpoint) {
-    byId.remove(endpoint.record().id());
+    replace(endpoint.record().id(), null);
+  }
+
+  private void replace(String id, @Nullable LocalEndpoint now) {
+    LocalEndpoint old = byId.get(id);
+    if (old != null) {
+      unindex(old);
+    }
+    if (now != null) {
+      index(now);
+    }
+    quota.replace(old == null ? null : old.record(), now == null ? null : now.record());
+    LocalEndpoint visible = now != null && now.stage().isPublished() ? now : null;
+    byId = byId.with(id, now);
+    published = published.with(id, visible);
+    records = records.with(id, visible == null ? null : visible.record());
+  }
+
+  private void index(LocalEndpoint endpoint) {
+    EndpointRecord record = endpoint.record();
+    byOwner.put(endpoint.owner(), endpoint);
+    byDevice.put(DeviceNames.port(record.id()), endpoint);
+    if (!endpoint.owner().isEngine()) {
+      byName.put(record.name(), endpoint);
+    }
+    SortedSet<IpAddress> addresses =
+        addressesByNetwork.computeIfAbsent(record.networkId(), _ -> new TreeSet<>());
+    record.ips().forEach(ip -> addresses.add(IpAddress.of(ip)));
+  }
+
+  private void unindex(LocalEndpoint endpoint) {
+    EndpointRecord record = endpoint.record();
+    byOwner.remove(endpoint.owner(), endpoint);
+    byDevice.remove(DeviceNames.port(record.id()));
+    byName.remove(record.name(), endpoint);
+    addressesByNetwork.computeIfPresent(
+        record.networkId(),
+        (_, addresses) -> {
+          record.ips().forEach(ip -> addresses.remove(IpAddress.of(ip)));
+          return addresses.isEmpty() ? null : addresses;
+        });
   }
 
   List<LocalEndpoint> all() {
     return List.copyOf(byId.values());
   }
 
-  List<LocalEndpoint> published() {
-    return byId.values().stream().filter(e -> e.stage().isPublished()).toList();
+  PersistentMap<String, LocalEndpoint> published() {
+    return published;
+  }
+
+  PersistentMap<String, EndpointRecord> records() {
+    return records;
   }
 
   /** Includes released endpoints whose interfaces may still exist (INV-IPAM-1). */
@@ -58,8 +134,13 @@ final class EndpointTable {
   }
 
   SortedSet<IpAddress> taken(Network network) {
-    TreeSet<IpAddress> taken = new TreeSet<>();
-    inUse().forEach(record -> addTaken(network, record, taken));
+    SortedSet<IpAddress> held =
+        addressesByNetwork.getOrDefault(network.id(), Collections.emptySortedSet());
+    if (detachments.all().isEmpty()) {
+      return Collections.unmodifiableSortedSet(held);
+    }
+    TreeSet<IpAddress> taken = new TreeSet<>(held);
+    detachments.all().forEach(endpoint -> addTaken(network, endpoint.record(), taken));
     return taken;
   }
 
@@ -85,6 +166,6 @@ final class EndpointTable {
   }
 
   LocalState state() {
-    return new LocalState(all(), ring.lastGiven(), releaseAsked);
+    return new LocalState(byId, ring.lastGiven(), releaseAsked);
   }
 }

@@ -12,8 +12,8 @@ import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +87,8 @@ final class Lifecycle {
             Stage.ALLOCATED,
             request.owner(),
             request.options());
-    parts.forEach(table::remove);
+    parts.stream().skip(1).forEach(table::remove); // the first has the same ID
+
     table.put(endpoint);
     creating.put(
         record.id(),
@@ -98,13 +99,11 @@ final class Lifecycle {
   /** Empty unless every owner holds unused addresses of one network. */
   private List<LocalEndpoint> allocated(List<Owner> owners) {
     List<LocalEndpoint> parts =
-        table.all().stream()
-            .filter(
-                e ->
-                    owners.contains(e.owner())
-                        && e.stage() == Stage.ALLOCATED
-                        && !creating.containsKey(e.record().id()))
-            .sorted(Comparator.comparingInt(e -> owners.indexOf(e.owner())))
+        owners.stream()
+            .distinct()
+            .map(table::of)
+            .filter(Objects::nonNull)
+            .filter(e -> e.stage() == Stage.ALLOCATED && !creating.containsKey(e.record().id()))
             .toList();
     long networks = parts.stream().map(e -> e.record().networkId()).distinct().count();
     return parts.size() == owners.size() && networks == 1 ? parts : List.of();
@@ -177,9 +176,7 @@ final class Lifecycle {
     EndpointRecord record = request.metadata().applyTo(before.record());
     Refusal refusal = OrderCheck.invalid(record.id(), request.metadata());
     if (refusal == null && !record.equals(before.record())) {
-      refusal =
-          OrderCheck.tooMuch(
-              record, table.inUse().stream().filter(r -> !r.id().equals(record.id())).toList());
+      refusal = table.quota().checkSize(before.record(), record);
     }
     if (refusal != null) {
       reply.refused(refusal);

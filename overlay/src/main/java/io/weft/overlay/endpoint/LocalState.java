@@ -1,26 +1,37 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.vxlan.collect.PersistentMap;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * What only this host knows of its endpoints, and must not forget between two starts.
  *
- * @param endpoints those that are attached, and those that were begun
+ * @param byId those that are attached, and those that were begun
  * @param lastGiven where the choice of addresses stands
  * @param releaseAsked whether the registry was asked to take this host's blocks back, and it is not
  *     known whether it did: they may be others' soon (INV-IPAM-2)
  */
 public record LocalState(
-    List<LocalEndpoint> endpoints, List<LastGiven> lastGiven, boolean releaseAsked) {
+    PersistentMap<String, LocalEndpoint> byId, List<LastGiven> lastGiven, boolean releaseAsked) {
 
   /** A new host's. */
   public static final LocalState NONE = new LocalState(List.of(), List.of(), false);
 
-  /** Copies the lists. */
+  /** Copies the list. */
   public LocalState {
-    endpoints = List.copyOf(endpoints);
     lastGiven = List.copyOf(lastGiven);
+  }
+
+  /** From a list of endpoints. */
+  public LocalState(
+      List<LocalEndpoint> endpoints, List<LastGiven> lastGiven, boolean releaseAsked) {
+    this(PersistentMap.index(endpoints, e -> e.record().id()), lastGiven, releaseAsked);
+  }
+
+  /** The endpoints, ordered by ID. */
+  public List<LocalEndpoint> endpoints() {
+    return List.copyOf(byId.values());
   }
 
   /**
@@ -31,7 +42,7 @@ public record LocalState(
    */
   public LocalState found(Collection<String> attached) {
     return with(
-        endpoints.stream()
+        byId.values().stream()
             .map(e -> attached.contains(e.record().id()) ? e : e.at(Stage.ALLOCATED))
             .toList());
   }

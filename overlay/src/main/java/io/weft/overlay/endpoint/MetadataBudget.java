@@ -31,9 +31,14 @@ public final class MetadataBudget {
   /**
    * Bytes of optional labels for each of this many endpoints; a power of two, so it rarely changes.
    */
-  public static int share(int endpoints) {
+  public static int share(int endpoints, boolean sharesLabels) {
+    if (sharesLabels) {
+      return MAX_SHARE_BYTES / (endpoints > RecordLimits.MAX_ENDPOINTS / 2 ? 2 : 1);
+    }
     return Integer.highestOneBit(
-        Math.min(MAX_SHARE_BYTES, RecordLimits.MAX_ENDPOINTS_BYTES / 4 / Math.max(1, endpoints)));
+        Math.min(
+            MAX_SHARE_BYTES,
+            RecordLimits.MAX_ENDPOINTS_BYTES_LEVEL_1 / 4 / Math.max(1, endpoints)));
   }
 
   /**

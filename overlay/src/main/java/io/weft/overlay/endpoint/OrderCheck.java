@@ -1,14 +1,11 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.gossip.core.OwnerQuota;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.request.Refusal;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.InvalidAddressException;
 import io.weft.vxlan.ip.IpAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -122,27 +119,5 @@ final class OrderCheck {
               .formatted(order.metadata().name()));
     }
     return null;
-  }
-
-  /** Why there is no room for this record beside those that the host has, or null. */
-  static @Nullable Refusal tooMuch(EndpointRecord record, List<EndpointRecord> others) {
-    if (RecordCodec.encode(record).length > RecordLimits.MAX_RECORD_BYTES) {
-      return new Refusal(
-          Refusal.Kind.INVALID,
-          "name and labels of an endpoint are at most %d bytes together; give it fewer labels"
-              .formatted(RecordLimits.MAX_RECORD_BYTES));
-    }
-    int bytes = bytes(record) + others.stream().mapToInt(OrderCheck::bytes).sum();
-    if (bytes > RecordLimits.MAX_ENDPOINTS_BYTES) {
-      return new Refusal(
-          Refusal.Kind.REFUSED,
-          "with this one the %d endpoints of this host would take %d bytes of gossip, at most %d: detach some, or give them shorter names and fewer labels"
-              .formatted(others.size() + 1, bytes, RecordLimits.MAX_ENDPOINTS_BYTES));
-    }
-    return null;
-  }
-
-  private static int bytes(EndpointRecord record) {
-    return OwnerQuota.bytes(record.key(), RecordCodec.encode(record));
   }
 }

@@ -179,6 +179,9 @@ public final class ReservedAddresses {
   }
 
   private @Nullable Lease leftOver() {
+    if (host.registry().networks().stream().allMatch(network -> network.reserved() == null)) {
+      return null;
+    }
     TreeSet<Address> used = new TreeSet<>(ordered.values());
     for (EndpointRecord endpoint : inUse.get()) {
       endpoint.ips().forEach(ip -> used.add(new Address(endpoint.networkId(), IpAddress.of(ip))));

@@ -1,10 +1,8 @@
 package io.weft.overlay.planner;
 
 import io.weft.gossip.MemberState;
-import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +12,18 @@ import org.jspecify.annotations.Nullable;
  *     at that time
  * @param host its record; the last one known also while it is held failed, for as long as {@code
  *     keys} holds associations (see {@link PeerKeys}); null when none was ever seen
- * @param endpoints its endpoint records that parsed; of a failed member those that it had
  * @param keys the security associations between it and this host
  */
 public record PlannedPeer(
-    NodeId id,
-    MemberState state,
-    long generation,
-    @Nullable HostRecord host,
-    List<EndpointRecord> endpoints,
-    PeerKeys keys) {
+    NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
 
-  /** Copies the list. */
-  public PlannedPeer {
-    endpoints = List.copyOf(endpoints);
+  /** Whether it is alive, or only suspected. */
+  boolean present() {
+    return state == MemberState.ALIVE || state == MemberState.SUSPECT;
+  }
+
+  /** Whether frames go to its endpoints. */
+  boolean carries() {
+    return present() || (state == MemberState.FAILED && keys.outbound() != null);
   }
 }

@@ -1,15 +1,20 @@
 package io.weft.overlay.planner;
 
-import io.weft.gossip.MemberState;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryChange;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.PortFilter;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,106 +32,101 @@ import java.util.TreeMap;
  *       network, so that keys are agreed before the first packet needs them; and to every other one
  *       for as long as there are keys (see {@link PeerKeys}).
  * </ul>
+ *
+ * <p>The planner is incremental. An endpoint or lease change costs as much as the addresses that it
+ * touches, and a host change also one pass over the hosts. The result never depends on the history.
  */
 public final class Planner {
-  private Planner() {}
+  private final SortedMap<String, PersistentMap<String, EndpointRecord>> local = new TreeMap<>();
+  private final SortedMap<String, NetworkPlan> networks = new TreeMap<>();
+  private HostPlan hosts;
+  private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
 
-  /** The same plan for equal inputs, whatever the order of their lists. */
-  public static Plan plan(PlannerInput input) {
-    List<Finding> findings = new ArrayList<>();
-    List<PlannedPeer> peers =
-        input.peers().stream()
-            .filter(p -> !p.id().equals(input.self()))
-            .sorted(Comparator.comparing(PlannedPeer::id))
-            .toList();
-    TunnelPlan tunnels = TunnelPlan.of(input, peers, findings);
-    List<DesiredNetwork> networks = new ArrayList<>();
-    List<PortFilter> filters = new ArrayList<>();
-    List<NetworkEndpoints> endpoints = new ArrayList<>();
-    for (LocalNetwork network : localNetworks(input, findings).values()) {
-      NetworkPlan plan = new NetworkPlan(input, network, tunnels.addresses(), peers, findings);
-      networks.add(plan.plan());
-      filters.addAll(plan.filters());
-      endpoints.add(plan.endpoints());
+  /** Starts from nothing, so the first plan is a full one. */
+  public Planner(PlannerInput input) {
+    hosts = HostPlan.of(input);
+  }
+
+  /** Takes changed members, keys or settings. */
+  public void hostsChanged(PlannerInput input) {
+    hosts = HostPlan.of(input);
+    networks.values().forEach(network -> network.hostsChanged(hosts));
+  }
+
+  /** Must see every registry change; a replaced registry needs a new planner. */
+  public void registryChanged(RegistryChange change) {
+    if (change instanceof RegistryChange.LeaseIs(Lease lease)) {
+      leaseChanged(lease.networkId(), lease.block());
+    } else if (change instanceof RegistryChange.LeaseGone gone) {
+      leaseChanged(gone.networkId(), gone.block());
     }
-    networks.sort(Comparator.comparingInt(DesiredNetwork::vni));
+  }
+
+  private void leaseChanged(String networkId, IpPrefix block) {
+    NetworkPlan network = networks.get(networkId);
+    if (network != null) {
+      network.leaseChanged(block);
+    }
+  }
+
+  /** Plans for these endpoints, which include this host's. */
+  public Plan plan(ClusterEndpoints now) {
+    now.diff(endpoints, (host, e) -> update(host, e, false), (host, e) -> update(host, e, true));
+    endpoints = now;
+    List<Finding> findings = new ArrayList<>(hosts.findings());
+    selectNetworks(findings);
+    List<DesiredNetwork> desired = new ArrayList<>();
+    List<NetworkEndpoints> placed = new ArrayList<>();
+    for (NetworkPlan network : networks.values()) {
+      desired.add(network.plan(findings));
+      placed.add(network.endpoints());
+    }
+    desired.sort(Comparator.comparingInt(DesiredNetwork::vni));
     return new Plan(
-        new DesiredState(input.localVtep(), networks, tunnels.tunnels()).filtered(filters),
-        findings,
-        endpoints);
+        new DesiredState(hosts.input().localVtep(), desired, hosts.tunnels()), findings, placed);
   }
 
-  /** Whether the records of a member in this state count: it is alive, or only suspected. */
-  static boolean present(MemberState state) {
-    return switch (state) {
-      case ALIVE, SUSPECT -> true;
-      case FAILED, LEFT -> false;
-    };
-  }
-
-  /** Whether frames go to this peer's endpoints. */
-  static boolean carries(PlannedPeer peer) {
-    return present(peer.state())
-        || (peer.state() == MemberState.FAILED && peer.keys().outbound() != null);
+  private void update(NodeId host, EndpointRecord endpoint, boolean added) {
+    String id = endpoint.networkId();
+    if (host.equals(hosts.input().self())) {
+      local.put(
+          id,
+          local
+              .getOrDefault(id, PersistentMap.empty())
+              .with(endpoint.id(), added ? endpoint : null));
+    }
+    NetworkPlan network = networks.get(id);
+    if (network != null) {
+      network.update(host, endpoint, added);
+    }
   }
 
   /**
-   * The networks that local endpoints are in, by id. One that the registry does not have is run on
-   * what the endpoints' records say, unless its VNI is another's by now (INV-NET-5).
+   * Keeps a plan for each network with a local endpoint. One that the registry lacks runs on what
+   * the endpoints' records say, unless its VNI is another's by now (INV-NET-5).
    */
-  private static SortedMap<String, LocalNetwork> localNetworks(
-      PlannerInput input, List<Finding> findings) {
-    SortedMap<String, List<EndpointRecord>> byNetwork = new TreeMap<>();
-    for (EndpointRecord endpoint : input.localEndpoints()) {
-      byNetwork.computeIfAbsent(endpoint.networkId(), id -> new ArrayList<>()).add(endpoint);
-    }
-    SortedMap<Integer, String> vnis = new TreeMap<>();
-    SortedMap<String, LocalNetwork> networks = new TreeMap<>();
-    byNetwork.forEach(
-        (id, given) -> {
-          List<EndpointRecord> endpoints = oneForEachId(given);
-          Optional<Network> known = input.registry().networkById(id);
-          int vni = known.map(Network::vni).orElse(endpoints.getFirst().vni());
-          boolean ours = vnis.computeIfAbsent(vni, v -> holderOf(v, input).orElse(id)).equals(id);
+  private void selectNetworks(List<Finding> findings) {
+    RegistryView registry = hosts.input().registry();
+    local.values().removeIf(Map::isEmpty);
+    networks.keySet().retainAll(local.keySet());
+    Map<Integer, String> vnis = new TreeMap<>();
+    local.forEach(
+        (id, own) -> {
+          Optional<Network> known = registry.networkById(id);
+          int vni = known.isPresent() ? known.get().vni() : own.values().iterator().next().vni();
+          boolean ours =
+              vnis.computeIfAbsent(vni, v -> registry.networkByVni(v).map(Network::id).orElse(id))
+                  .equals(id);
           if (known.isEmpty()) {
             findings.add(new Finding.UnknownNetwork(id, vni, ours));
           }
-          if (ours) {
-            networks.put(id, new LocalNetwork(id, vni, known, endpoints));
+          LocalNetwork network = new LocalNetwork(id, vni, known);
+          NetworkPlan existing = networks.get(id);
+          if (!ours) {
+            networks.remove(id);
+          } else if (existing == null || !existing.network().equals(network)) {
+            networks.put(id, new NetworkPlan(network, hosts, endpoints));
           }
         });
-    return networks;
-  }
-
-  private static Optional<String> holderOf(int vni, PlannerInput input) {
-    return input.registry().networkByVni(vni).map(Network::id);
-  }
-
-  /** Sorted by id. Of records with one id, which no host should give, the same one always stays. */
-  static List<EndpointRecord> oneForEachId(List<EndpointRecord> endpoints) {
-    SortedMap<String, EndpointRecord> byId = new TreeMap<>();
-    Comparator<EndpointRecord> order =
-        Comparator.comparingLong(EndpointRecord::fence)
-            .reversed()
-            .thenComparing(EndpointRecord::toString);
-    for (EndpointRecord endpoint : endpoints) {
-      byId.merge(endpoint.id(), endpoint, (a, b) -> order.compare(a, b) <= 0 ? a : b);
-    }
-    return List.copyOf(byId.values());
-  }
-
-  /** A network that is present here. */
-  record LocalNetwork(
-      String id, int vni, Optional<Network> known, List<EndpointRecord> endpoints) {}
-
-  /** Who says so, for findings. */
-  record Claimant(NodeId host, boolean present, EndpointRecord endpoint, long fence) {
-    /** The strongest first: who is there, the higher fence, else the lower ids. */
-    static final Comparator<Claimant> STRONGEST_FIRST =
-        Comparator.comparing(Claimant::present)
-            .thenComparingLong(Claimant::fence)
-            .reversed()
-            .thenComparing(Claimant::host)
-            .thenComparing(c -> c.endpoint().id());
   }
 }

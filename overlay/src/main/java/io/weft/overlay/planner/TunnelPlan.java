@@ -24,7 +24,7 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
   /** A peer that should have a tunnel, with the record that says where it ends. */
   private record Candidate(PlannedPeer peer, HostRecord host) {
     boolean present() {
-      return Planner.present(peer.state());
+      return peer.present();
     }
   }
 
@@ -38,7 +38,7 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
     SortedMap<InetAddress, Candidate> byAddress = new TreeMap<>(AddressOrder.BY_OCTETS);
     for (PlannedPeer peer : peers) {
       HostRecord host = peer.host();
-      if (host == null || !(Planner.present(peer.state()) || !peer.keys().isEmpty())) {
+      if (host == null || !(peer.present() || !peer.keys().isEmpty())) {
         continue;
       }
       if (host.vtep().equals(input.localVtep())) {
@@ -52,7 +52,7 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
     SortedMap<NodeId, HostRecord> addresses = new TreeMap<>();
     for (Candidate candidate : byAddress.values()) {
       tunnels.add(tunnel(input, candidate, findings));
-      if (Planner.carries(candidate.peer())) {
+      if (candidate.peer().carries()) {
         addresses.put(candidate.peer().id(), candidate.host());
       }
     }

@@ -4,10 +4,8 @@ import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * One endpoint, as its host tells all others under the key {@code ep/<id>}.
@@ -43,7 +41,7 @@ public record EndpointRecord(
   /** Copies the collections. */
   public EndpointRecord {
     ips = List.copyOf(ips);
-    labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    labels = LabelSets.intern(labels);
     aliases = List.copyOf(aliases);
     ports = List.copyOf(ports);
     allowedAddresses = List.copyOf(allowedAddresses);

@@ -6,7 +6,6 @@ import io.weft.overlay.records.Parsed.Malformed;
 import io.weft.overlay.records.Parsed.Valid;
 import io.weft.overlay.records.proto.Endpoint;
 import io.weft.overlay.records.proto.Host;
-import io.weft.overlay.records.proto.Label;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -16,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Records as bytes. Reading never throws: what another host wrote may be anything. */
 public final class RecordCodec {
@@ -34,6 +34,10 @@ public final class RecordCodec {
 
   /** The bytes to gossip. */
   public static byte[] encode(EndpointRecord e) {
+    return withoutLabels(e).addAllLabels(LabelSets.toProto(e.labels())).build().toByteArray();
+  }
+
+  static Endpoint.Builder withoutLabels(EndpointRecord e) {
     Endpoint.Builder proto =
         Endpoint.newBuilder()
             .setId(e.id())
@@ -46,8 +50,7 @@ public final class RecordCodec {
     e.ports().forEach(port -> proto.addPorts(port.toString()));
     e.allowedAddresses().forEach(prefix -> proto.addAllowedAddresses(prefix.toString()));
     e.ips().forEach(ip -> proto.addIps(ByteString.copyFrom(ip.getAddress())));
-    e.labels().forEach((k, v) -> proto.addLabels(Label.newBuilder().setKey(k).setValue(v)));
-    return proto.build().toByteArray();
+    return proto;
   }
 
   /** The bytes to gossip. */
@@ -70,6 +73,12 @@ public final class RecordCodec {
 
   /** Reads an endpoint's record; the key it stood under must be its own. */
   public static Parsed<EndpointRecord> endpoint(String key, byte[] bytes) {
+    return endpoint(key, bytes, _ -> null);
+  }
+
+  /** The same, looking up the label set that it may refer to. */
+  static Parsed<EndpointRecord> endpoint(
+      String key, byte[] bytes, Function<String, @Nullable SortedMap<String, String>> labelSets) {
     if (bytes.length > RecordLimits.MAX_RECORD_BYTES) {
       return new Malformed<>("endpoint record too large: " + bytes.length + " bytes");
     }
@@ -101,8 +110,13 @@ public final class RecordCodec {
     } catch (IllegalArgumentException _) {
       return new Malformed<>("an endpoint's allowed address is not a CIDR");
     }
-    SortedMap<String, String> labels = new TreeMap<>();
-    proto.getLabelsList().forEach(l -> labels.put(l.getKey(), l.getValue()));
+    SortedMap<String, String> labels =
+        proto.getLabelSet().isEmpty()
+            ? LabelSets.fromProto(proto.getLabelsList())
+            : labelSets.apply(proto.getLabelSet());
+    if (labels == null) {
+      return new Malformed<>("an endpoint's label set is unknown");
+    }
     return new Valid<>(
         new EndpointRecord(
             proto.getId(),
@@ -149,9 +163,7 @@ public final class RecordCodec {
     if (proto.getIpsCount() < 1 || proto.getIpsCount() > RecordLimits.MAX_ADDRESSES) {
       return Optional.of("invalid number of endpoint addresses: " + proto.getIpsCount());
     }
-    if (proto.getLabelsCount() > RecordLimits.MAX_LABELS) {
-      return Optional.of("too many endpoint labels: " + proto.getLabelsCount());
-    }
+
     if (proto.getName().length() > RecordLimits.MAX_TEXT
         || proto.getNetworkId().isEmpty()
         || proto.getNetworkId().length() > RecordLimits.MAX_TEXT) {
@@ -162,13 +174,7 @@ public final class RecordCodec {
         || proto.getAliasesList().stream().anyMatch(a -> a.length() > RecordLimits.MAX_TEXT)) {
       return Optional.of("an endpoint's aliases or ports exceed the limits");
     }
-    for (Label label : proto.getLabelsList()) {
-      if (label.getKey().length() > RecordLimits.MAX_TEXT
-          || label.getValue().length() > RecordLimits.MAX_TEXT) {
-        return Optional.of("an endpoint's label is too long");
-      }
-    }
-    return Optional.empty();
+    return LabelSets.check(proto.getLabelsList());
   }
 
   /** Reads a host's record. */

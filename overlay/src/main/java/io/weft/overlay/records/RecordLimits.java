@@ -40,10 +40,14 @@ public final class RecordLimits {
   /** UTF-8 bytes of one of them, written as {@code key=value}. */
   public static final int MAX_HOST_LABEL_BYTES = 200;
 
-  /**
-   * Of a host's {@link OwnerQuota}, what its labels, its key and its own record leave to endpoints.
-   */
-  public static final int MAX_ENDPOINTS_BYTES = OwnerQuota.MAX_BYTES - 7 * 1_024;
+  /** Endpoints of one host. A Linux bridge has 1,023 ports, and the VXLAN device takes one. */
+  public static final int MAX_ENDPOINTS = 1_022;
+
+  /** Gossip bytes of a host's endpoints and label sets: a quarter of what receivers hold. */
+  public static final int MAX_ENDPOINTS_BYTES = 1_024 * 1_024;
+
+  /** The same at feature level 1, where each record carries its labels and peers replan in full. */
+  public static final int MAX_ENDPOINTS_BYTES_LEVEL_1 = OwnerQuota.MAX_BYTES - 7 * 1_024;
 
   private RecordLimits() {}
 }

@@ -476,13 +476,13 @@ class EndpointTest {
   @Test
   void whatIsBeyondTheHostsShareOfGossipIsRefusedUntilThereIsRoom() {
     network();
-    for (int i = 0; i < 7; i++) {
+    for (int i = 0; i < 135; i++) {
       world.await(world.attaching(1, heavy())).granted();
     }
     assertThat(world.await(world.attaching(1, heavy())).refusal().message())
-        .contains("8 endpoints", "at most 58368", "detach some");
+        .contains("136 endpoints", "at most 1048576", "detach some");
     List<LocalEndpoint> there = world.get(1).core().localEndpoints();
-    assertThat(there).hasSize(7);
+    assertThat(there).hasSize(135);
     world.await(world.detaching(1, there.getFirst().record().id())).granted();
     world.await(world.attaching(1, heavy())).granted();
   }
@@ -493,6 +493,7 @@ class EndpointTest {
       labels.put("k" + i, "v".repeat(240));
     }
     AttachOrder order = world.order("blue");
+    labels.put("id", order.id());
     return new AttachOrder(
         order.id(), order.network(), order.netns(), order.ifName(), null, null, labels);
   }

@@ -8,8 +8,10 @@ import static io.weft.overlay.dns.QueryType.PTR;
 import static io.weft.overlay.dns.QueryType.SRV;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class ZoneTest {
+  private static final NodeId HOST = NodeId.ofBytes(new byte[NodeId.BYTES]);
   private static final List<Network> NETWORKS = List.of(network("red.prod", 2), network("blue", 1));
   private static final Lookup NODATA = new Lookup.Found(List.of());
 
@@ -109,9 +112,10 @@ final class ZoneTest {
     Map<Integer, EndpointRecord> live = new TreeMap<>();
     Zone current = zone;
     for (int step = 0; step < 500; step++) {
-      live.put(random.nextInt(60), endpoint(1, step % 250, "n" + random.nextInt(3)));
+      int number = random.nextInt(60);
+      live.put(number, endpoint(1, number, "n" + random.nextInt(3)));
       live.remove(random.nextInt(60));
-      current = current.rebuild(NETWORKS, List.of(List.copyOf(live.values())));
+      current = current.rebuild(NETWORKS, ClusterEndpoints.NONE.with(HOST, live.values()));
       assertThat(records(current, "n0", A))
           .hasSameElementsAs(
               live.values().stream()
@@ -131,7 +135,7 @@ final class ZoneTest {
   }
 
   private static Zone zoneOf(EndpointRecord... endpoints) {
-    return Zone.EMPTY.rebuild(NETWORKS, List.of(List.of(endpoints)));
+    return Zone.EMPTY.rebuild(NETWORKS, ClusterEndpoints.NONE.with(HOST, List.of(endpoints)));
   }
 
   private static Network network(String name, int vni) {

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GossipUsage;
+import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import java.net.InetAddress;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,10 +57,12 @@ class MetadataBudgetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 14, 57, 228, 300})
+  @ValueSource(ints = {1, 14, 57, 228, 300, 511, 1_022})
   void labelsLeaveRoomForEveryContainer(int count) {
+    boolean level2 = count > 300;
     EndpointRecord record =
-        MetadataBudget.fit(ID, noisy("project-service-1"), List.of(), MetadataBudget.share(count))
+        MetadataBudget.fit(
+                ID, noisy("project-service-1"), List.of(), MetadataBudget.share(count, level2))
             .applyTo(
                 new EndpointRecord(
                     ID,
@@ -70,6 +73,10 @@ class MetadataBudgetTest {
                     EndpointMac.of(ID),
                     new TreeMap<>(),
                     1));
-    assertThat(OrderCheck.tooMuch(record, Collections.nCopies(count - 1, record))).isNull();
+    GossipUsage usage = new GossipUsage();
+    usage.replace(null, record);
+    assertThat(count * usage.bytes(level2))
+        .isLessThanOrEqualTo(
+            level2 ? RecordLimits.MAX_ENDPOINTS_BYTES : RecordLimits.MAX_ENDPOINTS_BYTES_LEVEL_1);
   }
 }

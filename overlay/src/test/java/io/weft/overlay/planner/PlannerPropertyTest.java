@@ -54,11 +54,11 @@ class PlannerPropertyTest {
   void the_order_of_the_inputs_makes_no_difference(Inputs inputs) {
     List<Claim> claims = inputs.get("claims", claims());
     long seed = inputs.get("seed", Gen.seeds());
-    PlannerInput input = world(claims).input();
+    World world = world(claims);
+    PlannerInput input = world.input();
     List<PlannedPeer> peers = new ArrayList<>(input.peers());
     Collections.shuffle(peers, new Random(seed));
-    List<io.weft.overlay.records.EndpointRecord> locals = new ArrayList<>(input.localEndpoints());
-    Collections.shuffle(locals, new Random(seed));
+
     PlannerInput shuffled =
         new PlannerInput(
             input.self(),
@@ -67,10 +67,9 @@ class PlannerPropertyTest {
             input.udp(),
             input.innerMtu(),
             input.registry(),
-            locals,
-            peers,
-            input.namespaces());
-    assertThat(Planner.plan(shuffled)).isEqualTo(Planner.plan(input));
+            peers);
+    assertThat(new Planner(shuffled).plan(world.endpoints()))
+        .isEqualTo(new Planner(input).plan(world.endpoints()));
   }
 
   @PropertyTest(tries = 400)

@@ -1,6 +1,7 @@
 package io.weft.overlay.planner;
 
 import io.weft.gossip.MemberState;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
@@ -56,15 +57,19 @@ final class World {
       return this;
     }
 
-    PlannedPeer planned() {
+    List<EndpointRecord> records() {
       List<EndpointRecord> records = new ArrayList<>();
       for (String[] e : endpoints) {
         records.add(world.record(number, e[0], e[1], fence));
       }
+      return records;
+    }
+
+    PlannedPeer planned() {
       HostRecord host =
           new HostRecord(
               vtep, 7942, driver, udp, innerMtu, "client", 0, HostRecord.HeldKeys.UNKNOWN);
-      return new PlannedPeer(id, state, generation, known ? host : null, records, keys);
+      return new PlannedPeer(id, state, generation, known ? host : null, keys);
     }
   }
 
@@ -86,6 +91,11 @@ final class World {
       run(new LeaseCommands.LeaseBlock("a", host(i), List.of(), false));
       run(new LeaseCommands.LeaseBlock("b", host(i), List.of(), false));
     }
+  }
+
+  /** Advances the log and its time. */
+  void skip(int millis) {
+    index += millis;
   }
 
   void run(RegistryCommand command) {
@@ -152,12 +162,22 @@ final class World {
         udp,
         innerMtu,
         registry,
-        locals,
-        peers.values().stream().map(Peer::planned).toList(),
-        id -> "/run/netns/" + id);
+        peers.values().stream().map(Peer::planned).toList());
+  }
+
+  ClusterEndpoints endpoints() {
+    ClusterEndpoints all = ClusterEndpoints.NONE.with(host(SELF), locals);
+    for (Peer peer : peers.values()) {
+      all = all.with(peer.id, peer.records());
+    }
+    return all;
   }
 
   Plan plan() {
-    return Planner.plan(input());
+    Plan plan = new Planner(input()).plan(endpoints());
+    return new Plan(
+        PolicyPlan.addTo(plan, registry, id -> "/run/netns/" + id),
+        plan.findings(),
+        plan.networks());
   }
 }

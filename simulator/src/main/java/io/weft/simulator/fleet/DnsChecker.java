@@ -50,7 +50,7 @@ final class DnsChecker {
       return last.zone();
     }
     Zone previous = last == null ? Zone.EMPTY : last.zone();
-    Zone zone = previous.rebuild(core.registry().networks(), core.endpoints().values());
+    Zone zone = previous.rebuild(core.registry().networks(), core.liveEndpoints());
     snapshots.put(host, new Snapshot(core, core.topologyRevision(), zone));
     return zone;
   }

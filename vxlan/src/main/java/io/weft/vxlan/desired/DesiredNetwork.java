@@ -92,6 +92,11 @@ public record DesiredNetwork(
     return portsByDevice.values();
   }
 
+  /** The same with other ports. */
+  public DesiredNetwork withPorts(PersistentMap<String, LocalPort> ports) {
+    return new DesiredNetwork(vni, mtu, ports, fdb, neighbours, floodTo, floodAndLearn);
+  }
+
   /** Lists the endpoints of other hosts by MAC, in linear time. */
   public List<RemoteEndpoint> remotes() {
     Map<MacAddress, List<InetAddress>> ips = new TreeMap<>();

@@ -32,6 +32,7 @@ public final class HostContext {
   private @Nullable HostEffects out;
   private long nowNanos;
   private boolean planStale = true;
+  private boolean endpointsChanged;
   private Runnable saveRegistry = () -> {};
 
   public HostContext(HostOptions options, RandomGenerator random) {
@@ -113,6 +114,17 @@ public final class HostContext {
 
   public void planIsStale() {
     planStale = true;
+  }
+
+  /** Like {@link #planIsStale}, but spares the planner its pass over the hosts. */
+  public void endpointsChanged() {
+    endpointsChanged = true;
+  }
+
+  public boolean takeEndpointsChanged() {
+    boolean changed = endpointsChanged;
+    endpointsChanged = false;
+    return changed;
   }
 
   public boolean takePlanStale() {

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.endpoints;
 
-import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -13,7 +12,7 @@ import io.weft.overlay.endpoint.EndpointHost;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.records.RecordCodec;
+import io.weft.overlay.records.EndpointWriter;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
@@ -26,11 +25,13 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final EndpointController lifecycle;
+  private final EndpointWriter writer;
 
   public LocalEndpoints(Cluster cluster) {
     this.context = cluster.context();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
+    this.writer = new EndpointWriter(context::gossip);
     this.lifecycle = new EndpointController(this, context.options.local());
   }
 
@@ -106,14 +107,14 @@ public final class LocalEndpoints implements Controller, EndpointHost {
 
   @Override
   public void publish(EndpointRecord record) {
-    context.gossip(new GossipInput.PutRecord(record.key(), RecordCodec.encode(record)));
-    context.planIsStale();
+    writer.publish(record, lifecycle.sharesLabels());
+    context.endpointsChanged();
   }
 
   @Override
   public void withdraw(EndpointRecord record) {
-    context.gossip(new GossipInput.RemoveRecord(record.key()));
-    context.planIsStale();
+    writer.withdraw(record);
+    context.endpointsChanged();
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.records.EndpointReader;
 import java.util.List;
 
 /** Joins the seeds, and turns gossip events into operator events, wanted links and signals. */
@@ -55,6 +56,11 @@ public final class MembershipController implements Controller {
 
   private void handle(GossipEvent event) {
     if (event instanceof GossipEvent.OfUser) {
+      return;
+    }
+    cluster.directory().handle(event);
+    if (event instanceof GossipEvent.RecordChanged record && EndpointReader.reads(record.key())) {
+      context.endpointsChanged();
       return;
     }
     MemberEvents.tell(context, event);

@@ -6,6 +6,8 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.RegistryUpdate;
+import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
@@ -18,17 +20,16 @@ import io.weft.overlay.planner.Plan;
 import io.weft.overlay.planner.PlannedPeer;
 import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
-import io.weft.overlay.records.EndpointRecord;
-import io.weft.security.identity.NodeId;
+import io.weft.overlay.planner.PolicyPlan;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the plan anew when something that it depends on has changed, and numbers the plans. */
+/** Feeds changes to the planner, and numbers the plans. */
 public final class PlanController implements Controller {
   private final HostContext context;
   private final Directory directory;
@@ -37,6 +38,8 @@ public final class PlanController implements Controller {
   private final TakeoverController takeover;
   private final EndpointController local;
   private final NatDetector nats;
+  private final PlanLog log;
+  private @Nullable Planner planner;
   private @Nullable DesiredState last;
   private @Nullable DesiredState applied;
   private Set<Finding> findings = Set.of();
@@ -55,11 +58,13 @@ public final class PlanController implements Controller {
     this.directory = cluster.directory();
     this.replica = cluster.replica();
     this.tunnels = tunnels;
+    this.log = new PlanLog(directory::nameOf);
   }
 
   @Override
   public void subscribe(Bus bus) {
     String name = context.options.identity().name();
+    bus.on(Signal.RegistryUpdated.class, signal -> registryUpdated(signal.update()));
     bus.on(HostInput.PlanApplied.class, p -> applied(p.version()));
     bus.on(HostInput.Mended.class, m -> context.event("dataplane-mended", name, m.found()));
     bus.on(HostInput.Unenforced.class, u -> context.event("policy-unenforced", name, u.why()));
@@ -68,16 +73,28 @@ public final class PlanController implements Controller {
   @Override
   public void settle() {
     // An endpoint that is rolled back because the plan failed makes it stale again.
-    while (context.takePlanStale()) {
+    while (true) {
+      boolean hosts = context.takePlanStale();
+      if (!context.takeEndpointsChanged() && !hosts) {
+        return;
+      }
       topologyRevision++;
-      replan();
+      replan(hosts);
       tunnels.planned(context.planVersion());
       local.planned(context.planVersion());
     }
   }
 
-  private void replan() {
-    SortedMap<NodeId, List<EndpointRecord>> endpoints = directory.lastEndpoints();
+  private void registryUpdated(RegistryUpdate update) {
+    log.registryUpdated(update);
+    if (update.reset()) {
+      planner = null;
+    } else if (planner != null) {
+      update.changes().forEach(planner::registryChanged);
+    }
+  }
+
+  private PlannerInput input() {
     List<PlannedPeer> peers = new ArrayList<>();
     for (Member member : directory.others()) {
       peers.add(
@@ -86,28 +103,35 @@ public final class PlanController implements Controller {
               member.state(),
               member.generation(),
               directory.host(member.id()),
-              endpoints.getOrDefault(member.id(), List.of()),
               tunnels.keys(member.id())));
     }
     HostOptions options = context.options;
-    Plan plan =
-        Planner.plan(
-            new PlannerInput(
-                context.self,
-                options.address().ip(),
-                options.driver(),
-                nats.wish(),
-                options.innerMtu(),
-                replica.view(),
-                local.records(),
-                peers,
-                local::netnsOf));
+    return new PlannerInput(
+        context.self,
+        options.address().ip(),
+        options.driver(),
+        nats.wish(),
+        options.innerMtu(),
+        replica.view(),
+        peers);
+  }
+
+  private void replan(boolean hostsChanged) {
+    if (planner == null) {
+      planner = new Planner(input());
+    } else if (hostsChanged) {
+      planner.hostsChanged(input());
+    }
+    ClusterEndpoints endpoints = directory.endpoints().known().with(context.self, local.records());
+    Plan plan = planner.plan(endpoints);
+    log.endpoints(endpoints);
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
-    DesiredState desired = takeover.addedTo(plan.desired());
+    DesiredState desired = takeover.addedTo(PolicyPlan.addTo(plan, replica.view(), local::netnsOf));
     if (!desired.equals(last)) {
-      last = desired;
       context.plan(desired);
+      log.planned(context.planVersion(), hostsChanged, last, desired);
+      last = desired;
     }
   }
 

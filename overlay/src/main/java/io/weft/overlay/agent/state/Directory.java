@@ -3,17 +3,15 @@ package io.weft.overlay.agent.state;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.core.GossipCore;
-import io.weft.overlay.records.EndpointRecord;
+import io.weft.gossip.core.GossipEvent;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.Parsed;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,24 +31,9 @@ public final class Directory {
   private final TreeMap<NodeId, HostRecord> hosts = new TreeMap<>();
   private final TreeSet<NodeId> expelled = new TreeSet<>();
 
-  /** What was read when the endpoints were last asked for; most of them have not changed since. */
-  private TreeMap<NodeId, Owned> read = new TreeMap<>();
+  private final RemoteEndpoints endpoints = new RemoteEndpoints();
 
   private long malformed;
-
-  /** One owner's endpoint records at a revision, by key, and those that could be read. */
-  private record Owned(long revision, Map<String, Read> records, List<EndpointRecord> endpoints) {}
-
-  /** One endpoint record, and what it says: null when it cannot be read. */
-  private static final class Read {
-    final byte[] bytes;
-    final @Nullable EndpointRecord endpoint;
-
-    Read(byte[] bytes, @Nullable EndpointRecord endpoint) {
-      this.bytes = bytes;
-      this.endpoint = endpoint;
-    }
-  }
 
   public Directory(NodeId self, GossipCore gossip) {
     this.self = self;
@@ -75,6 +58,7 @@ public final class Directory {
   /** From now on as if there were no such member: nothing that it says of itself counts. */
   public void expel(NodeId id) {
     expelled.add(id);
+    endpoints.remove(id);
     hosts.remove(id);
   }
 
@@ -144,53 +128,16 @@ public final class Directory {
     return hosts.get(id);
   }
 
-  /** The endpoints of the members that are present, by owner. */
-  public SortedMap<NodeId, List<EndpointRecord>> endpoints() {
-    SortedMap<NodeId, List<EndpointRecord>> endpoints = lastEndpoints();
-    endpoints.keySet().removeIf(id -> !gossip.member(id).map(Member::present).orElse(false));
+  /** The other members' endpoints. */
+  public RemoteEndpoints endpoints() {
     return endpoints;
   }
 
-  /** These, and those that failed members had. */
-  public SortedMap<NodeId, List<EndpointRecord>> lastEndpoints() {
-    TreeMap<NodeId, Owned> now = new TreeMap<>();
-    TreeMap<NodeId, List<EndpointRecord>> found = new TreeMap<>();
-    gossip.revisions(
-        (owner, revision) -> {
-          Owned owned = owned(owner, revision);
-          now.put(owner, owned);
-          if (!owned.records().isEmpty() && !expelled.contains(owner)) {
-            found.put(owner, owned.endpoints());
-          }
-        });
-    read = now;
-    return found;
-  }
-
-  private Owned owned(NodeId owner, long revision) {
-    Owned before = read.get(owner);
-    if (before != null && before.revision() == revision) {
-      return before;
+  /** Must see every gossip event about another member. */
+  public void handle(GossipEvent event) {
+    if (!expelled.contains(event.member().id())) {
+      endpoints.handle(event);
     }
-    Map<String, Read> records = new TreeMap<>();
-    List<EndpointRecord> endpoints = new ArrayList<>();
-    gossip
-        .lastRecords(owner, EndpointRecord.KEY_PREFIX)
-        .forEach(
-            (key, bytes) -> {
-              Read one = readOnce(before == null ? null : before.records().get(key), key, bytes);
-              records.put(key, one);
-              if (one.endpoint != null) {
-                endpoints.add(one.endpoint);
-              }
-            });
-    return new Owned(revision, records, List.copyOf(endpoints));
-  }
-
-  private Read readOnce(@Nullable Read before, String key, byte[] bytes) {
-    return before != null && Arrays.equals(before.bytes, bytes)
-        ? before
-        : new Read(bytes, parse(RecordCodec.endpoint(key, bytes)));
   }
 
   /** A member's public key as it gossips it, unchecked; null when it does not. */
@@ -205,6 +152,6 @@ public final class Directory {
 
   /** How many records of others could not be read. */
   public long malformed() {
-    return malformed;
+    return malformed + endpoints.malformed();
   }
 }

@@ -1,0 +1,94 @@
+package io.weft.node.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.ip.MacAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EndpointJournalTest {
+  @TempDir Path directory;
+
+  private Path file() {
+    return directory.resolve("data/endpoints.json");
+  }
+
+  private static LocalState state(IntStream numbers) {
+    return LocalState.NONE.with(
+        numbers
+            .mapToObj(
+                n ->
+                    new LocalEndpoint(
+                        new EndpointRecord(
+                            "%012x".formatted(n),
+                            "e" + n,
+                            "net",
+                            1,
+                            List.of(InetAddress.ofLiteral("10.0.0." + n)),
+                            new MacAddress(n),
+                            new TreeMap<>(Map.of("app", "w\u00e9b\n" + n % 3)),
+                            1),
+                        "net",
+                        "/run/netns/e" + n,
+                        "eth0",
+                        true))
+            .toList());
+  }
+
+  @Test
+  void everySaveIsReadBackAcrossCompactionsAndFormats() throws IOException {
+    EndpointJournal journal = new EndpointJournal(file());
+    Random random = new Random(1);
+    for (int step = 0; step < 80; step++) {
+      LocalState state = state(random.ints(random.nextInt(6), 1, 9));
+      boolean append = step % 20 != 0;
+      journal.save(state, append);
+      byte[] bytes = Files.readAllBytes(file());
+      assertThat(append ? EndpointJournal.read(bytes) : LocalStateFile.read(bytes))
+          .isEqualTo(state);
+    }
+  }
+
+  @Test
+  void aSaveAppendsOnlyItsChangeAndMayBeTornAnywhere() throws IOException {
+    EndpointJournal journal = new EndpointJournal(file());
+    LocalState before = state(IntStream.range(1, 5));
+    journal.save(before, true);
+    int first = (int) Files.size(file());
+    journal.save(state(IntStream.range(1, 6)), true);
+    assertThat(Files.readAllLines(file()).getLast()).contains("e5").doesNotContain("e4", "app");
+
+    byte[] bytes = Files.readAllBytes(file());
+    for (int length = first; length < bytes.length; length++) {
+      assertThat(EndpointJournal.read(Arrays.copyOf(bytes, length))).isEqualTo(before);
+    }
+    for (int at = 0; at < bytes.length - 1; at += 7) {
+      byte[] damaged = bytes.clone();
+      damaged[at] ^= 1;
+      assertThatThrownBy(() -> EndpointJournal.read(damaged)).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void aDeletedFileIsRewrittenWhole() throws IOException {
+    EndpointJournal journal = new EndpointJournal(file());
+    journal.save(state(IntStream.of(1)), true);
+    Files.delete(file());
+    journal.save(state(IntStream.of(1, 2)), true);
+    assertThat(EndpointJournal.read(Files.readAllBytes(file())).endpoints()).hasSize(2);
+  }
+}

@@ -1,0 +1,68 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GossipUsage;
+import io.weft.overlay.records.RecordCodec;
+import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.request.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** Enforces the limits on the number and the gossip size of this host's endpoints. */
+final class EndpointQuota {
+  private final EndpointHost host;
+  private final GossipUsage usage = new GossipUsage();
+  private int count;
+
+  EndpointQuota(EndpointHost host) {
+    this.host = host;
+  }
+
+  void replace(@Nullable EndpointRecord before, @Nullable EndpointRecord after) {
+    usage.replace(before, after);
+    count += (after == null ? 0 : 1) - (before == null ? 0 : 1);
+  }
+
+  /** Usage far above the level 1 limit proves level 2, even if the replica has been lost. */
+  boolean sharesLabels() {
+    return host.registry().featureLevel() > FeatureLevel.BASE
+        || usage.bytes(false) > RecordLimits.MAX_ENDPOINTS_BYTES;
+  }
+
+  /** Why there is no room for another endpoint, or null. */
+  @Nullable Refusal checkCount() {
+    return count < RecordLimits.MAX_ENDPOINTS
+        ? null
+        : new Refusal(
+            Refusal.Kind.REFUSED,
+            "this host has reached the limit of %d endpoints; detach some, or use another host"
+                .formatted(RecordLimits.MAX_ENDPOINTS));
+  }
+
+  /** Why there is no room for a new or changed record, or null. */
+  @Nullable Refusal checkSize(@Nullable EndpointRecord before, EndpointRecord after) {
+    if (RecordCodec.encode(after).length > RecordLimits.MAX_RECORD_BYTES) {
+      return new Refusal(
+          Refusal.Kind.INVALID,
+          "name and labels of an endpoint are at most %d bytes together; give it fewer labels"
+              .formatted(RecordLimits.MAX_RECORD_BYTES));
+    }
+    boolean shared = sharesLabels();
+    usage.replace(before, after);
+    int bytes = usage.bytes(shared);
+    usage.replace(after, before);
+    int limit =
+        shared ? RecordLimits.MAX_ENDPOINTS_BYTES : RecordLimits.MAX_ENDPOINTS_BYTES_LEVEL_1;
+    if (bytes <= limit) {
+      return null;
+    }
+    return new Refusal(
+        Refusal.Kind.REFUSED,
+        "with this one the %d endpoints of this host would take %d bytes of gossip, at most %d: detach some, or give them shorter names and fewer labels%s"
+            .formatted(
+                before == null ? count + 1 : count,
+                bytes,
+                limit,
+                shared ? "" : "; the limit rises once every host is upgraded (feature level 2)"));
+  }
+}

@@ -1,0 +1,118 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.registry.NetworkCommands;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EndpointDensityTest {
+  private final HostWorld world;
+
+  EndpointDensityTest(@TempDir Path directory) {
+    world = new HostWorld(3, directory);
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  /** Compose numbers its replicas, so no two of these sets are equal: the worst case. */
+  private static SortedMap<String, String> composeLabels(int replica) {
+    SortedMap<String, String> labels = new TreeMap<>();
+    Map.of(
+            "config-hash",
+            "c".repeat(64),
+            "container-number",
+            Integer.toString(replica),
+            "depends_on",
+            "db:service_started:false",
+            "image",
+            "sha256:" + "d".repeat(64),
+            "oneoff",
+            "False",
+            "project",
+            "storefront",
+            "project.config_files",
+            "/srv/storefront/compose.yaml",
+            "project.working_dir",
+            "/srv/storefront",
+            "service",
+            "checkout",
+            "version",
+            "2.29.7")
+        .forEach((key, value) -> labels.put("com.docker.compose." + key, value));
+    return labels;
+  }
+
+  private Answer<LocalEndpoint> attach(int replica) {
+    return world.attaching(
+        1,
+        new AttachOrder(
+            "%011x%021x".formatted(replica, 0),
+            "blue",
+            "/run/netns/e" + replica,
+            "eth0",
+            null,
+            "storefront-checkout-" + replica,
+            composeLabels(replica)));
+  }
+
+  private void attachAll(int from, int to) {
+    IntStream.range(from, to)
+        .mapToObj(this::attach)
+        .toList()
+        .forEach(a -> world.await(a).granted());
+  }
+
+  private void awaitPeer(int count) {
+    world.until(
+        "host 2 has all records and routes",
+        () ->
+            world.get(2).core().liveEndpoints().equals(world.get(1).core().liveEndpoints())
+                && world.get(2).reachable().size() == count);
+  }
+
+  private void restartAtLevel2(int number) {
+    SimHost host = world.get(number);
+    host.crash();
+    host.featureLevel = 2;
+    host.restart();
+    world.run(8_000);
+  }
+
+  @Test
+  void aHostFillsUpToTheLimitOnceTheClusterIsUpgraded() {
+    world.featureLevel = 1;
+    world.grown(2);
+    world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
+    restartAtLevel2(1);
+    world.attached(2, "blue");
+    List<Answer<LocalEndpoint>> answers = IntStream.range(0, 100).mapToObj(this::attach).toList();
+    answers.forEach(world::await);
+    assertThat(answers.getLast().refusal().message()).contains("at most 58368", "feature level 2");
+    int atLevel1 = world.get(1).core().localEndpoints().size();
+    awaitPeer(atLevel1);
+
+    restartAtLevel2(2);
+    world.until("level 2", () -> world.get(1).registry().featureLevel() == 2);
+    attachAll(atLevel1, 1_022);
+    assertThat(world.await(attach(1_022)).refusal().message()).contains("limit of 1022 endpoints");
+    awaitPeer(1_022);
+
+    restartAtLevel2(1);
+    world.await(world.detaching(1, "storefront-checkout-5")).granted();
+    attachAll(1_022, 1_023);
+    awaitPeer(1_022);
+  }
+}
