@@ -9,6 +9,7 @@ import io.weft.node.docker.DockerSupport;
 import io.weft.node.events.EventLog;
 import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.events.EventResource;
+import io.weft.node.resource.explain.ExplainResource;
 import io.weft.node.resource.hosts.HostResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
@@ -20,6 +21,7 @@ import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.resource.services.ServiceResource;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tokens.TokenResource;
+import io.weft.node.resource.tunnels.PingResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.node.resource.voters.VoterResource;
 import io.weft.overlay.agent.control.HostOptions;
@@ -53,6 +55,8 @@ public record AgentApi(
           new Resource<>(VoterResource.class, a -> new VoterResource(a.calls, a.options, a.engine)),
           new Resource<>(KeyResource.class, a -> new KeyResource(a.calls)),
           new Resource<>(TunnelResource.class, a -> new TunnelResource(a.calls, a.plane, a.paths)),
+          new Resource<>(PingResource.class, a -> new PingResource(a.calls, a.paths)),
+          new Resource<>(ExplainResource.class, a -> new ExplainResource(a.calls, a.paths)),
           new Resource<>(
               NetworkResource.class, a -> new NetworkResource(a.calls, a.options, a.docker)),
           new Resource<>(IpamResource.class, a -> new IpamResource(a.calls)),

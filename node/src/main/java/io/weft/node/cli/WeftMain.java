@@ -100,6 +100,9 @@ public final class WeftMain extends CommandGroup {
     Collections.addAll(
         all,
         new EventsCommand(),
+        new ExplainCommand(),
+        new PingCommand(),
+        new TopCommand(),
         new LabelsCommand(),
         new EventCommand(),
         new QueryCommand(),

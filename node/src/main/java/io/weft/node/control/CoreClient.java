@@ -49,6 +49,11 @@ public final class CoreClient {
     }
   }
 
+  /** Queues an input that has no response. */
+  public void put(HostInput input) {
+    loop.put(input);
+  }
+
   /** Gives the core an input whose answer comes later. */
   public <T> CompletableFuture<T> ask(Function<Reply<T>, HostInput> input) {
     CompletableFuture<T> answer = new CompletableFuture<>();

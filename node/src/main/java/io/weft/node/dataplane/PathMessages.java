@@ -80,7 +80,8 @@ public final class PathMessages {
     return IpAddress.of(peer.address()).toString();
   }
 
-  private String needs(WatchedPeer peer) {
+  /** What a firewall must allow for this tunnel. */
+  public String needs(WatchedPeer peer) {
     return switch (peer.encapsulation()) {
       case null -> "UDP port " + vxlanPort;
       case ESP -> "IP protocol 50 (ESP)";

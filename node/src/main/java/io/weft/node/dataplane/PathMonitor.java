@@ -33,6 +33,7 @@ public final class PathMonitor implements AutoCloseable {
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ProbeLink link;
+  private final TunnelPinger pinger;
   private final PathMessages text;
   private final TunnelMetrics metrics;
   private final PathCore core = new PathCore(new SecureRandom());
@@ -67,6 +68,7 @@ public final class PathMonitor implements AutoCloseable {
   /** A watch that has yet to be started. */
   public PathMonitor(ProbeLink link, PathMessages text, TunnelMetrics metrics) {
     this.link = link;
+    this.pinger = new TunnelPinger(link);
     this.text = text;
     this.metrics = metrics;
   }
@@ -92,6 +94,10 @@ public final class PathMonitor implements AutoCloseable {
       askNow = true;
       link.wake();
     }
+  }
+
+  public TunnelPinger pinger() {
+    return pinger;
   }
 
   public PathMessages text() {
@@ -120,10 +126,12 @@ public final class PathMonitor implements AutoCloseable {
           askAt = System.nanoTime() + ASK_NANOS;
           ask();
         }
+        pinger.flush();
         long due = Math.min(core.nextDeadlineNanos() - System.nanoTime(), ASK_NANOS);
         // What has arrived comes first: after a pause an answer may lie beside its own deadline.
         ProbeLink.Packet packet = link.receive(inputs.isEmpty() ? millis(due) : 0);
         for (; packet != null; packet = link.receive(0)) {
+          pinger.received(packet.bytes());
           step(new PathInput.Packet(packet.from(), packet.bytes()));
         }
         for (PathInput input = inputs.poll(); input != null; input = inputs.poll()) {

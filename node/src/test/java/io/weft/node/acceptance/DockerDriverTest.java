@@ -66,6 +66,22 @@ class DockerDriverTest {
   }
 
   @Test
+  void explainTakesContainerNamesAliasesAndIds() {
+    assertThat(one.sh("weft explain $(docker inspect -f '{{.Id}}' app) sql tcp/80"))
+        .endsWith("no problem found");
+    assertThat(two.sh("weft explain db 192.0.2.254"))
+        .contains("forwarding")
+        .endsWith("no problem found");
+    two.sh("echo 0 >/proc/sys/net/ipv4/ip_forward");
+    try {
+      assertThat(two.run("weft explain db 192.0.2.254").out())
+          .contains("forwarding is off", "net.ipv4.ip_forward=1");
+    } finally {
+      two.sh("echo 1 >/proc/sys/net/ipv4/ip_forward");
+    }
+  }
+
+  @Test
   void publishedPortsAndOutboundTrafficWorkUnlessTheNetworkIsInternal() {
     assertThat(hosts.router().sh("curl -sSm10 http://192.0.2.2:8080")).isEqualTo("db");
     assertThat(one.succeeds("docker exec app ping -c1 -W5 192.0.2.254")).isTrue();

@@ -80,7 +80,7 @@ final class WeftProcess {
     return spawn(namespace, labFolder, command(wrapper, args), out, err);
   }
 
-  private static List<String> command(List<String> wrapper, List<String> args) {
+  static List<String> command(List<String> wrapper, List<String> args) {
     List<String> command = new ArrayList<>(wrapper);
     command.addAll(PROGRAM.shortPrefix());
     command.addAll(args);

@@ -24,6 +24,7 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.RegistryController;
 import io.weft.overlay.agent.replication.ReplicationController;
 import io.weft.overlay.agent.replication.UpgradeController;
+import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.voters.EngineController;
@@ -55,6 +56,7 @@ final class Controllers {
         tunnels,
         new MembershipController(cluster, gossip),
         new UserEventController(cluster.context(), cluster.directory()::ownLabels),
+        new RpcController(cluster.context(), cluster.links()),
         new RegistryController(cluster),
         new EvictionController(cluster),
         keys,

@@ -280,6 +280,18 @@ public final class HostCore {
         .with(context.self, controller(LocalEndpoints.class).lifecycle().records());
   }
 
+  /** As {@link #endpoints}, with the last known endpoints of failed hosts. */
+  public SortedMap<NodeId, List<EndpointRecord>> lastEndpoints() {
+    SortedMap<NodeId, List<EndpointRecord>> all = endpoints();
+    cluster
+        .directory()
+        .endpoints()
+        .known()
+        .byHost()
+        .forEach((host, records) -> all.computeIfAbsent(host, _ -> List.copyOf(records.values())));
+    return all;
+  }
+
   /** Increases in every step that may have changed networks, members or endpoints. */
   public long topologyRevision() {
     return controller(PlanController.class).topologyRevision();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * arrived (2); zeros behind it up to the length that is to be tried. Only who got a probe knows its
  * number, so nobody else can answer it.
  */
-record ProbePacket(boolean answer, long number, int length) {
+public record ProbePacket(boolean answer, long number, int length) {
   /** Length of an answer. */
   static final int ANSWER_BYTES = 16;
 
@@ -16,7 +16,7 @@ record ProbePacket(boolean answer, long number, int length) {
   private static final byte ANSWER = 2;
   private static final int LENGTH_AT = 1 + Long.BYTES;
 
-  static byte[] probe(long number, int bytes) {
+  public static byte[] probe(long number, int bytes) {
     return ByteBuffer.allocate(bytes).put(PROBE).putLong(number).array();
   }
 
@@ -29,7 +29,7 @@ record ProbePacket(boolean answer, long number, int length) {
   }
 
   /** Reads one; null when it is neither. */
-  static @Nullable ProbePacket read(byte[] bytes) {
+  public static @Nullable ProbePacket read(byte[] bytes) {
     if (bytes.length < ANSWER_BYTES) {
       return null;
     }

@@ -1,0 +1,64 @@
+package io.weft.node.cli;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.resource.explain.ExplainView;
+import io.weft.node.resource.explain.StepView;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code weft explain}. */
+@Command(
+    name = "explain",
+    description = {
+      "Find why one host, endpoint or container cannot reach another.",
+      "Checks both hosts, sends a real probe, and names the first broken step. Exits 1 if there is one."
+    },
+    footer = {"", "Examples:", "  weft explain web db tcp/5432", "  weft explain host1 host2"})
+final class ExplainCommand extends AgentCall<ExplainView> {
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      description = "A name, NETWORK/NAME, ID or address.")
+  private String from = "";
+
+  @Parameters(index = "1", paramLabel = "TO", description = "The same, or an address outside Weft.")
+  private String to = "";
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "PORT",
+      description = "Such as tcp/443 or udp/53 (default: icmp).")
+  private String port = "icmp";
+
+  @Override
+  ExplainView ask(ApiClient client) {
+    return client.get(
+        "/v1/explain?from=%s&to=%s&port=%s"
+            .formatted(ApiClient.encoded(from), ApiClient.encoded(to), ApiClient.encoded(port)),
+        ExplainView.class);
+  }
+
+  @Override
+  String text(ExplainView result) {
+    Table table = new Table("RESULT", "STEP", "HOST", "DETAIL");
+    result
+        .steps()
+        .forEach(
+            step -> table.row(step.ok() ? "ok" : "FAIL", step.name(), step.host(), step.actual()));
+    StepView last = result.steps().getLast();
+    return table.format()
+        + (result.ok()
+            ? "\nno problem found\n"
+            : "\nexpected: %s\nfix: %s\n"
+                .formatted(
+                    Table.printable(last.expected()),
+                    Table.printable(String.valueOf(last.hint()))));
+  }
+
+  @Override
+  int exitCode(ExplainView result) {
+    return result.ok() ? ExitCodes.DONE : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
+  }
+}

@@ -1,0 +1,89 @@
+package io.weft.node.resource.explain;
+
+import io.weft.gossip.Member;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Json;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.rpc.RpcController;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import org.slf4j.LoggerFactory;
+
+/** Runs a check here or on a peer, and serves the checks that peers request. */
+final class CheckDispatcher {
+  private static final int MAX_CONCURRENT = 8;
+  private static final Expectation AGENT = new Expectation("agent", "the agent runs the checks");
+
+  private final CoreClient calls;
+  private final LocalChecks local;
+  private final Semaphore slots = new Semaphore(MAX_CONCURRENT);
+
+  private CheckDispatcher(CoreClient calls, LocalChecks local) {
+    this.calls = calls;
+    this.local = local;
+  }
+
+  static CheckDispatcher start(CoreClient calls, LocalChecks local) {
+    CheckDispatcher dispatcher = new CheckDispatcher(calls, local);
+    calls.put(
+        new RpcController.Serve(
+            request -> Thread.startVirtualThread(() -> dispatcher.serve(request))));
+    return dispatcher;
+  }
+
+  static String unreachableHint(Member host) {
+    return "check that %s is up and its agent runs, and allow TCP and UDP to %s"
+        .formatted(host.name(), host.address());
+  }
+
+  CheckResponse run(Member host, CheckRequest request) {
+    if (host.id().equals(calls.look(HostCore::self).id())) {
+      return guarded(() -> local.run(request, false));
+    }
+    try {
+      byte[] response =
+          calls
+              .<byte[]>ask(reply -> new RpcController.Call(host.id(), Json.bytes(request), reply))
+              .join();
+      return Json.answer(response, CheckResponse.class);
+    } catch (CompletionException | IOException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      if (cause instanceof ApiException refusal && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
+        return CheckResponse.of(AGENT.met("its checks were skipped: " + refusal.line()));
+      }
+      return CheckResponse.of(
+          new Expectation("link", host.name() + " responds to this host")
+              .failed(
+                  "cannot reach %s: %s".formatted(host.name(), cause.getMessage()),
+                  unreachableHint(host)));
+    }
+  }
+
+  private void serve(RpcController.Request request) {
+    CheckResponse response =
+        guarded(() -> local.run(Json.answer(request.payload(), CheckRequest.class), true));
+    calls.put(new RpcController.Respond(request, Json.bytes(response)));
+  }
+
+  private CheckResponse guarded(Callable<CheckResponse> check) {
+    if (!slots.tryAcquire()) {
+      return CheckResponse.of(
+          AGENT.failed(MAX_CONCURRENT + " checks are already running", "try again"));
+    }
+    try {
+      return check.call();
+    } catch (Exception e) {
+      LoggerFactory.getLogger(CheckDispatcher.class).debug("event=check-failed", e);
+      return CheckResponse.of(
+          AGENT.failed(
+              String.valueOf(e.getMessage()), "try again, or run 'weft doctor' on that host"));
+    } finally {
+      slots.release();
+    }
+  }
+}

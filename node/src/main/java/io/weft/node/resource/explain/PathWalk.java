@@ -1,0 +1,296 @@
+package io.weft.node.resource.explain;
+
+import io.weft.gossip.Member;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.resource.explain.CheckRequest.Kind;
+import io.weft.overlay.config.Nearest;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseState;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the checks between two parties in path order. Each method returns whether to continue. */
+final class PathWalk {
+  private static final int MAX_LISTED = 3;
+
+  private final Topology topology;
+  private final CheckDispatcher checks;
+  private final PortRange port;
+  private final List<StepView> steps = new ArrayList<>();
+
+  PathWalk(Topology topology, CheckDispatcher checks, PortRange port) {
+    this.topology = topology;
+    this.checks = checks;
+    this.port = port;
+  }
+
+  List<StepView> steps() {
+    return steps;
+  }
+
+  boolean run(String from, String to) {
+    List<Target> sources = topology.resolve(from);
+    List<Target> destinations = topology.resolve(to);
+    sources = inNetworkOf(destinations, sources);
+    destinations = inNetworkOf(sources, destinations);
+    if (!resolved(from, sources)) {
+      return false;
+    }
+    Target a = sources.getFirst();
+    IpAddress literal = Topology.address(to).orElse(null);
+    if (literal != null
+        && (destinations.isEmpty()
+            ? !topology.isVacant(literal)
+            : a.endpoint() != null && destinations.getFirst().endpoint() == null)) {
+      return outside(a, literal);
+    }
+    if (!resolved(to, destinations)) {
+      return false;
+    }
+    Target b = destinations.getFirst();
+    if (!alive(a.host()) || (!sameHost(a, b) && !alive(b.host()))) {
+      return false;
+    }
+    if (a.endpoint() == null && b.endpoint() == null) {
+      return hosts(a, b);
+    }
+    Target source = onNetwork(a, b);
+    Target destination = onNetwork(b, a);
+    boolean ipv6 =
+        Topology.address(literal == null ? from : to).filter(IpAddress::isIpv6).isPresent();
+    return source != null && destination != null && endpoints(source, destination, ipv6);
+  }
+
+  /** A container has an endpoint per network; the one that counts shares the other side's. */
+  private static List<Target> inNetworkOf(List<Target> others, List<Target> candidates) {
+    Set<String> networks = others.stream().map(Target::networkId).collect(Collectors.toSet());
+    List<Target> shared =
+        candidates.stream().filter(t -> networks.contains(t.networkId())).toList();
+    List<Target> pool = shared.isEmpty() ? candidates : shared;
+    return pool.stream()
+        .filter(
+            t -> t.networkId().equals(pool.getFirst().networkId()) || !sameHost(t, pool.getFirst()))
+        .toList();
+  }
+
+  private boolean resolved(String name, List<Target> found) {
+    var step = new Expectation("resolve", "'" + name + "' is one host, endpoint or container");
+    String listed =
+        found.stream().limit(MAX_LISTED).map(Target::describe).collect(Collectors.joining(", "));
+    return add(
+        switch (found.size()) {
+          case 0 ->
+              step.failed(
+                  "unknown name or address '" + name + "'",
+                  "see 'weft endpoints' and 'weft members'; a container must be running on a Weft network"
+                      + Nearest.hint(name, topology.targets().stream().map(Target::name).toList()));
+          case 1 -> step.met(listed);
+          default ->
+              step.failed(found.size() + " matches, including " + listed, "use an address or ID");
+        });
+  }
+
+  private boolean alive(Member host) {
+    var step = new Expectation("member", host.name() + " is alive");
+    String state = host.name() + " is " + host.state().name().toLowerCase(Locale.ROOT);
+    return add(
+        (host.present()
+                ? step.met(state)
+                : step.failed(state, CheckDispatcher.unreachableHint(host)))
+            .on(host.name()));
+  }
+
+  private boolean hosts(Target a, Target b) {
+    IpAddress to = b.address(false);
+    return tunnels(a, b)
+        && (port.protocol() == PortRange.Protocol.ICMP
+            || (check(b, Kind.LISTENER, to) && probe(List.of(a, b), to)));
+  }
+
+  /** A host stands for its own endpoint on the other side's network. */
+  private @Nullable Target onNetwork(Target target, Target other) {
+    if (target.endpoint() != null) {
+      return target;
+    }
+    CheckResponse exposed = request(target, Kind.EXPOSED, other.networkId());
+    if (!addAll(target, exposed.steps())) {
+      return null;
+    }
+    Target own =
+        topology.targets().stream()
+            .filter(t -> t.endpoint() != null && t.endpointId().equals(exposed.endpoint()))
+            .findFirst()
+            .orElse(null);
+    if (own == null) {
+      String network = topology.networkName(other);
+      add(
+          new Expectation("network", target.name() + " has an address on " + network)
+              .failed(
+                  "%s is not exposed on %s".formatted(network, target.name()),
+                  "run 'weft expose %s' on %s".formatted(network, target.name())));
+    }
+    return own;
+  }
+
+  private boolean endpoints(Target a, Target b, boolean ipv6) {
+    IpAddress from = a.address(ipv6);
+    IpAddress to = b.address(ipv6);
+    return add(network(a, b))
+        && add(lease(a))
+        && add(lease(b))
+        && check(a, Kind.INTERFACE, from)
+        && check(b, Kind.INTERFACE, to)
+        && tunnels(a, b)
+        && (sameHost(a, b) || (check(a, Kind.ENTRIES, to) && check(b, Kind.ENTRIES, from)))
+        && check(a, Kind.ROUTE, to)
+        && check(b, Kind.ROUTE, from)
+        && check(b, Kind.LISTENER, to)
+        && probe(List.of(a, b), to);
+  }
+
+  private boolean outside(Target a, IpAddress to) {
+    if (!a.host().id().equals(topology.self())) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "%s is not an endpoint, so only the source's host may probe it: run this on %s"
+              .formatted(to, a.host().name()));
+    }
+    if (a.endpoint() == null) {
+      return check(a, Kind.ROUTE, to) && probe(List.of(a), to);
+    }
+    return check(a, Kind.INTERFACE, a.address(to.isIpv6()))
+        && check(a, Kind.ROUTE, to)
+        && check(a, Kind.FORWARDING, to)
+        && probe(List.of(a), to);
+  }
+
+  private StepView network(Target a, Target b) {
+    var step = new Expectation("network", "both are on one overlay network");
+    String network = topology.networkName(b);
+    if (!a.networkId().equals(b.networkId())) {
+      return step.failed(
+          "different networks: %s is on %s, %s on %s"
+              .formatted(a.name(), topology.networkName(a), b.name(), network),
+          "networks are isolated: add %s to %s with 'docker network connect' or 'weft attach'"
+              .formatted(a.name(), network));
+    }
+    return topology.network(b).filter(n -> n.kind() == NetworkKind.POOL).isPresent()
+        ? step.failed(
+            network + " is an address pool",
+            "Weft does not carry its traffic; check the Docker network that uses it")
+        : step.met("both are on " + network);
+  }
+
+  private StepView lease(Target target) {
+    IpAddress ip = target.address(false);
+    String host = target.host().name();
+    var step = new Expectation("lease", "no other host has a claim to " + ip);
+    Lease lease =
+        topology.leases().stream()
+            .filter(l -> l.networkId().equals(target.networkId()) && l.block().contains(ip))
+            .max(Comparator.comparingInt(l -> l.block().length()))
+            .orElse(null);
+    if (lease == null) {
+      return step.met("no lease in this host's replica covers " + ip).on(host);
+    }
+    boolean held = lease.holder().equals(target.host().id()) && lease.state() != LeaseState.FENCED;
+    return (held
+            ? step.met("holds " + lease.block())
+            : step.failed(
+                lease.block() + " is fenced or leased to another host",
+                "run 'weft ipam check', and attach " + target.name() + " again"))
+        .on(host);
+  }
+
+  private boolean tunnels(Target a, Target b) {
+    return sameHost(a, b)
+        || (check(a, Kind.TUNNEL, b.host().id().hex())
+            && check(b, Kind.TUNNEL, a.host().id().hex()));
+  }
+
+  /** Sends a real packet from the first side. If it is lost, the firewalls' counters say where. */
+  private boolean probe(List<Target> sides, IpAddress to) {
+    Target source = sides.getFirst();
+    // Silence says nothing about UDP, so its counters are always compared.
+    if (port.protocol() != PortRange.Protocol.UDP) {
+      List<StepView> first = request(source, Kind.PROBE, to).steps();
+      if (first.stream().allMatch(StepView::ok)) {
+        return addAll(source, first);
+      }
+    }
+    List<DropRule> earlier = dropRules(sides, to);
+    Set<DropRule> before = new HashSet<>(dropRules(sides, to));
+    List<StepView> result = request(source, Kind.PROBE, to).steps();
+    List<DropRule> after = dropRules(sides, to);
+    boolean lost = !result.stream().allMatch(StepView::ok);
+    // A counter that rose before the probe counts other traffic, so it only makes a suspect.
+    Set<String> quiet =
+        earlier.stream().filter(before::contains).map(DropRule::text).collect(Collectors.toSet());
+    String culprits = list(after, rule -> !before.contains(rule) && quiet.contains(rule.text()));
+    String suspects = list(after, rule -> rule.packets() < 0 || !before.contains(rule));
+    var step = new Expectation("firewall", "no firewall drops " + port + " to " + to);
+    String hint =
+        "remove that rule, or accept this traffic before it; Weft's bridges are named wfb*";
+    if (!culprits.isEmpty() && (lost || port.protocol() == PortRange.Protocol.UDP)) {
+      return add(step.failed("dropped by " + culprits, hint));
+    }
+    return (lost && !suspects.isEmpty())
+        ? add(step.failed("the probe was lost, possibly to " + suspects, hint))
+        : addAll(source, result);
+  }
+
+  private List<DropRule> dropRules(List<Target> sides, IpAddress to) {
+    return sides.reversed().stream()
+        .flatMap(side -> request(side, Kind.FIREWALL, to).rules().stream())
+        .toList();
+  }
+
+  private static String list(List<DropRule> rules, Predicate<DropRule> which) {
+    return rules.stream()
+        .filter(which)
+        .map(DropRule::text)
+        .distinct()
+        .limit(MAX_LISTED)
+        .collect(Collectors.joining(" or "));
+  }
+
+  private static boolean sameHost(Target a, Target b) {
+    return a.host().id().equals(b.host().id());
+  }
+
+  private boolean check(Target on, Kind kind, Object target) {
+    return addAll(on, request(on, kind, target).steps());
+  }
+
+  private CheckResponse request(Target on, Kind kind, Object target) {
+    return checks.run(
+        on.host(), new CheckRequest(kind, on.endpointId(), target.toString(), port.toString()));
+  }
+
+  private boolean addAll(Target on, List<StepView> results) {
+    for (StepView step : results) {
+      if (!add(step.on(on.host().name()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean add(StepView step) {
+    if (!steps.contains(step)) {
+      steps.add(step);
+    }
+    return step.ok();
+  }
+}

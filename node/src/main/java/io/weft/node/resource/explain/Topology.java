@@ -1,0 +1,138 @@
+package io.weft.node.resource.explain;
+
+import io.weft.gossip.Member;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * A snapshot of the cluster. It includes the endpoints of failed hosts, to explain their absence.
+ */
+record Topology(
+    NodeId self,
+    List<Target> targets,
+    List<Network> networks,
+    List<Lease> leases,
+    List<Policy> policies) {
+  private static final int MIN_ID_PREFIX = 4;
+  private static final int DOCKER_SHORT_ID = 12;
+
+  static Topology of(HostCore core) {
+    Map<NodeId, List<EndpointRecord>> endpoints = core.lastEndpoints();
+    List<Target> targets = new ArrayList<>();
+    for (Member host : core.members()) {
+      targets.add(new Target(host, null));
+      endpoints.getOrDefault(host.id(), List.of()).forEach(e -> targets.add(new Target(host, e)));
+    }
+    RegistryView registry = core.registry();
+    return new Topology(
+        core.self().id(),
+        targets,
+        List.copyOf(registry.networks()),
+        List.copyOf(registry.leases()),
+        List.copyOf(registry.policies()));
+  }
+
+  /**
+   * What a name, address, alias or ID may mean. Hosts win over endpoints, and live ones over
+   * failed.
+   */
+  List<Target> resolve(String text) {
+    Optional<IpAddress> address = address(text);
+    List<Predicate<Target>> rules =
+        List.of(
+            t -> t.endpoint() == null && t.name().equals(text),
+            t -> address.isPresent() && t.addresses().contains(address.get()),
+            t -> isNamed(t, t.name(), text),
+            t ->
+                t.endpoint() != null
+                    && t.endpoint().aliases().stream().anyMatch(alias -> isNamed(t, alias, text)),
+            t -> text.length() >= MIN_ID_PREFIX && hasId(t, text));
+    for (Predicate<Target> rule : rules) {
+      List<Target> found = targets.stream().filter(rule).toList();
+      List<Target> live = found.stream().filter(t -> t.host().present()).toList();
+      if (!found.isEmpty()) {
+        return live.isEmpty() ? found : live;
+      }
+    }
+    return List.of();
+  }
+
+  private boolean isNamed(Target target, String name, String text) {
+    if (!text.contains(name)) {
+      return false;
+    }
+    String network = networkName(target);
+    return List.of(name, network + "/" + name, name + "." + network, name + "." + network + ".weft")
+        .contains(text);
+  }
+
+  /** Docker gives a container its short ID as an alias. */
+  private static boolean hasId(Target target, String text) {
+    EndpointRecord endpoint = target.endpoint();
+    if (endpoint == null) {
+      return target.host().id().hex().startsWith(text);
+    }
+    String shortId = text.substring(0, Math.min(text.length(), DOCKER_SHORT_ID));
+    return endpoint.id().startsWith(text)
+        || endpoint.aliases().stream()
+            .anyMatch(alias -> alias.startsWith(shortId) && alias.matches("\\p{XDigit}{12}"));
+  }
+
+  static Optional<IpAddress> address(String text) {
+    try {
+      return Optional.of(IpAddress.parse(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  Optional<Network> network(Target target) {
+    return networks.stream().filter(n -> n.id().equals(target.networkId())).findFirst();
+  }
+
+  String networkName(Target target) {
+    return network(target).map(Network::name).orElse(target.networkId());
+  }
+
+  /** The holder of an address in a network; the empty network ID stands for the underlay. */
+  Optional<Target> holder(String networkId, IpAddress address) {
+    return targets.stream()
+        .filter(
+            t ->
+                t.host().present()
+                    && t.networkId().equals(networkId)
+                    && t.addresses().contains(address))
+        .findFirst();
+  }
+
+  /**
+   * Whether an address lies in a Weft network, but is neither assigned nor granted to an endpoint.
+   */
+  boolean isVacant(IpAddress address) {
+    return networks.stream().anyMatch(n -> n.kind() != NetworkKind.POOL && contains(n, address))
+        && targets.stream()
+            .noneMatch(
+                t ->
+                    t.endpoint() != null
+                        && t.endpoint().allowedAddresses().stream()
+                            .anyMatch(p -> p.contains(address)));
+  }
+
+  static boolean contains(Network network, IpAddress address) {
+    IpPrefix subnet = address.isIpv6() ? network.subnet6() : network.subnet();
+    return subnet != null && subnet.contains(address);
+  }
+}

@@ -1,0 +1,125 @@
+package io.weft.node.resource.explain;
+
+import io.weft.gossip.Member;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dataplane.PathMonitor;
+import io.weft.node.dataplane.TunnelPinger;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.path.WatchedPeer;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.driver.EspOverhead;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+
+/**
+ * Checks the link, keys, tunnel and path MTU to a peer, with fresh probes rather than cached state.
+ */
+final class TunnelChecks {
+  private static final int TRIES = 3;
+  private static final long TIMEOUT_MILLIS = 700;
+  private static final long SEARCH_TIMEOUT_MILLIS = 200;
+
+  /** ESP pads to this, so a finer search finds nothing more. */
+  private static final int SEARCH_STEP_BYTES = 4;
+
+  private final CoreClient calls;
+  private final PathMonitor paths;
+
+  TunnelChecks(CoreClient calls, PathMonitor paths) {
+    this.calls = calls;
+    this.paths = paths;
+  }
+
+  List<StepView> run(String peerId, int networkMtu) {
+    Member member =
+        calls.look(HostCore::members).stream()
+            .filter(m -> m.id().hex().equals(peerId))
+            .findFirst()
+            .orElseThrow(
+                () -> new IllegalStateException("the other host is not a known member here"));
+    StepView link = link(member);
+    if (!link.ok()) {
+      return List.of(link);
+    }
+    var keys = new Expectation("key", "tunnel keys are agreed with " + member.name());
+    WatchedPeer peer =
+        calls.look(HostCore::watchedPeers).stream()
+            .filter(p -> p.id().equals(member.id()) && p.ready())
+            .findFirst()
+            .orElse(null);
+    if (peer == null) {
+      return List.of(
+          link,
+          keys.failed(
+              "no keys yet",
+              "see 'weft tunnels' and 'weft events' on both hosts; both or neither must encrypt"));
+    }
+    StepView key =
+        keys.met(peer.encapsulation() == null ? "encryption is off" : "agreed with " + peer.name());
+    var tunnel = new Expectation("tunnel", peer.name() + " responds through the tunnel");
+    OptionalDouble rtt = ping(peer, TunnelPinger.SMALL_BYTES, TIMEOUT_MILLIS, TRIES);
+    if (rtt.isEmpty()) {
+      return List.of(
+          link,
+          key,
+          tunnel.failed(
+              "no response from " + peer.name(),
+              "check that %s is up, and allow %s to and from %s"
+                  .formatted(peer.name(), paths.text().needs(peer), IpAddress.of(peer.address()))));
+    }
+    return List.of(
+        link,
+        key,
+        tunnel.met(
+            String.format(Locale.ROOT, "%s responds in %.1f ms", peer.name(), rtt.getAsDouble())),
+        mtu(peer, Math.min(networkMtu, peer.fullBytes()), rtt.getAsDouble()));
+  }
+
+  private StepView link(Member member) {
+    var step = new Expectation("link", "TCP and UDP reach " + member.address());
+    if (calls.look(HostCore::links).stream().noneMatch(l -> l.id().equals(member.id()) && l.up())) {
+      return step.failed(
+          "no connection to " + member.name(), CheckDispatcher.unreachableHint(member));
+    }
+    return member.degraded()
+        ? step.failed(
+            member.name() + " " + Member.DEGRADED_CAUSE,
+            "allow UDP to and from " + member.address())
+        : step.met("connected to " + member.name());
+  }
+
+  private StepView mtu(WatchedPeer peer, int mtu, double rttMillis) {
+    var step = new Expectation("mtu", "packets of %d bytes reach %s".formatted(mtu, peer.name()));
+    if (ping(peer, mtu, TIMEOUT_MILLIS, TRIES).isPresent()) {
+      return step.met(step.expected());
+    }
+    long timeoutMillis = Math.min(TIMEOUT_MILLIS, SEARCH_TIMEOUT_MILLIS + Math.round(rttMillis));
+    int passes = TunnelPinger.SMALL_BYTES;
+    int fails = mtu;
+    while (fails - passes > SEARCH_STEP_BYTES) {
+      int size = (passes + fails) / 2;
+      if (ping(peer, size, timeoutMillis, 2).isPresent()) {
+        passes = size;
+      } else {
+        fails = size;
+      }
+    }
+    return step.failed(
+        "MTU black hole: packets over about %d bytes are lost".formatted(passes),
+        "raise the underlay MTU on the path to %s to %d"
+                .formatted(
+                    IpAddress.of(peer.address()),
+                    EspOverhead.outerBytes(mtu, peer.address(), peer.encapsulation()))
+            + (passes < DesiredNetwork.MIN_MTU ? "" : ", or wait for Weft to lower its own"));
+  }
+
+  private OptionalDouble ping(WatchedPeer peer, int bytes, long timeoutMillis, int tries) {
+    OptionalDouble rtt = OptionalDouble.empty();
+    for (int i = 0; i < tries && rtt.isEmpty(); i++) {
+      rtt = paths.pinger().ping(peer.address(), bytes, timeoutMillis);
+    }
+    return rtt;
+  }
+}

@@ -1,0 +1,95 @@
+package io.weft.node.resource.tunnels;
+
+import io.weft.gossip.Member;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.control.CoreClient;
+import io.weft.node.control.MemberLookup;
+import io.weft.node.dataplane.PathMonitor;
+import io.weft.node.dataplane.TunnelPinger;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.path.WatchedPeer;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.OptionalDouble;
+
+/** Serves on-demand tunnel probes. */
+public final class PingResource {
+  private static final long DEFAULT_TIMEOUT_MILLIS = 2_000;
+
+  private final CoreClient calls;
+  private final PathMonitor paths;
+
+  public PingResource(CoreClient calls, PathMonitor paths) {
+    this.calls = calls;
+    this.paths = paths;
+  }
+
+  @Route(
+      value = "GET /v1/ping",
+      summary = "Send one probe through a tunnel",
+      description = "The probe takes the path of container traffic, and the peer's agent responds.")
+  public PingView ping(
+      @Param(name = "host", description = "A host name, ID or address.") String host,
+      @Param(
+              name = "size",
+              min = TunnelPinger.SMALL_BYTES,
+              description = "Bytes, from 64 (the default) to the tunnel MTU.")
+          long size,
+      @Param(
+              name = "timeoutMillis",
+              min = 1,
+              max = 60_000,
+              description = "Up to 60000; 2000 by default.")
+          long timeoutMillis) {
+    WatchedPeer peer = calls.look(core -> find(core, host));
+    if (size > peer.fullBytes()) {
+      throw new ApiException(
+          ErrorKind.USAGE, "size must be at most the tunnel MTU, " + peer.fullBytes());
+    }
+    int bytes = (int) Math.max(size, TunnelPinger.SMALL_BYTES);
+    OptionalDouble rtt =
+        paths
+            .pinger()
+            .ping(
+                peer.address(), bytes, timeoutMillis == 0 ? DEFAULT_TIMEOUT_MILLIS : timeoutMillis);
+    return new PingView(
+        peer.name(),
+        IpAddress.of(peer.address()).toString(),
+        paths.text().needs(peer),
+        bytes,
+        rtt.isPresent() ? rtt.getAsDouble() : null,
+        rtt.isPresent() ? null : cause(peer));
+  }
+
+  private String cause(WatchedPeer peer) {
+    return paths.statuses().stream()
+        .filter(status -> status.peer().id().equals(peer.id()))
+        .findFirst()
+        .map(paths.text()::fault)
+        .orElse("timed out");
+  }
+
+  private static WatchedPeer find(HostCore core, String host) {
+    NodeId id =
+        core.members().stream()
+            .filter(m -> m.present() && IpAddress.of(m.address().ip()).toString().equals(host))
+            .map(Member::id)
+            .findFirst()
+            .orElseGet(() -> MemberLookup.find(core.members(), host));
+    if (id.equals(core.self().id())) {
+      throw new ApiException(ErrorKind.USAGE, host + " is the local host: specify another member");
+    }
+    return core.watchedPeers().stream()
+        .filter(peer -> peer.id().equals(id))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.NOT_FOUND_OR_FALSE,
+                    "there is no tunnel to %s; run 'weft explain %s %s'"
+                        .formatted(host, core.self().name(), host)));
+  }
+}

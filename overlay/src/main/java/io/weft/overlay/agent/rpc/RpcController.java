@@ -1,0 +1,121 @@
+package io.weft.overlay.agent.rpc;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.Rpc;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Matches requests to responses. Payloads are opaque here. */
+@SuppressWarnings("ArrayRecordComponent") // payloads are never compared
+public final class RpcController implements Controller {
+  public static final int MAX_PENDING = 256;
+  public static final long TIMEOUT_MILLIS = 20_000;
+
+  private static final int FEATURE_LEVEL = 2;
+
+  /** Sends a request. It is refused as NOT_FOUND if the peer's version has no RPC. */
+  public record Call(NodeId peer, byte[] payload, Reply<byte[]> reply) implements HostInput {}
+
+  /** Sets the handler of peers' requests. It must not block, and responds with {@link Respond}. */
+  public record Serve(Consumer<Request> handler) implements HostInput {}
+
+  /** A peer's request. */
+  public record Request(NodeId peer, long id, byte[] payload) {}
+
+  /** Completes a peer's request. */
+  public record Respond(Request request, byte[] payload) implements HostInput {}
+
+  private record Pending(NodeId peer, long deadlineNanos, Reply<byte[]> reply) {}
+
+  private final HostContext context;
+  private final Links links;
+
+  /** In deadline order. */
+  private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
+
+  private Consumer<Request> handler = _ -> {};
+
+  public RpcController(HostContext context, Links links) {
+    this.context = context;
+    this.links = links;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Call.class, this::call);
+    bus.on(Serve.class, serve -> handler = serve.handler());
+    bus.on(
+        Respond.class,
+        r ->
+            send(
+                r.request().peer(),
+                Rpc.newBuilder().setId(r.request().id()).setResponse(true),
+                r.payload()));
+    bus.on(
+        Signal.LinkDown.class,
+        down -> fail(call -> call.peer().equals(down.peer()), "the link closed"));
+    bus.onMessage(RegistryMessage.BodyCase.RPC, (peer, message) -> receive(peer, message.getRpc()));
+  }
+
+  private void call(Call call) {
+    // Random, so that a response to this agent's predecessor matches nothing.
+    long id = context.random.nextLong();
+    if (links.featureLevel(call.peer()).orElse(FEATURE_LEVEL) < FEATURE_LEVEL) {
+      call.reply().refused(new Refusal(Refusal.Kind.NOT_FOUND, "it runs an older version"));
+    } else if (pending.size() >= MAX_PENDING) {
+      call.reply().refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
+    } else if (send(call.peer(), Rpc.newBuilder().setId(id), call.payload())) {
+      pending.put(id, new Pending(call.peer(), context.inMillis(TIMEOUT_MILLIS), call.reply()));
+    } else {
+      call.reply().refused(new Refusal(Refusal.Kind.FAILED, "there is no link to it"));
+    }
+  }
+
+  private boolean send(NodeId peer, Rpc.Builder rpc, byte[] payload) {
+    var message = RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload)));
+    return links.send(peer, Channel.REGISTRY, message.build().toByteArray());
+  }
+
+  private void receive(NodeId peer, Rpc rpc) {
+    long id = rpc.getId();
+    byte[] payload = rpc.getPayload().toByteArray();
+    Pending call = pending.get(id);
+    if (!rpc.getResponse()) {
+      handler.accept(new Request(peer, id, payload));
+    } else if (call != null && call.peer().equals(peer)) {
+      pending.remove(id);
+      call.reply().done(payload);
+    }
+  }
+
+  @Override
+  public void runDue() {
+    if (nextDeadlineNanos() <= context.now()) {
+      fail(call -> call.deadlineNanos() <= context.now(), "the request timed out");
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return pending.isEmpty() ? Long.MAX_VALUE : pending.firstEntry().getValue().deadlineNanos();
+  }
+
+  private void fail(Predicate<Pending> which, String cause) {
+    List<Pending> failed = pending.values().stream().filter(which).toList();
+    pending.values().removeIf(which);
+    failed.forEach(call -> call.reply().refused(new Refusal(Refusal.Kind.FAILED, cause)));
+  }
+}
