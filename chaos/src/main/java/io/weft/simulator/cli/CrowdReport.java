@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class CrowdReport implements CrowdObserver {
   private final CrowdTrial.Plan plan;
   private final Recording recording;
+  private boolean partitioned;
   private final long beganNanos = System.nanoTime();
 
   CrowdReport(CrowdTrial.Plan plan) {
@@ -37,6 +38,16 @@ final class CrowdReport implements CrowdObserver {
           strikes + plan.cutNanos(),
           "partition",
           hosts(1, plan.cut()) + " from the others");
+      recording.partitioned(strikes, (from, to) -> from <= plan.cut() && to > plan.cut());
+      partitioned = true;
+    }
+  }
+
+  private void healBy(long nowNanos) {
+    long healNanos = CrowdTrial.STRIKES_NANOS + plan.cutNanos();
+    if (partitioned && nowNanos >= healNanos) {
+      partitioned = false;
+      recording.partitioned(healNanos, (_, _) -> false);
     }
   }
 
@@ -47,11 +58,13 @@ final class CrowdReport implements CrowdObserver {
 
   @Override
   public void ended(long atNanos, int host) {
+    healBy(atNanos);
     recording.stopped(atNanos, host);
   }
 
   @Override
   public void believes(long atNanos, int host, int other, @Nullable MemberState state) {
+    healBy(atNanos);
     recording.believed(
         atNanos, host, other, state == null ? null : state.name().toLowerCase(Locale.ROOT));
   }
@@ -63,6 +76,7 @@ final class CrowdReport implements CrowdObserver {
 
   /** One HTML file. */
   String html(CrowdTrial.Outcome outcome, String command) {
+    healBy(CrowdTrial.STRIKES_NANOS + plan.nanos());
     TreeMap<String, Double> rates = new TreeMap<>();
     put(rates, "seconds to first detection (median over failed hosts)", outcome.first());
     put(

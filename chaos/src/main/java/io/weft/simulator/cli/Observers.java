@@ -3,6 +3,7 @@ package io.weft.simulator.cli;
 import io.weft.simulator.fleet.RunObserver;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /** Several observers of one run. */
 final class Observers {
@@ -39,6 +40,11 @@ final class Observers {
       @Override
       public void fault(long atNanos, long untilNanos, String kind, String detail) {
         each.forEach(o -> o.fault(atNanos, untilNanos, kind, detail));
+      }
+
+      @Override
+      public void partitioned(long atNanos, BiPredicate<Integer, Integer> cut) {
+        each.forEach(o -> o.partitioned(atNanos, cut));
       }
 
       @Override

@@ -99,7 +99,9 @@ final class Convergence {
       if (found.size() < MAX && fleet.scenario().expect().judges(invariant)) {
         found.add(
             new Violation(
-                invariant, fleet.world().nowNanos(), "host " + host.number + ": " + detail));
+                invariant,
+                fleet.world().nowNanos(),
+                "host " + host.number + ": " + AddressText.canonical(detail)));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.gossip.IpText;
 import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipCounts;
@@ -120,9 +121,10 @@ final class Judge {
       return;
     }
     int number = host == null ? 0 : host.number;
-    String text = number == 0 ? detail : "host " + number + ": " + detail;
+    String cause = AddressText.canonical(detail);
+    String text = number == 0 ? cause : "host " + number + ": " + cause;
     violations.add(new Violation(invariant, atNanos, text));
-    fleet.observer().event(fleet.world().nowNanos(), "violation", number, invariant + " " + detail);
+    fleet.observer().event(fleet.world().nowNanos(), "violation", number, invariant + " " + cause);
     fleet.world().halt();
   }
 
@@ -248,7 +250,10 @@ final class Judge {
   }
 
   void attached(FleetHost host, LocalEndpoint endpoint) {
-    event("attached", host, endpoint.record().ips().toString());
+    event(
+        "attached",
+        host,
+        String.join(", ", endpoint.record().ips().stream().map(IpText::of).toList()));
     mark("endpoint-attached");
     addresses.check();
   }

@@ -209,6 +209,11 @@ final class Nemesis {
   private void cut(List<int[]> pairs, PathFaults.Scope scope, boolean on) {
     pairs.forEach(p -> fabric.block(p[0], p[1], scope, on));
     fabric.pathsChanged();
+    fleet
+        .observer()
+        .partitioned(
+            fleet.world().nowNanos(),
+            (from, to) -> !fabric.udpPasses(from, to) && !fabric.tcpPasses(from, to));
   }
 
   private List<int[]> pairs(PairRule rule) {

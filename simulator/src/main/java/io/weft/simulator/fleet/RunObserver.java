@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet;
 
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /** Sees a run as it goes, for recordings and reports. It must change nothing. */
 public interface RunObserver {
@@ -37,6 +38,9 @@ public interface RunObserver {
 
   /** A fault that begins and when it will end; 0 when it is instantaneous or for good. */
   default void fault(long atNanos, long untilNanos, String kind, String detail) {}
+
+  /** Connectivity changed. During the call, {@code cut} tests whether a path is fully blocked. */
+  default void partitioned(long atNanos, BiPredicate<Integer, Integer> cut) {}
 
   /** A datagram or a message on a link, when it is sent. */
   default void message(long atNanos, int from, int to, String channel, int bytes) {}

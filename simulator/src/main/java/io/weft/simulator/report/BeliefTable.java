@@ -31,6 +31,14 @@ final class BeliefTable {
     return before == 0 ? null : STATES.get(before - 1);
   }
 
+  /** Null if the host does not know the other. */
+  @Nullable String get(int host, int other) {
+    byte[] row = rows.get(host);
+    return row == null || other >= row.length || row[other] == 0
+        ? null
+        : STATES.get(row[other] - 1);
+  }
+
   /** Whom a host knows. */
   List<Integer> knownTo(int host) {
     byte[] row = rows.getOrDefault(host, new byte[0]);

@@ -102,6 +102,7 @@ public final class HtmlReport {
     List<String> notJudged = subject.notJudged();
     if (notJudged != null) {
       notJudged.forEach(data.putArray("notJudged")::add);
+      data.putPOJO("invariants", Invariants.ALL);
     }
     ObjectNode sometimes = data.putObject("sometimes");
     result.sometimes().forEach(sometimes::put);
@@ -144,6 +145,7 @@ public final class HtmlReport {
     recording
         .lanes()
         .forEach(c -> lanes.addArray().add(seconds(c.atNanos())).add(c.host()).add(c.state()));
+    data.putPOJO("sides", recording.sides());
     ArrayNode bands = data.putArray("faults");
     recording
         .bands()

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class Recording implements RunObserver {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final boolean matrix;
+  private final Sides sides;
   private final BeliefTable table = new BeliefTable();
   private final List<Event> events = new ArrayList<>();
   private final List<Belief> beliefs = new ArrayList<>();
@@ -60,6 +62,7 @@ public final class Recording implements RunObserver {
   /** For a run of so many hosts. */
   public Recording(int hosts) {
     this.matrix = hosts <= MAX_MATRIX_HOSTS;
+    this.sides = new Sides(hosts);
   }
 
   @Override
@@ -94,7 +97,9 @@ public final class Recording implements RunObserver {
     if (Objects.equals(before, state)) {
       return;
     }
-    lanes.changed(atNanos, other, before, state);
+    if (!sides.separates(host, other)) {
+      lanes.changed(atNanos, other, before, state);
+    }
     counts.changed(second(atNanos), before, state);
     if (matrix && beliefs.size() < MAX_VIEWS) {
       beliefs.add(new Belief(atNanos, host, other, state == null ? "unknown" : state));
@@ -137,6 +142,19 @@ public final class Recording implements RunObserver {
     bands.add(new Band(atNanos, untilNanos, kind, detail));
   }
 
+  /** Views from across a partition stay out of the lanes, or every lane would show a failure. */
+  @Override
+  public void partitioned(long atNanos, BiPredicate<Integer, Integer> cut) {
+    sides.update(
+        atNanos,
+        cut,
+        (host, other) -> {
+          String state = table.get(host, other);
+          boolean apart = sides.separates(host, other);
+          lanes.changed(atNanos, other, apart ? state : null, apart ? null : state);
+        });
+  }
+
   @Override
   public void message(long atNanos, int from, int to, String channel, int bytes) {
     bytesByChannel
@@ -174,6 +192,10 @@ public final class Recording implements RunObserver {
 
   List<Lanes.Change> lanes() {
     return lanes.changes();
+  }
+
+  List<Sides.Change> sides() {
+    return sides.changes();
   }
 
   List<Band> bands() {

@@ -4,30 +4,45 @@ import java.util.List;
 
 /** The numbers of the invariants, as ARCHITECTURE.md gives them. */
 public final class Invariants {
-  /** Those that the judge of a run looks at. */
-  public static final List<String> JUDGED =
+  /** An invariant and a one-line summary of it. */
+  public record Invariant(String id, String summary) {}
+
+  /** All that the simulator checks. */
+  public static final List<Invariant> ALL =
       List.of(
-          "INV-MEM-1",
-          "INV-MEM-2",
-          "INV-MEM-3",
-          "INV-MEM-4",
-          "INV-MEM-5",
-          "INV-SYN-1",
-          "INV-SYN-2",
-          "INV-SYN-3",
-          "INV-SYN-4",
-          "INV-RAFT-1",
-          "INV-IPAM-1",
-          "INV-IPAM-2",
-          "INV-NET-1",
-          "INV-NET-2",
-          "INV-NET-3",
-          "INV-NET-4",
-          "INV-NET-5",
-          "INV-SEC-1",
-          "INV-SEC-2",
-          "INV-SEC-3",
-          "INV-SEC-4");
+          new Invariant("INV-MEM-1", "Every connected host detects a stopped host in time."),
+          new Invariant("INV-MEM-2", "After a heal, no live host is considered failed."),
+          new Invariant(
+              "INV-MEM-3",
+              "Only a host raises its own incarnation, and a failed host returns only with a higher one."),
+          new Invariant(
+              "INV-MEM-4", "Membership does not depend on the order or repetition of updates."),
+          new Invariant("INV-MEM-5", "The cluster reconverges unaided after a partition."),
+          new Invariant("INV-SYN-1", "Record versions never go backwards, and replicas converge."),
+          new Invariant("INV-SYN-2", "A deleted record never returns without a new write."),
+          new Invariant("INV-SYN-3", "Every gossip datagram fits the byte budget."),
+          new Invariant("INV-SYN-4", "Reconnection backs off, so a heal causes no storm."),
+          new Invariant(
+              "INV-RAFT-1", "A term has at most one leader, and committed entries are never lost."),
+          new Invariant("INV-IPAM-1", "No address or block has two live holders."),
+          new Invariant(
+              "INV-IPAM-2",
+              "Only committed leases are used, and blocks are quarantined before reuse."),
+          new Invariant(
+              "INV-NET-1", "After a heal, hosts that share a network exchange frames both ways."),
+          new Invariant("INV-NET-2", "Forwarding entries match the members and endpoints."),
+          new Invariant(
+              "INV-NET-3", "Reconciliation is idempotent and touches only what Weft owns."),
+          new Invariant("INV-NET-4", "An agent's crash or restart loses no frames."),
+          new Invariant("INV-NET-5", "No frame crosses from one network to another."),
+          new Invariant("INV-SEC-1", "No overlay frame is sent or accepted in plaintext."),
+          new Invariant("INV-SEC-2", "No key and nonce pair is used twice."),
+          new Invariant(
+              "INV-SEC-3", "Key rotation loses no frames, and old keys are retired in time."),
+          new Invariant("INV-SEC-4", "Nothing from an unauthenticated peer changes state."));
+
+  /** Their IDs. */
+  public static final List<String> JUDGED = ALL.stream().map(Invariant::id).toList();
 
   private Invariants() {}
 

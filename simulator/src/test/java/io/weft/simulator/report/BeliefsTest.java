@@ -3,6 +3,7 @@ package io.weft.simulator.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.simulator.report.Lanes.Change;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,25 @@ class BeliefsTest {
             new Change(10, 1, "suspect"),
             new Change(30, 1, "failed"),
             new Change(50, 1, "alive"));
+  }
+
+  @Test
+  void aLaneIgnoresViewsFromAcrossAPartitionUntilItHeals() {
+    Recording recording = new Recording(3);
+    recording.allKnowEachOther(3);
+    recording.partitioned(10, (from, to) -> from == 1 && to != 1);
+    recording.believed(20, 1, 2, "failed");
+    recording.believed(30, 3, 2, "suspect");
+    recording.partitioned(40, (_, _) -> false);
+
+    assertThat(recording.lanes())
+        .filteredOn(change -> change.host() == 2)
+        .containsExactly(
+            new Change(0, 2, "alive"), new Change(30, 2, "suspect"), new Change(40, 2, "failed"));
+    assertThat(recording.sides().getFirst().sides())
+        .extracting(Sides.Side::hosts)
+        .containsExactly(List.of(1), List.of(2, 3));
+    assertThat(recording.sides().getLast().sides()).isEmpty();
   }
 
   @Test
