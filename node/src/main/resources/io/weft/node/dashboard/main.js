@@ -1,0 +1,86 @@
+/** @import { State } from './state.js' */
+import { badge, byId, render } from './dom.js';
+import { renderLinks, renderMap } from './map.js';
+import { renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderSummary } from './panels.js';
+import { Throughput } from './throughput.js';
+
+const POLL_MILLIS = 2000;
+const TIMEOUT_MILLIS = 8000;
+const TYPING_MILLIS = 150;
+
+const hostSearch = /** @type {HTMLInputElement} */ (byId('host-search'));
+const endpointSearch = /** @type {HTMLInputElement} */ (byId('endpoint-search'));
+const throughput = new Throughput();
+/** @type {{state: State, time: Date} | undefined} */
+let latest;
+let timer = 0;
+
+function showMap() {
+  if (latest) renderMap(latest.state, throughput.rates, hostSearch.value);
+}
+
+/** @param {State} state */
+function show(state) {
+  latest = { state, time: new Date() };
+  throughput.sample(state);
+  byId('offline').hidden = true;
+  renderHealth(state.status);
+  renderSummary(state, throughput.history);
+  renderNetworks(state.subnets);
+  renderPolicies(state.policy);
+  renderEndpoints(state.endpoints);
+  renderEvents(state.events);
+  showMap();
+}
+
+/** @param {unknown} error */
+function showOffline(error) {
+  const age = latest ? ` The data below is from ${latest.time.toLocaleTimeString()}.` : '';
+  document.title = 'Disconnected · Weft';
+  render('health', badge('fail', 'Disconnected'));
+  render('offline', `No data from the agent (${error instanceof Error ? error.message : error}); retrying.${age}`);
+  byId('offline').hidden = false;
+}
+
+/** @returns {Promise<State>} */
+async function fetchState() {
+  const query = new URLSearchParams({ search: endpointSearch.value });
+  const response = await fetch(`dashboard/state?${query}`, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+  if (!response.ok) throw new Error((await response.text()).trim());
+  return response.json();
+}
+
+/**
+ * Starts polling after a delay. The response to any earlier request is ignored.
+ * @param {number} delayMillis
+ */
+function poll(delayMillis) {
+  clearTimeout(timer);
+  const current = window.setTimeout(async () => {
+    try {
+      const state = await fetchState();
+      if (timer === current) show(state);
+    } catch (error) {
+      if (timer === current) showOffline(error);
+    }
+    if (timer === current) poll(POLL_MILLIS);
+  }, delayMillis);
+  timer = current;
+}
+
+byId('theme').addEventListener('click', () => {
+  const { dataset } = document.documentElement;
+  const dark = dataset.theme ? dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+  dataset.theme = dark ? 'light' : 'dark';
+});
+byId('map').addEventListener('click', ({ target }) => {
+  if (!(target instanceof HTMLButtonElement)) return;
+  hostSearch.value = hostSearch.value === target.value ? '' : target.value;
+  showMap();
+});
+hostSearch.addEventListener('input', showMap);
+endpointSearch.addEventListener('input', () => poll(TYPING_MILLIS));
+// Browsers throttle the timers of background tabs.
+document.addEventListener('visibilitychange', () => poll(0));
+new ResizeObserver(renderLinks).observe(document.body);
+poll(0);

@@ -1,0 +1,78 @@
+// The parts of DashboardState.java that the page reads.
+
+export interface State {
+  /** Monotonic. */
+  sampledAtMillis: number;
+  status: Status;
+  hosts: Host[];
+  subnets: Subnet[];
+  endpoints: { total: number; matched: number; rows: Endpoint[] };
+  policy: { enforcement: string; policies: Policy[]; denials: Denial[] };
+  events: { time: string; type: string; subject: string; cause: string; failure: boolean }[];
+}
+
+export interface Status {
+  node: string;
+  name: string;
+  cluster: string;
+  version: string;
+  driver: string;
+  members: number;
+  alive: number;
+  health: 'ok' | 'warn' | 'fail';
+  quorum: { available: boolean; voters: number; reachable: number };
+  tunnels: { total: number; up: number; degraded: number; connecting: number; down: number };
+  warnings: { code: string; level: 'warn' | 'fail'; message: string; remedy: string }[];
+}
+
+export interface Host {
+  id: string;
+  name: string;
+  address: string;
+  state: 'alive' | 'suspect' | 'failed';
+  role: 'leader' | 'voter' | '';
+  endpoints: number;
+  tunnel: Tunnel | null;
+}
+
+export interface Tunnel {
+  state: 'up' | 'degraded' | 'connecting' | 'down';
+  /** Negative until measured, as is the loss. */
+  rttMillis: number;
+  lossPercent: number;
+  pathMtu: number;
+  txBytes: number;
+  rxBytes: number;
+  lastError: string | null;
+}
+
+export interface Subnet {
+  network: string;
+  subnet: string;
+  used: number;
+  free: number;
+  blocks: number;
+  freeBlocks: number;
+}
+
+export interface Endpoint {
+  name: string;
+  network: string;
+  addresses: string[];
+  host: string;
+  labels: string[];
+}
+
+export interface Policy {
+  name: string;
+  network: string;
+  selector: string;
+  rules: string[];
+}
+
+export interface Denial {
+  endpoint: string;
+  network: string;
+  reason: string;
+  packets: number;
+}
