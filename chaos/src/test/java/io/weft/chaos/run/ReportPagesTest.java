@@ -1,0 +1,125 @@
+package io.weft.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.chaos.cluster.Footprint;
+import io.weft.node.cli.WeftMain;
+import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.history.RoundMark;
+import io.weft.simulator.scenario.Invariants;
+import io.weft.testing.Browser;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The simulator's and the chaos suite's reports, in Chromium. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReportPagesTest {
+  @AutoClose private Browser browser;
+
+  @BeforeAll
+  void start() throws IOException {
+    browser = new Browser();
+  }
+
+  @Test
+  void theSimulatorReportOpensOnThePartitionAndShowsItsSides(@TempDir Path directory)
+      throws IOException {
+    Path scenario =
+        Files.writeString(
+            directory.resolve("split.yaml"),
+            """
+    hosts: 3
+    duration: 30s
+    workload:
+      - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
+      - {at: 4s, attach: {network: blue, perHost: 1}}
+    faults:
+      - {at: 8s, for: 20s, partition: [[1], [2, 3]]}
+    """);
+    Path report = directory.resolve("run.html");
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    assertThat(
+            WeftMain.run(
+                out, out, "sim", "run", scenario.toString(), "--report", report.toString()))
+        .as("%s", text)
+        .isZero();
+
+    browser.open(report.toUri().toString());
+
+    assertThat(browser.texts("#sides")).containsExactly("Partition: 1 | 2, 3");
+    assertThat(browser.texts("#lanes .side"))
+        .containsExactly(
+            "side A, cut off from 2, 3", "side B, cut off from 1", "side B, cut off from 1");
+    assertThat(browser.texts("#matrix rect"))
+        .contains("2 believes 1 is failed", "2 believes 3 is alive");
+    assertThat(browser.evaluate("D.lanes.some(([at, , state]) => state === 'failed' && at < 28)"))
+        .isEqualTo("false");
+    assertThat(browser.texts("#invariants div"))
+        .hasSameSizeAs(Invariants.ALL)
+        .allMatch(row -> row.startsWith("held"))
+        .anyMatch(row -> row.contains("at most one leader"));
+    assertThat(browser.texts("#log").getFirst())
+        .containsPattern("attached 10\\.32\\.")
+        .doesNotContain("/10.");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void theChaosReportPlotsASeriesOnlyOnceItHasTwoPoints(@TempDir Path directory)
+      throws IOException {
+    RunFolder run =
+        RunFolder.create(
+            directory.resolve("run"),
+            new RunPlan("lab", "members", "kill:one", 3, 2, 20, 7, Hold.SHORT, 0));
+    Files.createDirectory(run.part(1));
+    AtomicLong clock = new AtomicLong();
+    HistoryRecorder recorder = new HistoryRecorder(() -> clock.addAndGet(1_000_000_000));
+    var footprints = new TreeMap<>(Map.of("a", new Footprint(100 << 20, 50)));
+    for (int round = 1; round <= 2; round++) {
+      RoundMark.record(recorder, List.of("a"), round);
+      recorder.invoke("reader-" + round, "read", null);
+      recorder.ok("reader-" + round, "read", null);
+      int lines = recorder.history().size();
+      run.add(1, recorder.drain());
+      run.add(
+          new RoundResult(
+              round,
+              1,
+              "kill-one",
+              "",
+              1,
+              1,
+              0,
+              null,
+              4,
+              List.of(),
+              List.of(),
+              footprints,
+              null,
+              null,
+              lines));
+      run.draw();
+
+      browser.open(run.path().resolve("report.html").toUri().toString());
+
+      assertThat(browser.count("svg[aria-label$='after each round']"))
+          .isEqualTo(round == 1 ? 0 : 2);
+    }
+    assertThat(browser.errors()).isEmpty();
+  }
+}
