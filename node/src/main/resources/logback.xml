@@ -10,6 +10,8 @@
   </appender>
   <!-- A chaos run says itself what an operator of containers has to know. -->
   <logger name="org.testcontainers" level="ERROR"/>
+  <!-- Raft warns of every timeout. The agent reports what matters: the loss of the quorum. -->
+  <logger name="io.atomix" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

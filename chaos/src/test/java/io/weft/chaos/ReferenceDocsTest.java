@@ -47,7 +47,7 @@ class ReferenceDocsTest {
     List<String> meters =
         agentSources("import io.micrometer").stream()
             .flatMap(source -> find("\"(weft\\.[a-z.]+)\"", source).stream())
-            .map(name -> name.replace('.', '_'))
+            .map(name -> name.replace('.', '_').replaceFirst("_seconds$", ""))
             .toList();
     assertThat(firstColumn("metrics.md"))
         .map(name -> name.replaceFirst("_(total|seconds)$", ""))

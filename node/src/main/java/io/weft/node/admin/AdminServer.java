@@ -1,164 +1,142 @@
 package io.weft.node.admin;
 
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weft.gossip.IpText;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.config.WeftConfig;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import java.util.Set;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/**
- * What anybody on this host may read, on a loopback address: {@code /metrics} (Prometheus), {@code
- * /healthz} (the process answers) and {@code /readyz} (it is part of its cluster and can write to
- * the registry). It changes nothing.
- */
+/** The read-only HTTP port for metrics, health checks and the dashboard. */
 public final class AdminServer implements AutoCloseable {
   private static final int MAX_BODY_BYTES = 4096;
-  private static final int IDLE_SECONDS = 30;
-  private static final Set<HttpMethod> READING = Set.of(HttpMethod.GET, HttpMethod.HEAD);
+  private static final int CONNECTION_SECONDS = 30;
 
-  private final EventLoopGroup loop;
-  private final Channel listener;
+  /** Remote clients must not exhaust the agent's file descriptors. */
+  private static final int MAX_CONNECTIONS = 128;
+
+  private final EventLoopGroup loop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("weft-admin", true), NioIoHandler.newFactory());
+  private final ChannelGroup listeners = new DefaultChannelGroup(loop.next());
+  private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
+  private final WeftConfig.Admin config;
+  private final int port;
+  private volatile @Nullable AdminContent content;
 
   /**
-   * Starts to listen.
+   * Listens on loopback and on {@code admin.bind}. Until {@link #serve}, the agent is "starting".
    *
-   * @param port on the loopback address, 0 for any free one
-   * @param notReady why the agent is not ready, empty when it is
-   * @throws ApiException of kind REFUSED when the port is taken
+   * @throws ApiException if an address cannot be bound
    */
-  public AdminServer(
-      int port, PrometheusMeterRegistry metrics, Supplier<Optional<String>> notReady) {
-    loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("weft-admin", true), NioIoHandler.newFactory());
-    ServerBootstrap bootstrap =
+  public AdminServer(WeftConfig.Admin config) {
+    this.config = config;
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    InetAddress address = config.bind().isEmpty() ? loopback : InetAddress.ofLiteral(config.bind());
+    port = listen(address, config.port());
+    if (!address.isAnyLocalAddress() && !address.equals(loopback)) {
+      listen(loopback, port);
+    }
+  }
+
+  public void serve(AdminContent started) {
+    content = started;
+  }
+
+  public int port() {
+    return port;
+  }
+
+  private int listen(InetAddress address, int wanted) {
+    // Java's default dual-stack socket would widen 0.0.0.0 to all IPv6 addresses.
+    ChannelFactory<NioServerSocketChannel> sockets =
+        () ->
+            new NioServerSocketChannel(
+                SelectorProvider.provider(),
+                address instanceof Inet6Address
+                    ? SocketProtocolFamily.INET6
+                    : SocketProtocolFamily.INET);
+    var bound =
         new ServerBootstrap()
             .group(loop)
-            .channel(NioServerSocketChannel.class)
+            .channelFactory(sockets)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    channel
-                        .pipeline()
-                        .addLast(new ReadTimeoutHandler(IDLE_SECONDS))
-                        .addLast(new HttpServerCodec())
-                        .addLast(new HttpObjectAggregator(MAX_BODY_BYTES))
-                        .addLast(new Handler(metrics, notReady));
+                    accept(channel);
                   }
-                });
-    var bound =
-        bootstrap
-            .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                })
+            .bind(address, wanted)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+      close();
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the admin port " + port + " is already in use on loopback: free it or change admin.port",
+          "cannot open the admin port %d on %s (%s): free it or change admin.port%s"
+              .formatted(
+                  wanted,
+                  IpText.of(address),
+                  bound.cause().getMessage(),
+                  config.bind().isEmpty() ? "" : " or admin.bind"),
           bound.cause());
     }
-    listener = bound.channel();
+    listeners.add(bound.channel());
+    return ((InetSocketAddress) bound.channel().localAddress()).getPort();
   }
 
-  /** The port it listens on. */
-  public int port() {
-    return ((InetSocketAddress) listener.localAddress()).getPort();
+  private void accept(Channel channel) {
+    boolean local = ((InetSocketAddress) channel.remoteAddress()).getAddress().isLoopbackAddress();
+    if (!local && connections.size() >= MAX_CONNECTIONS) {
+      var _ = channel.close();
+      return;
+    }
+    connections.add(channel);
+    var deadline =
+        loop.schedule(
+            () -> {
+              var _ = channel.close();
+            },
+            CONNECTION_SECONDS,
+            TimeUnit.SECONDS);
+    var _ = channel.closeFuture().addListener(_ -> deadline.cancel(false));
+    channel
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(),
+            new HttpObjectAggregator(MAX_BODY_BYTES),
+            new AdminHandler(this::content, config.dashboard(), local));
+  }
+
+  private AdminContent content() {
+    AdminContent started = content;
+    if (started == null) {
+      throw new ApiException(ErrorKind.REFUSED, "the agent is starting");
+    }
+    return started;
   }
 
   @Override
   public void close() {
-    listener.close().awaitUninterruptibly();
+    listeners.close().awaitUninterruptibly();
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-  }
-
-  // A write that fails closes the connection, and a closed one needs no more care.
-  @SuppressWarnings("FutureReturnValueIgnored")
-  private static final class Handler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private final PrometheusMeterRegistry metrics;
-    private final Supplier<Optional<String>> notReady;
-
-    Handler(PrometheusMeterRegistry metrics, Supplier<Optional<String>> notReady) {
-      this.metrics = metrics;
-      this.notReady = notReady;
-    }
-
-    @Override
-    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-      if (!request.decoderResult().isSuccess()) {
-        send(ctx, HttpResponseStatus.BAD_REQUEST, "bad request\n");
-      } else if (!READING.contains(request.method())) {
-        send(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "this port is read-only\n");
-      } else {
-        get(ctx, new QueryStringDecoder(request.uri()).path());
-      }
-    }
-
-    private void get(ChannelHandlerContext ctx, String path) {
-      switch (path) {
-        case "/healthz" -> send(ctx, HttpResponseStatus.OK, "ok\n");
-        case "/readyz" -> {
-          Optional<String> why = notReady.get();
-          if (why.isEmpty()) {
-            send(ctx, HttpResponseStatus.OK, "ready\n");
-          } else {
-            send(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, why.get() + "\n");
-          }
-        }
-        case "/metrics" -> send(ctx, HttpResponseStatus.OK, metrics.scrape());
-        default ->
-            send(
-                ctx,
-                HttpResponseStatus.NOT_FOUND,
-                "available paths: /healthz, /readyz and /metrics\n");
-      }
-    }
-
-    private static void send(ChannelHandlerContext ctx, HttpResponseStatus status, String text) {
-      byte[] body = text.getBytes(StandardCharsets.UTF_8);
-      DefaultFullHttpResponse response =
-          new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
-      response
-          .headers()
-          .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")
-          .set(HttpHeaderNames.CONNECTION, "close")
-          .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
-      if (status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
-        response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-      }
-      ctx.writeAndFlush(response, ctx.newPromise().addListener(ChannelFutureListener.CLOSE));
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      ctx.close();
-    }
   }
 }

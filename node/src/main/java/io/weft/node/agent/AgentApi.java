@@ -7,6 +7,8 @@ import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dns.DnsService;
 import io.weft.node.docker.DockerSupport;
 import io.weft.node.events.EventLog;
+import io.weft.node.health.HealthMonitor;
+import io.weft.node.resource.diagnostics.DiagnosticsResource;
 import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.events.EventResource;
 import io.weft.node.resource.explain.ExplainResource;
@@ -38,6 +40,8 @@ public record AgentApi(
     DataPlane plane,
     PathMonitor paths,
     Supplier<EngineStatus> engine,
+    HealthMonitor health,
+    DiagnosticsResource diagnostics,
     EventLog events,
     RegistryWatch watch,
     DockerSupport docker,
@@ -48,7 +52,9 @@ public record AgentApi(
   private static final List<Resource<?>> RESOURCES =
       List.of(
           new Resource<>(
-              StatusResource.class, a -> new StatusResource(a.calls, a.options, a.plane, a.engine)),
+              StatusResource.class,
+              a -> new StatusResource(a.calls, a.options, a.plane, a.engine, a.health)),
+          new Resource<>(DiagnosticsResource.class, a -> a.diagnostics),
           new Resource<>(MemberResource.class, a -> new MemberResource(a.calls)),
           new Resource<>(HostResource.class, a -> new HostResource(a.calls, a.purge)),
           new Resource<>(TokenResource.class, a -> new TokenResource(a.calls)),
@@ -71,6 +77,11 @@ public record AgentApi(
   /** Every operation of the API. */
   public static List<Operation> operations() {
     return RESOURCES.stream().flatMap(resource -> Operation.of(resource.type()).stream()).toList();
+  }
+
+  <T> T resource(Class<T> type) {
+    Resource<?> listed = RESOURCES.stream().filter(r -> r.type() == type).findFirst().orElseThrow();
+    return type.cast(listed.factory().apply(this));
   }
 
   Router router() {

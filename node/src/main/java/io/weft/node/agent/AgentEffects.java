@@ -3,11 +3,14 @@ package io.weft.node.agent;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
+import io.weft.node.api.Json;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
+import io.weft.node.events.FailureEvents;
+import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.overlay.agent.control.EngineTask;
 import io.weft.overlay.agent.control.HostEffects;
@@ -32,6 +35,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Carries out what the core wants: on the network, in the engine, in the kernel, on the disk. */
 final class AgentEffects implements HostEffects {
@@ -39,6 +43,7 @@ final class AgentEffects implements HostEffects {
 
   private final NettyTransport transport;
   private final EraEngine engine;
+  private final RaftMetrics raft;
   private final DataPlaneWorker dataPlane;
   private final HostFiles files;
   private final RegistryWriter registry;
@@ -55,6 +60,7 @@ final class AgentEffects implements HostEffects {
   AgentEffects(
       NettyTransport transport,
       EraEngine engine,
+      RaftMetrics raft,
       DataPlaneWorker dataPlane,
       HostFiles files,
       RegistryWriter registry,
@@ -66,6 +72,7 @@ final class AgentEffects implements HostEffects {
       Consumer<NodeId> shutOut) {
     this.transport = transport;
     this.engine = engine;
+    this.raft = raft;
     this.dataPlane = dataPlane;
     this.files = files;
     this.registry = registry;
@@ -137,8 +144,14 @@ final class AgentEffects implements HostEffects {
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // its end comes back as an input
   public void engineSubmit(long requestId, byte[] command) {
+    long start = System.nanoTime();
     engine
         .submit(command)
+        .thenApply(
+            result -> {
+              raft.committed(System.nanoTime() - start);
+              return result;
+            })
         .whenComplete(
             (result, error) ->
                 inputs.accept(
@@ -248,8 +261,12 @@ final class AgentEffects implements HostEffects {
   public void emit(HostEvent event) {
     // What users fire is theirs, any text and as much as they like: it is no matter for the log.
     if (event.userEvent() == null) {
-      LOG.info(
-          "event={} subject=\"{}\" cause=\"{}\"", event.type(), event.subject(), event.cause());
+      LOG.atLevel(FailureEvents.includes(event.type()) ? Level.WARN : Level.INFO)
+          .log(
+              "event={} subject={} cause={}",
+              event.type(),
+              Json.line(event.subject()),
+              Json.line(event.cause()));
     }
     events.add(event);
     audit.record(event);

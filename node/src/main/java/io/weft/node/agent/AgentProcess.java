@@ -28,8 +28,13 @@ import io.weft.node.dns.DnsService;
 import io.weft.node.docker.DockerSupport;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
+import io.weft.node.health.HealthMonitor;
+import io.weft.node.health.HostProblems;
 import io.weft.node.metrics.AgentMetrics;
+import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.metrics.TunnelMetrics;
+import io.weft.node.resource.diagnostics.DiagnosticsResource;
+import io.weft.node.resource.diagnostics.RecentLog;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.overlay.agent.HostCore;
@@ -61,17 +66,11 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +80,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AgentProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
-  private static final long METRICS_LOOK_SECONDS = 2;
+
   private static final String NAMESPACE_CLAIM = "weft-agent";
 
   /** How the process comes to its end. */
@@ -110,7 +109,7 @@ final class AgentProcess implements AutoCloseable {
   static AgentProcess start(EffectiveConfig settings) {
     AgentProcess process = new AgentProcess();
     try {
-      process.run(settings.config(), Settings.namedCluster(settings));
+      process.run(settings);
       return process;
     } catch (IOException e) {
       process.close();
@@ -129,7 +128,10 @@ final class AgentProcess implements AutoCloseable {
     }
   }
 
-  private void run(WeftConfig settings, @Nullable String namedCluster) throws IOException {
+  private void run(EffectiveConfig effective) throws IOException {
+    WeftConfig settings = effective.config();
+    String namedCluster = Settings.namedCluster(effective);
+    RecentLog log = opened(new RecentLog());
     HostFiles files = new HostFiles(settings.dataDir());
     if (!files.initialised()) {
       throw new ApiException(
@@ -168,11 +170,11 @@ final class AgentProcess implements AutoCloseable {
     NettyTransport transport = opened(new NettyTransport(address, identity, revoked::contains));
     // The last port, taken before anything is written: a start that is refused changes no file.
     PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    AtomicReference<@Nullable ControlLoop> started = new AtomicReference<>();
-    opened(new AdminServer(settings.admin().port(), metrics, () -> notReady(started.get())));
+    AdminServer admin = opened(new AdminServer(settings.admin()));
+    RaftMetrics raft = new RaftMetrics(metrics);
 
     AgentStart start = new AgentStart(settings, files, identity);
-    EraEngine engine = opened(start.engine(inbox));
+    EraEngine engine = opened(start.engine(inbox, raft::synced));
     Kernel kernel = opened(CachedKernel.openForLinks());
     PortWiring wiring = new PortWiring(kernel);
     HostOptions options =
@@ -205,6 +207,7 @@ final class AgentProcess implements AutoCloseable {
         new AgentEffects(
             transport,
             engine,
+            raft,
             worker,
             files,
             opened(
@@ -224,6 +227,12 @@ final class AgentProcess implements AutoCloseable {
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
     DnsService dns = opened(DnsFeed.connect(loop));
     CoreClient calls = new CoreClient(loop);
+    HealthMonitor health = new HealthMonitor(calls, paths::statuses, paths.text()::cause);
+    health.add(new HostProblems(settings.dataDir(), plane.kind()));
+    health.add(worker::problems);
+    health.add(dns::problems);
+    health.add(docker::problems);
+    AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
     AgentApi api =
         new AgentApi(
             options,
@@ -231,12 +240,14 @@ final class AgentProcess implements AutoCloseable {
             plane,
             paths,
             engine::status,
+            health,
+            new DiagnosticsResource(effective, log, meters::scrape),
             events,
             watch,
             docker,
             dns,
             () -> purge.set(true));
-    AgentMetrics.bind(metrics, loop);
+
     tunnels.states(paths::statuses);
     opened(worker);
     opened(loop);
@@ -247,7 +258,8 @@ final class AgentProcess implements AutoCloseable {
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
     paths.start(() -> loop.look(HostCore::watchedPeers), emit);
-    started.set(loop);
+    opened(health).start();
+    admin.serve(AgentAdmin.of(api, meters));
     transport.start(inbox);
     if (settings.advertise().isEmpty()) {
       opened(
@@ -292,31 +304,6 @@ final class AgentProcess implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=not-all-removed cause=\"{}\"", e.getMessage());
     }
-  }
-
-  private static Optional<String> notReady(@Nullable ControlLoop loop) {
-    if (loop == null) {
-      return Optional.of("the agent is starting");
-    }
-    try {
-      return loop.look(AgentProcess::notReady).get(METRICS_LOOK_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.of("the agent is stopping");
-    } catch (ExecutionException | TimeoutException e) {
-      return Optional.of("the control loop is not responding");
-    }
-  }
-
-  private static Optional<String> notReady(HostCore core) {
-    if (!core.registry().created()) {
-      return Optional.of("the registry has not been synchronized yet");
-    }
-    return core.registryInReach()
-        ? Optional.empty()
-        : Optional.of(
-            "no registry quorum: tunnels and endpoints keep working, but networks and address blocks"
-                + " cannot be changed");
   }
 
   /**

@@ -34,6 +34,7 @@ import io.weft.vxlan.driver.DataPlane;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,13 @@ public final class AgentStart {
 
   /** The consensus engine, on the log of the era that this host knows of. */
   public EraEngine engine(ConsensusListener listener) {
-    EraEngine engine = new EraEngine(new EraLogs(engineConfig()), RegistryMachine::new, listener);
+    return engine(listener, _ -> {});
+  }
+
+  EraEngine engine(ConsensusListener listener, LongConsumer fsyncNanos) {
+    EraEngine engine =
+        new EraEngine(
+            new EraLogs(engineConfig()).timingFsyncs(fsyncNanos), RegistryMachine::new, listener);
     Copy copy = registry();
     if (copy != null) {
       // A crash came between hearing of a later era and giving up the log of the earlier one.

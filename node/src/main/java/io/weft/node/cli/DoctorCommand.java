@@ -1,12 +1,10 @@
 package io.weft.node.cli;
 
-import io.weft.node.api.ApiClient;
-import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.config.Settings;
+import io.weft.node.doctor.AgentProbe;
 import io.weft.node.doctor.Check;
 import io.weft.node.doctor.Diagnosis;
-import io.weft.node.doctor.Doctor;
 import io.weft.node.doctor.Level;
 import io.weft.overlay.config.WeftConfig;
 import java.io.IOException;
@@ -18,10 +16,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "doctor",
     description = {
-      "Check whether Weft can run on this host and suggest fixes.",
-      "Checks permissions, the kernel, the underlay and its MTU, ports, devices, sysctls and"
-          + " the",
-      "clock. Changes nothing. Exits 0 if the host is ready, 1 otherwise."
+      "Check this host and its running agent, and suggest fixes.",
+      "Checks permissions, the kernel, the underlay, ports, sysctls and the clock, and lists the agent's current problems. Each check is ok, warn or fail. Changes nothing. Exits 1 if a check fails."
     },
     footer = {"", "Example:", "  weft doctor --config /etc/weft/weft.yaml"})
 final class DoctorCommand implements Callable<Integer> {
@@ -32,18 +28,9 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     WeftConfig settings = Settings.effective(config.file(), config.overrides()).config();
-    boolean agentRuns = answers(socket.client()) || answers(new ApiClient(settings.socket()));
-    Diagnosis found = Doctor.examine(settings, agentRuns);
+    Diagnosis found = AgentProbe.of(socket.client(), settings.socket()).diagnose(settings);
     output.print(found, () -> text(found));
     return found.ok() ? ExitCodes.DONE : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
-  }
-
-  private static boolean answers(ApiClient agent) {
-    try {
-      return !agent.status().node().isEmpty();
-    } catch (ApiException e) {
-      return false;
-    }
   }
 
   private static String text(Diagnosis found) {

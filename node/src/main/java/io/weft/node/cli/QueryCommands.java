@@ -97,7 +97,7 @@ final class QueryCommands {
 
   @Command(
       name = "status",
-      description = "Show the status of this node.",
+      description = "Show this host's health: members, tunnels, quorum and warnings.",
       footer = {"", "Example:", "  weft status -o json"})
   static final class Status extends AgentCall<StatusView> {
     @Override
@@ -108,32 +108,36 @@ final class QueryCommands {
     @Override
     String text(StatusView s) {
       return new Table("NODE", s.name())
-          .row("id", s.node())
-          .row("cluster", s.cluster())
-          .row("address", s.address())
-          .row("state", s.state())
-          .row("members", s.alive() + " of " + s.members() + " alive")
-          .row(
-              "registry",
-              s.raftRole()
-                  + (s.term() == null ? "" : ", term " + s.term())
-                  + ", index "
-                  + s.commitIndex()
-                  + (s.registryDiverged() ? ", DIVERGED from the leader" : ""))
-          .row("driver", s.driver() + " (" + s.driverWhy() + ")")
-          .row("mtu", s.mtu())
-          .row("generation", s.generation())
-          .row("incarnation", s.incarnation())
-          .row("version", s.version())
-          .row(
-              "feature level",
-              "%d (this host supports %d%s%s)"
-                  .formatted(
-                      s.featureLevel(),
-                      s.supportedFeatureLevel(),
-                      listed("to upgrade", s.outdatedHosts()),
-                      listed("unreachable", s.unreachableHosts())))
-          .format();
+              .row("id", s.node())
+              .row("cluster", s.cluster())
+              .row("address", s.address())
+              .row("state", s.state())
+              .row("health", s.health())
+              .row("members", s.alive() + " of " + s.members() + " alive")
+              .row("tunnels", HealthText.tunnels(s.tunnels()))
+              .row("quorum", HealthText.quorum(s.quorum()))
+              .row(
+                  "registry",
+                  s.raftRole()
+                      + (s.term() == null ? "" : ", term " + s.term())
+                      + ", index "
+                      + s.commitIndex()
+                      + (s.registryDiverged() ? ", DIVERGED from the leader" : ""))
+              .row("driver", s.driver() + " (" + s.driverWhy() + ")")
+              .row("mtu", s.mtu())
+              .row("generation", s.generation())
+              .row("incarnation", s.incarnation())
+              .row("version", s.version())
+              .row(
+                  "feature level",
+                  "%d (this host supports %d%s%s)"
+                      .formatted(
+                          s.featureLevel(),
+                          s.supportedFeatureLevel(),
+                          listed("to upgrade", s.outdatedHosts()),
+                          listed("unreachable", s.unreachableHosts())))
+              .format()
+          + HealthText.warnings(s.warnings());
     }
 
     private static String listed(String label, List<String> hosts) {

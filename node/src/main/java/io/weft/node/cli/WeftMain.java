@@ -119,6 +119,7 @@ public final class WeftMain extends CommandGroup {
         new NodeCommand(),
         new RegistryCommand(),
         new DoctorCommand(),
+        new ReportCommand(),
         new ConfigCommand(),
         new HelpCommand(),
         new CompletionCommand(),

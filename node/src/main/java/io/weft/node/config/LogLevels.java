@@ -15,6 +15,8 @@ public final class LogLevels {
       for (String ours : new String[] {"weft", "io.weft"}) {
         ((Logger) LoggerFactory.getLogger(ours)).setLevel(chosen);
       }
+      ((Logger) LoggerFactory.getLogger("io.atomix"))
+          .setLevel(chosen.isGreaterOrEqual(Level.INFO) ? Level.ERROR : Level.WARN);
       root.setLevel(chosen.isGreaterOrEqual(Level.WARN) ? chosen : Level.WARN);
     }
   }

@@ -3,8 +3,10 @@ package io.weft.node.dataplane;
 import static java.util.stream.Collectors.toSet;
 
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.overlay.input.InputText;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.driver.ApplyFailure;
@@ -67,7 +69,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   private @Nullable NetlinkWatch watch;
   private long resyncedNanos = System.nanoTime();
   private Set<InetAddress> keysPending = Set.of();
-  private String lastFailure = "";
+  private volatile String lastFailure = "";
   private String lastMended = "";
   private long mendedToldNanos;
   private volatile boolean closed;
@@ -85,6 +87,18 @@ public final class DataPlaneWorker implements AutoCloseable {
     this.inputs = inputs;
     this.failed = failed;
     this.thread = Thread.ofPlatform().name("weft-dataplane").daemon(true).unstarted(this::run);
+  }
+
+  /** Reports a plan that the kernel does not fully accept. */
+  public void problems(Consumer<Problem> report) {
+    String failure = lastFailure;
+    if (!failure.isEmpty()) {
+      report.accept(
+          Problem.fail(
+              "dataplane-incomplete",
+              InputText.excerpt(failure),
+              "remove the cause; the agent keeps retrying"));
+    }
   }
 
   public void start() {

@@ -34,7 +34,7 @@ public final class PathMessages {
   }
 
   /** What an event says of the state that the path has come to. */
-  String cause(PathStatus status) {
+  public String cause(PathStatus status) {
     String fault = fault(status);
     return fault != null
         ? fault

@@ -1,13 +1,16 @@
 package io.weft.node.dns;
 
+import io.weft.overlay.agent.control.Problem;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,8 @@ public final class DnsService implements AutoCloseable {
           Thread.ofPlatform().name("weft-dns-worker").daemon().factory());
   private final AtomicBoolean queued = new AtomicBoolean();
   private final AtomicBoolean prepared = new AtomicBoolean();
+  private final DnsStats stats = new DnsStats();
+  private volatile List<String> failures = List.of();
   private volatile DnsState state = DnsState.UNUSED;
 
   // Guarded by this.
@@ -82,6 +87,22 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
+  public DnsStats stats() {
+    return stats;
+  }
+
+  /** Reports namespaces whose resolver cannot start. */
+  public void problems(Consumer<Problem> report) {
+    List<String> causes = failures;
+    if (!causes.isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "dns-unavailable",
+              "namespaces without DNS: " + causes.size() + "; the log names them",
+              causes.getFirst()));
+    }
+  }
+
   private void refresh() {
     queued.set(false);
     try {
@@ -95,6 +116,7 @@ public final class DnsService implements AutoCloseable {
     try {
       if (resolvers != null) {
         resolvers.recheck();
+        failures = resolvers.failures();
       }
     } catch (RuntimeException e) {
       LOG.warn("event=dns-update-failed", e);
@@ -117,9 +139,10 @@ public final class DnsService implements AutoCloseable {
     }
     if (resolvers == null) {
       // Closing is slow, so it runs outside the lock that serveNow needs.
-      resolvers = new ResolverSet(loop(), resolvConf, resolver -> submit(resolver::close));
+      resolvers = new ResolverSet(loop(), stats, resolvConf, resolver -> submit(resolver::close));
     }
     resolvers.reconcile(current);
+    failures = resolvers.failures();
   }
 
   private synchronized DnsLoop loop() {

@@ -38,11 +38,16 @@ final class Resolver implements AutoCloseable {
 
   /** Starts serving. Takes ownership of {@code namespace}, even on failure. */
   Resolver(
-      DnsLoop loop, NetworkNamespace namespace, boolean docker, Supplier<Responder.Scope> scope) {
+      DnsLoop loop,
+      DnsStats stats,
+      NetworkNamespace namespace,
+      boolean docker,
+      Supplier<Responder.Scope> scope) {
     this.loop = loop;
     this.namespace = namespace;
     channels = new DefaultChannelGroup(loop.eventLoop(), true);
-    responder = new Responder(new Forwarder(loop, channels, docker ? namespace : null), scope);
+    responder =
+        new Responder(new Forwarder(loop, channels, docker ? namespace : null), stats, scope);
     try {
       runInside(() -> listen(docker));
     } catch (RuntimeException e) {

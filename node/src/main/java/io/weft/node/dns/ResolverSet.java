@@ -34,6 +34,7 @@ final class ResolverSet {
   private static final int RECHECK_BATCH = 128;
 
   private final DnsLoop loop;
+  private final DnsStats stats;
   private final Path resolvConf;
   private final Consumer<Resolver> retire;
   private final Map<Inode, Running> running = new HashMap<>();
@@ -66,8 +67,9 @@ final class ResolverSet {
   }
 
   /** Passes obsolete resolvers to {@code retire}, which must close them. */
-  ResolverSet(DnsLoop loop, Path resolvConf, Consumer<Resolver> retire) {
+  ResolverSet(DnsLoop loop, DnsStats stats, Path resolvConf, Consumer<Resolver> retire) {
     this.loop = loop;
+    this.stats = stats;
     this.resolvConf = resolvConf;
     this.retire = retire;
   }
@@ -181,10 +183,15 @@ final class ResolverSet {
       resolver.update(scope);
     } else {
       stop(inode);
-      resolver = new Resolver(loop, open(clients.getFirst(), inode), docker, scope);
+      resolver = new Resolver(loop, stats, open(clients.getFirst(), inode), docker, scope);
       LOG.debug("event=dns-started netns=\"{}\"", clients.getFirst().netns());
     }
     running.put(inode, new Running(resolver, docker, clients));
+  }
+
+  /** The cause for each resolver that failed to start. */
+  List<String> failures() {
+    return List.copyOf(failures.values());
   }
 
   private void stop(Inode inode) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Responds to one namespace's queries from its zone, and forwards the rest. */
 final class Responder {
   private final Forwarder forwarder;
+  private final DnsStats stats;
   private volatile Supplier<Scope> scope;
 
   /**
@@ -23,8 +24,9 @@ final class Responder {
    */
   record Scope(Zone zone, @Nullable List<InetSocketAddress> upstreams) {}
 
-  Responder(Forwarder forwarder, Supplier<Scope> scope) {
+  Responder(Forwarder forwarder, DnsStats stats, Supplier<Scope> scope) {
     this.forwarder = forwarder;
+    this.stats = stats;
     this.scope = scope;
   }
 
@@ -38,6 +40,7 @@ final class Responder {
       return;
     }
     if (!query.status().equals(DnsResponseCode.NOERROR)) {
+      stats.record(DnsStats.Result.INVALID);
       reply.accept(new ResponseWriter(query, message.alloc()).finish(query.status()));
       return;
     }
@@ -45,11 +48,22 @@ final class Responder {
     Lookup result = current.zone().lookup(query.name(), query.type());
     List<InetSocketAddress> upstreams = current.upstreams();
     if (result instanceof Lookup.Found(List<ZoneRecord> records)) {
+      stats.record(DnsStats.Result.LOCAL);
       ResponseWriter response = new ResponseWriter(query, message.alloc());
       reply.accept(response.answer(records, tcp).finish(DnsResponseCode.NOERROR));
     } else if (result == Lookup.Miss.FORWARD && upstreams != null) {
-      forwarder.forward(query, tcp, upstreams, reply);
+      forwarder.forward(
+          query,
+          tcp,
+          upstreams,
+          response -> {
+            int code = response.getUnsignedShort(response.readerIndex() + 2) & 0xf;
+            boolean failed = code == DnsResponseCode.SERVFAIL.intValue();
+            stats.record(failed ? DnsStats.Result.SERVFAIL : DnsStats.Result.FORWARDED);
+            reply.accept(response);
+          });
     } else {
+      stats.record(DnsStats.Result.NXDOMAIN);
       // Not REFUSED for outside names: that would end the client's walk of its search list.
       reply.accept(new ResponseWriter(query, message.alloc()).finish(DnsResponseCode.NXDOMAIN));
     }

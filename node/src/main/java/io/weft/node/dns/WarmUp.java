@@ -34,7 +34,7 @@ final class WarmUp {
   private WarmUp() {}
 
   static void run(DnsLoop loop, Path resolvConf) {
-    ResolverSet resolvers = new ResolverSet(loop, resolvConf, Resolver::close);
+    ResolverSet resolvers = new ResolverSet(loop, new DnsStats(), resolvConf, Resolver::close);
     try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
         Kernel kernel = LinuxKernel.open(scratch);
         DatagramSocket client = scratch.call(DatagramSocket::new)) {

@@ -4,6 +4,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ApiServer;
 import io.weft.node.api.HttpExchange;
 import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,7 @@ public final class DockerService implements AutoCloseable {
       Thread.ofPlatform().name("weft-docker").daemon().unstarted(this::control);
   private volatile @Nullable HttpExchange events;
   private volatile boolean closed;
+  private volatile String lastFailure = "";
 
   private DockerService(
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
@@ -93,6 +96,17 @@ public final class DockerService implements AutoCloseable {
     return done.completeOnTimeout(false, FLUSH_SECONDS, TimeUnit.SECONDS);
   }
 
+  void problems(Consumer<Problem> report) {
+    String failure = lastFailure;
+    if (events != null && !failure.isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "docker-reconcile-failed",
+              failure,
+              "check the Docker engine; the agent keeps retrying"));
+    }
+  }
+
   private void follow() {
     while (!closed) {
       if (engine.mayBeRunning()) {
@@ -120,7 +134,7 @@ public final class DockerService implements AutoCloseable {
 
   private void control() {
     boolean settled = true;
-    String lastFailure = "";
+
     while (!closed) {
       List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
       try {

@@ -7,6 +7,7 @@ import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.request.Reply;
 import java.io.IOException;
@@ -23,6 +24,7 @@ public final class DockerSupport implements AutoCloseable {
   private static final Path DEFAULT_SOCKET = Path.of("/run/weft/weft.sock");
 
   private volatile @Nullable DockerService service;
+  private volatile @Nullable Problem disabled;
 
   /** The agent as the driver sees it. */
   public record Agent(
@@ -69,6 +71,11 @@ public final class DockerSupport implements AutoCloseable {
         throw e;
       }
       control.event("docker-disabled", "docker", e.line());
+      disabled =
+          Problem.warn(
+              "docker-disabled",
+              e.line(),
+              "fix this and restart the agent, or set docker.enabled: false");
     }
   }
 
@@ -80,6 +87,11 @@ public final class DockerSupport implements AutoCloseable {
     } catch (IOException _) {
       return false;
     }
+  }
+
+  public void problems(Consumer<Problem> report) {
+    Optional.ofNullable(disabled).ifPresent(report);
+    Optional.ofNullable(service).ifPresent(running -> running.problems(report));
   }
 
   public void registryChanged() {

@@ -2,74 +2,159 @@ package io.weft.node.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.gossip.link.PeerLink;
+import io.weft.node.WeftVersion;
 import io.weft.node.control.ControlLoop;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dns.DnsStats;
+import io.weft.node.health.Health;
+import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.health.AddressUse;
+import io.weft.overlay.health.Quorum;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.ToDoubleFunction;
+import java.util.Map;
 
-/** What the agent measures of itself, for Prometheus. */
+/** The control plane's metrics, sampled once for each scrape. */
 public final class AgentMetrics {
-  private static final long LOOK_SECONDS = 2;
+  private record Family(String name, String help) {}
 
-  private AgentMetrics() {}
+  /** The gauges of one scrape. */
+  private static final class Sample {
+    private final Map<Family, List<MultiGauge.Row<?>>> rows = new HashMap<>();
 
-  public static void bind(MeterRegistry registry, ControlLoop loop) {
-    new JvmMemoryMetrics().bindTo(registry);
-    for (MemberState state : MemberState.values()) {
-      gauge(
-          registry,
-          loop,
-          "weft.members",
-          state.name().toLowerCase(Locale.ROOT),
-          core -> count(core, state));
+    void gauge(String name, String help, Number value, String... tags) {
+      rows.computeIfAbsent(new Family(name, help), _ -> new ArrayList<>())
+          .add(MultiGauge.Row.of(Tags.of(tags), value));
     }
-    gauge(registry, loop, "weft.registry.index", "applied", core -> core.registryIndex());
-    gauge(registry, loop, "weft.endpoints", "local", core -> core.localEndpoints().size());
-    gauge(
-        registry,
-        loop,
-        "weft.links",
-        "up",
-        core -> core.links().stream().filter(link -> link.up()).count());
-    gauge(
-        registry,
-        loop,
-        "weft.inputs.rejected",
-        "total",
-        core -> core.rejected().values().stream().mapToLong(Long::longValue).sum());
-    FunctionCounter.builder("weft.datagrams.dropped", loop, ControlLoop::droppedDatagrams)
-        .description("datagrams dropped because the control loop queue was full")
+  }
+
+  private final PrometheusMeterRegistry registry;
+  private final CoreClient calls;
+  private final HealthMonitor monitor;
+  private final Map<Family, MultiGauge> gauges = new HashMap<>();
+
+  public AgentMetrics(
+      PrometheusMeterRegistry registry, ControlLoop loop, HealthMonitor monitor, DnsStats dns) {
+    this.registry = registry;
+    this.calls = new CoreClient(loop);
+    this.monitor = monitor;
+    ProcessMetrics.bind(registry);
+    Gauge.builder("weft.build.info", () -> 1)
+        .description("Always 1; the labels identify the build")
+        .tags("version", WeftVersion.current(), "java_version", Runtime.version().toString())
         .register(registry);
-  }
-
-  private static double count(HostCore core, MemberState state) {
-    return core.members().stream().map(Member::state).filter(state::equals).count();
-  }
-
-  private static void gauge(
-      MeterRegistry registry,
-      ControlLoop loop,
-      String name,
-      String state,
-      ToDoubleFunction<HostCore> value) {
-    Gauge.builder(name, loop, source -> ask(source, value)).tag("state", state).register(registry);
-  }
-
-  private static double ask(ControlLoop loop, ToDoubleFunction<HostCore> value) {
-    try {
-      return loop.look(value::applyAsDouble).get(LOOK_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Double.NaN;
-    } catch (ExecutionException | TimeoutException e) {
-      return Double.NaN;
+    FunctionCounter.builder("weft.datagrams.dropped", loop, ControlLoop::droppedDatagrams)
+        .description("Datagrams dropped because the control loop queue was full")
+        .register(registry);
+    for (DnsStats.Result result : DnsStats.Result.values()) {
+      FunctionCounter.builder("weft.dns.queries", dns, stats -> (double) stats.count(result))
+          .description("DNS queries of local endpoints, by result")
+          .tag("result", label(result))
+          .register(registry);
     }
+  }
+
+  /**
+   * All metrics in the Prometheus text format.
+   *
+   * @throws ApiException if the control loop is stuck
+   */
+  public synchronized String scrape() {
+    Sample sample = calls.look(AgentMetrics::sampleCore);
+    monitor.addresses().forEach(subnet -> addAddresses(sample, subnet));
+    addHealth(sample, monitor.check());
+    for (Family family : sample.rows.keySet()) {
+      gauges.computeIfAbsent(
+          family, f -> MultiGauge.builder(f.name()).description(f.help()).register(registry));
+    }
+    gauges.forEach(
+        (family, gauge) -> gauge.register(sample.rows.getOrDefault(family, List.of()), true));
+    return registry.scrape();
+  }
+
+  private static Sample sampleCore(HostCore core) {
+    Sample sample = new Sample();
+    List<MemberState> members = core.members().stream().map(Member::state).toList();
+    for (MemberState state : MemberState.values()) {
+      sample.gauge(
+          "weft.members",
+          "Members in each state",
+          Collections.frequency(members, state),
+          "state",
+          label(state));
+    }
+    long links = core.links().stream().filter(PeerLink::up).count();
+    long rejected = core.rejected().values().stream().mapToLong(Long::longValue).sum();
+    sample.gauge("weft.links", "Established TLS links", links, "state", "up");
+    sample.gauge(
+        "weft.inputs.rejected", "Inputs rejected since the start", rejected, "state", "total");
+    sample.gauge(
+        "weft.endpoints", "Endpoints on this host", core.localEndpoints().size(), "state", "local");
+    sample.gauge(
+        "weft.registry.index",
+        "Log index of the local replica",
+        core.registryIndex(),
+        "state",
+        "applied");
+    boolean leads = core.engine().role() == EngineStatus.Role.LEADER;
+    sample.gauge("weft.raft.leader", "1 if this host is the Raft leader", leads ? 1 : 0);
+    sample.gauge("weft.raft.term", "Raft term; 0 on a non-voter", core.engine().term());
+    addExpiry(sample, "host", core.identity().certificate());
+    addExpiry(sample, "ca", core.identity().caCertificate());
+    return sample;
+  }
+
+  private static void addExpiry(Sample sample, String kind, X509Certificate certificate) {
+    sample.gauge(
+        "weft.certificate.expiry.timestamp.seconds",
+        "Unix time at which a certificate expires",
+        certificate.getNotAfter().toInstant().getEpochSecond(),
+        "certificate",
+        kind);
+  }
+
+  private static void addAddresses(Sample sample, AddressUse use) {
+    String[] tags = {"network", use.network(), "subnet", use.subnet()};
+    sample.gauge("weft.addresses.used", "Addresses in use on reachable hosts", use.used(), tags);
+    sample.gauge("weft.addresses.free", "Assignable addresses not in use", use.free(), tags);
+    sample.gauge("weft.blocks.free", "Address blocks available for lease", use.freeBlocks(), tags);
+  }
+
+  private static void addHealth(Sample sample, Health health) {
+    Quorum quorum = health.quorum();
+    sample.gauge(
+        "weft.quorum", "1 if this host reaches a registry quorum", quorum.available() ? 1 : 0);
+    sample.gauge("weft.voters", "Voters of the registry", quorum.voters().size());
+    sample.gauge("weft.voters.reachable", "Voters that are alive", quorum.reachable());
+    boolean unenforced =
+        health.problems().stream().anyMatch(p -> p.code().equals("policy-unenforced"));
+    sample.gauge(
+        "weft.policy.unenforced", "1 if a policy is not enforced on this host", unenforced ? 1 : 0);
+    health.warnings().stream()
+        .map(w -> List.of("code", w.code(), "level", w.level()))
+        .distinct()
+        .forEach(
+            tags ->
+                sample.gauge(
+                    "weft.warning",
+                    "1 for each kind of current warning",
+                    1,
+                    tags.toArray(String[]::new)));
+  }
+
+  private static String label(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -40,12 +40,20 @@ public final class TunnelMetrics {
               250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000)
           .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
           .toArray(Duration[]::new);
-  private static final Map<String, ToLongFunction<TunnelStats>> COUNTERS =
-      Map.of(
-          "weft.tunnel.tx.packets", TunnelStats::txPackets,
-          "weft.tunnel.rx.packets", TunnelStats::rxPackets,
-          "weft.tunnel.tx.bytes", TunnelStats::txBytes,
-          "weft.tunnel.rx.bytes", TunnelStats::rxBytes);
+  private static final List<Traffic> COUNTERS =
+      List.of(
+          new Traffic(
+              "weft.tunnel.tx.packets", "packets sent through the tunnel", TunnelStats::txPackets),
+          new Traffic(
+              "weft.tunnel.rx.packets",
+              "packets received through the tunnel",
+              TunnelStats::rxPackets),
+          new Traffic(
+              "weft.tunnel.tx.bytes", "bytes sent through the tunnel", TunnelStats::txBytes),
+          new Traffic(
+              "weft.tunnel.rx.bytes", "bytes received through the tunnel", TunnelStats::rxBytes));
+
+  private record Traffic(String name, String help, ToLongFunction<TunnelStats> value) {}
 
   private record Read(long atNanos, List<TunnelStats> tunnels) {}
 
@@ -64,8 +72,9 @@ public final class TunnelMetrics {
     Tags others = tags("others", "");
     othersRtt = rtt(others);
     COUNTERS.forEach(
-        (name, value) ->
-            FunctionCounter.builder(name, this, m -> m.ofOthers(value))
+        counter ->
+            FunctionCounter.builder(counter.name(), this, m -> m.ofOthers(counter.value()))
+                .description(counter.help())
                 .tags(others)
                 .register(registry));
     for (String cause : plane.drops().keySet()) {
@@ -85,6 +94,7 @@ public final class TunnelMetrics {
       Gauge.builder(
               "weft.tunnels",
               () -> statuses.get().stream().filter(path -> path.state() == state).count())
+          .description("tunnels in each state")
           .tag("state", state.label())
           .register(registry);
     }
@@ -131,9 +141,10 @@ public final class TunnelMetrics {
     Timer rtt = rtt(tags);
     all.add(rtt);
     COUNTERS.forEach(
-        (name, value) ->
+        counter ->
             all.add(
-                FunctionCounter.builder(name, this, m -> m.of(address, value))
+                FunctionCounter.builder(counter.name(), this, m -> m.of(address, counter.value()))
+                    .description(counter.help())
                     .tags(tags)
                     .register(registry)));
     return new Known(rtt, all);

@@ -12,6 +12,7 @@ import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.Settings;
 import io.weft.node.control.Inbox;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.metrics.RaftMetrics;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostInput;
@@ -35,7 +36,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -71,8 +71,8 @@ final class AgentWarmUp {
         engine.bootstrap().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         core(files, identity, engine);
       }
-      PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-      new AdminServer(0, metrics, Optional::empty).close();
+      new RaftMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)).synced(0);
+      new AdminServer(new WeftConfig.Admin(0, "", false)).close();
     } finally {
       remove(directory);
     }

@@ -3,66 +3,88 @@ package io.weft.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import io.weft.overlay.config.WeftConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class AdminServerTest {
-  private final PrometheusMeterRegistry metrics =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final AtomicReference<Optional<String>> notReady =
-      new AtomicReference<>(Optional.of("no quorum yet"));
+  @AutoClose
+  private final AdminServer server = new AdminServer(new WeftConfig.Admin(0, "127.0.0.2", true));
 
   @Test
-  void metricsHealthAndReadinessCanBeReadAndNothingElse() throws Exception {
-    metrics.counter("weft_test_total").increment();
-    try (AdminServer server = new AdminServer(0, metrics, notReady::get)) {
-      assertThat(get(server, "/metrics").body()).contains("weft_test_total 1.0");
-      assertThat(get(server, "/healthz").statusCode()).isEqualTo(200);
-      assertThat(get(server, "/readyz").statusCode()).isEqualTo(503);
-      assertThat(get(server, "/readyz").body()).contains("no quorum yet");
-      notReady.set(Optional.empty());
-      assertThat(get(server, "/readyz").statusCode()).isEqualTo(200);
-      assertThat(get(server, "/other").statusCode()).isEqualTo(404);
-      HttpResponse<String> head = send(server, "HEAD", "/healthz");
-      assertThat(head.statusCode()).isEqualTo(200);
-      assertThat(head.body()).isEmpty();
-      HttpResponse<String> put = send(server, "PUT", "/healthz");
-      assertThat(put.statusCode()).isEqualTo(405);
-      assertThat(put.headers().firstValue("Allow")).contains("GET, HEAD");
+  void metricsHealthAndReadinessCanBeReadAndNothingWritten() throws IOException {
+    assertThat(send("GET /readyz")).startsWith("503").contains("starting");
+    server.serve(new LargeCluster(40, "text"));
+
+    assertThat(send("GET /metrics")).startsWith("200").endsWith("weft_quorum 0\n");
+    assertThat(send("GET /readyz")).startsWith("503").contains("no quorum yet");
+    assertThat(send("HEAD /healthz")).startsWith("200").endsWith("\r\n\r\n");
+    assertThat(send("PUT /dashboard/state")).startsWith("405").contains("allow: GET, HEAD");
+    assertThat(send("GET /dashboard/state?search=%zz")).startsWith("400");
+    for (String path :
+        List.of(
+            "/other",
+            "/dashboard/none.js",
+            "/dashboard/../version.txt",
+            "/dashboard/Dashboard.class")) {
+      assertThat(send("GET " + path)).as(path).startsWith("404");
+    }
+  }
+
+  @Test
+  void theDashboardRequiresALocalHostHeader() throws IOException {
+    server.serve(new LargeCluster(40, "text"));
+    for (String request : List.of("GET /", "GET /dashboard/state", "GET /dashboard/main.js")) {
+      for (String host : List.of("localhost", "LOCALHOST:8080", "127.0.0.1:7941", "[::1]:7941")) {
+        assertThat(send(server, request, host)).startsWith("200").contains("default-src 'self'");
+      }
+      for (String host :
+          List.of("", "other.example", "localhost.example", "127.0.0.1.example:7941")) {
+        assertThat(send(server, request, host)).as(host).startsWith("403");
+      }
+    }
+    assertThat(send(server, "GET /metrics", "host1.example")).startsWith("200");
+  }
+
+  @Test
+  void theDashboardCanBeDisabled() throws IOException {
+    try (AdminServer bare = new AdminServer(new WeftConfig.Admin(0, "", false))) {
+      assertThat(send(bare, "GET /dashboard/state", "localhost"))
+          .startsWith("404")
+          .contains("admin.dashboard");
     }
   }
 
   @Test
   void aTakenPortIsRefusedWithItsNumber() {
-    try (AdminServer first = new AdminServer(0, metrics, notReady::get)) {
-      assertThatThrownBy(() -> new AdminServer(first.port(), metrics, notReady::get))
-          .isInstanceOfSatisfying(
-              ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.REFUSED))
-          .hasMessageContaining(Integer.toString(first.port()));
-    }
+    assertThatThrownBy(
+            () -> new AdminServer(new WeftConfig.Admin(server.port(), "127.0.0.2", true)))
+        .isInstanceOfSatisfying(
+            ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.REFUSED))
+        .hasMessageContainingAll(server.port() + " on 127.0.0.2", "admin.bind");
   }
 
-  private static HttpResponse<String> get(AdminServer server, String path) throws Exception {
-    return send(server, "GET", path);
+  private String send(String request) throws IOException {
+    return send(server, request, "localhost");
   }
 
-  private static HttpResponse<String> send(AdminServer server, String method, String path)
-      throws Exception {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return client.send(
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
-              .method(method, HttpRequest.BodyPublishers.noBody())
-              .build(),
-          HttpResponse.BodyHandlers.ofString());
+  /** The response from its status code on. The JDK's HTTP client cannot set the Host header. */
+  private static String send(AdminServer to, String request, String host) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), to.port())) {
+      socket
+          .getOutputStream()
+          .write(
+              (request + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                  .getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+          .substring("HTTP/1.1 ".length());
     }
   }
 }

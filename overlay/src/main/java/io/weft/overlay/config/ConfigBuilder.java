@@ -38,7 +38,8 @@ final class ConfigBuilder {
         seeds,
         labels,
         new WeftConfig.Gossip(whole("gossip.port"), gossip()),
-        new WeftConfig.Admin(whole("admin.port")),
+        new WeftConfig.Admin(
+            whole("admin.port"), text("admin.bind"), (Boolean) value("admin.dashboard")),
         new WeftConfig.Esp(
             whole("esp.port"),
             (Boolean) value("esp.alwaysUdp"),

@@ -216,7 +216,21 @@ final class Schema {
               "Flap damping: a member with poor connectivity that is repeatedly declared failed stays"
                   + " out until it has been stable for this long, and at most 120 times this long. 0s"
                   + " disables damping."),
-          key("admin.port", port(), "7941", "TCP port on loopback for metrics and health."),
+          key(
+              "admin.port",
+              port(),
+              "7941",
+              "TCP port for the dashboard, metrics and health checks."),
+          key(
+              "admin.bind",
+              new ValueType.Address("loopback only", true),
+              "",
+              "Also serve metrics and health checks on this address, without authentication; 0.0.0.0 for all. The dashboard stays on loopback."),
+          key(
+              "admin.dashboard",
+              new Flag(),
+              "true",
+              "Serve the read-only dashboard, which every local user can open."),
           key("esp.port", port(), "7942", "UDP port for ESP in UDP (RFC 3948)."),
           key(
               "esp.alwaysUdp",

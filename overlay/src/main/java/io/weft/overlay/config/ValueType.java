@@ -146,7 +146,11 @@ sealed interface ValueType {
    *
    * @param whenEmpty what an empty value stands for
    */
-  record Address(String whenEmpty) implements ValueType {
+  record Address(String whenEmpty, boolean wildcardAllowed) implements ValueType {
+    Address(String whenEmpty) {
+      this(whenEmpty, false);
+    }
+
     @Override
     public Read read(List<String> items) {
       String text = Scalars.one(items);
@@ -159,7 +163,7 @@ sealed interface ValueType {
       } catch (InvalidAddressException e) {
         return new Read.Bad("'" + text + "' is not allowed");
       }
-      return address.isAnyLocalAddress() || address.isMulticastAddress()
+      return (address.isAnyLocalAddress() && !wildcardAllowed) || address.isMulticastAddress()
           ? new Read.Bad(text + " is not a unicast address")
           : new Read.Good(text);
     }

@@ -48,8 +48,8 @@ public record WeftConfig(
   /** Gossip and links; {@code port} is UDP and TCP. */
   public record Gossip(int port, GossipConfig tuning) {}
 
-  /** Metrics and health; {@code port} is TCP on loopback. */
-  public record Admin(int port) {}
+  /** Metrics, health and the dashboard; {@code bind} is empty for loopback only. */
+  public record Admin(int port, String bind, boolean dashboard) {}
 
   /** ESP in UDP, and how the {@code user} driver makes it. */
   public record Esp(

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param outdatedHosts active hosts that keep the cluster below this build's level
  * @param unreachableHosts active hosts that keep it there because their level is unknown
  * @param registryDiverged whether this replica's state hash differs from the leader's
+ * @param health "ok", or the worst level of the warnings; "unknown" from an older agent
+ * @param warnings current problems, failures first
  */
 public record StatusView(
     String node,
@@ -46,10 +48,16 @@ public record StatusView(
     int supportedFeatureLevel,
     List<String> outdatedHosts,
     List<String> unreachableHosts,
-    boolean registryDiverged)
+    boolean registryDiverged,
+    String health,
+    @Nullable QuorumView quorum,
+    @Nullable TunnelCountsView tunnels,
+    List<WarningView> warnings)
     implements RegistryRead {
-  /** Level 1 agents omit the keys about feature levels. */
+  /** Level 1 agents omit the keys about feature levels and health. */
   public StatusView {
+    health = health == null ? "unknown" : health;
+    warnings = warnings == null ? List.of() : List.copyOf(warnings);
     featureLevel = Math.max(1, featureLevel);
     supportedFeatureLevel = Math.max(1, supportedFeatureLevel);
     outdatedHosts = outdatedHosts == null ? List.of() : List.copyOf(outdatedHosts);
@@ -99,6 +107,10 @@ public record StatusView(
         1,
         List.of(),
         List.of(),
-        false);
+        false,
+        "unknown",
+        null,
+        null,
+        List.of());
   }
 }

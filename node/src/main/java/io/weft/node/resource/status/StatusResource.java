@@ -7,6 +7,8 @@ import io.weft.node.api.Route;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.control.CoreClient;
+import io.weft.node.health.Health;
+import io.weft.node.health.HealthMonitor;
 import io.weft.node.resource.voters.VoterResource;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostOptions;
@@ -24,24 +26,32 @@ public final class StatusResource {
   private final HostOptions options;
   private final DataPlane plane;
   private final Supplier<EngineStatus> registry;
+  private final HealthMonitor monitor;
 
   public StatusResource(
-      CoreClient calls, HostOptions options, DataPlane plane, Supplier<EngineStatus> registry) {
+      CoreClient calls,
+      HostOptions options,
+      DataPlane plane,
+      Supplier<EngineStatus> registry,
+      HealthMonitor monitor) {
     this.calls = calls;
     this.options = options;
     this.plane = plane;
     this.registry = registry;
+    this.monitor = monitor;
   }
 
   @Route(
       value = "GET /v1/status",
       summary = "Get the status of this host",
-      description = "Returns its identity, registry role, member counts and driver.")
+      description =
+          "Returns its identity, registry role, member and tunnel counts, quorum and warnings.")
   public StatusView getStatus() {
-    return calls.look(this::status);
+    Health health = monitor.check();
+    return calls.look(core -> status(core, health));
   }
 
-  private StatusView status(HostCore core) {
+  private StatusView status(HostCore core, Health health) {
     FreshnessView freshness = CoreClient.freshnessOf(core);
     List<Member> members = core.members();
     Member self =
@@ -76,6 +86,10 @@ public final class StatusResource {
         options.maxFeatureLevel(),
         blockers.outdated(),
         blockers.unreachable(),
-        core.registryDiverged());
+        core.registryDiverged(),
+        health.level(),
+        health.quorumView(),
+        health.tunnels(),
+        health.warnings());
   }
 }

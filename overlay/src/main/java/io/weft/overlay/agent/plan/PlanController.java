@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.membership.NatDetector;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Feeds changes to the planner, and numbers the plans. */
@@ -142,6 +144,16 @@ public final class PlanController implements Controller {
    */
   private void forgetKeysOfLosers(List<Finding> found) {
     tunnels.heed(found);
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    if (!findings.isEmpty()) {
+      String first = FindingText.of(findings.iterator().next(), directory::nameOf);
+      String more = findings.size() > 1 ? " (and " + (findings.size() - 1) + " more)" : "";
+      report.accept(
+          Problem.warn("plan-finding", first + more, "see 'weft events' and 'weft ipam check'"));
+    }
   }
 
   private void report(List<Finding> found) {

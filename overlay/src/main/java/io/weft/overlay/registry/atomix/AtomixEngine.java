@@ -46,11 +46,16 @@ public final class AtomixEngine implements ConsensusEngine {
 
   /** An engine on a real thread of its own. */
   public AtomixEngine(EngineConfig config, StateMachine machine, ConsensusListener listener) {
+    this(config, new DirectoryDisk(config.directory()), machine, listener);
+  }
+
+  AtomixEngine(EngineConfig config, Disk disk, StateMachine machine, ConsensusListener listener) {
     this(
         config,
         new ThreadRuntime(
             "weft-registry-" + config.self().shortForm(),
             config.directory().resolveSibling(ClockFile.NAME)),
+        disk,
         machine,
         listener);
   }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class EraLogs implements EraEngine.Logs {
   private final EngineConfig config;
   private final @Nullable RaftRuntime runtime;
+  private LongConsumer fsyncNanos = _ -> {};
 
   /** Logs whose engines run on threads of their own. */
   public EraLogs(EngineConfig config) {
@@ -46,6 +48,12 @@ public final class EraLogs implements EraEngine.Logs {
   public EraLogs(EngineConfig config, @Nullable RaftRuntime runtime) {
     this.config = config;
     this.runtime = runtime;
+  }
+
+  /** Reports the duration of each fsync of engines that are opened later. */
+  public EraLogs timingFsyncs(LongConsumer nanos) {
+    fsyncNanos = nanos;
+    return this;
   }
 
   private Path pointer() {
@@ -187,7 +195,8 @@ public final class EraLogs implements EraEngine.Logs {
             config.membershipTimeoutMillis(),
             config.segmentBytes());
     return runtime == null
-        ? new AtomixEngine(here, machine, listener)
+        ? new AtomixEngine(
+            here, new TimedDisk(new DirectoryDisk(here.directory()), fsyncNanos), machine, listener)
         : new AtomixEngine(here, runtime, machine, listener);
   }
 

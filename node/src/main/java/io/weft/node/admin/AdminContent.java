@@ -1,0 +1,18 @@
+package io.weft.node.admin;
+
+import io.weft.node.dashboard.DashboardState;
+import java.util.Optional;
+
+/**
+ * What the admin port serves. Any method may throw an {@link ApiException}, which becomes a 503.
+ */
+public interface AdminContent {
+  /** Why the agent is not ready; empty if it is. */
+  Optional<String> notReady();
+
+  /** In the Prometheus text format. */
+  String metrics();
+
+  /** The dashboard's data, with the endpoints that match a search. */
+  DashboardState dashboard(String search);
+}

@@ -1,0 +1,53 @@
+package io.weft.node.agent;
+
+import io.weft.node.admin.AdminContent;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dashboard.Dashboard;
+import io.weft.node.dashboard.DashboardState;
+import io.weft.node.metrics.AgentMetrics;
+import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.status.StatusResource;
+import io.weft.node.resource.tunnels.TunnelResource;
+import io.weft.overlay.agent.HostCore;
+import java.util.Optional;
+
+/** Connects the admin port to a running agent. */
+record AgentAdmin(CoreClient calls, AgentMetrics meters, Dashboard page) implements AdminContent {
+  static AgentAdmin of(AgentApi api, AgentMetrics meters) {
+    return new AgentAdmin(
+        api.calls(),
+        meters,
+        new Dashboard(
+            api.calls(),
+            api.health(),
+            api.events(),
+            api.resource(StatusResource.class),
+            api.resource(TunnelResource.class),
+            api.resource(PolicyResource.class)));
+  }
+
+  @Override
+  public Optional<String> notReady() {
+    return calls.look(AgentAdmin::whyNotReady);
+  }
+
+  private static Optional<String> whyNotReady(HostCore core) {
+    if (!core.registry().created()) {
+      return Optional.of("the registry has not been synchronized yet");
+    }
+    return core.registryInReach()
+        ? Optional.empty()
+        : Optional.of(
+            "no registry quorum: tunnels and endpoints keep working, but networks and address blocks cannot be changed");
+  }
+
+  @Override
+  public String metrics() {
+    return meters.scrape();
+  }
+
+  @Override
+  public DashboardState dashboard(String search) {
+    return page.state(search);
+  }
+}

@@ -1,0 +1,89 @@
+package io.weft.node.dashboard;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.node.api.view.TunnelView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.dashboard.DashboardState.EventRow;
+import io.weft.node.dashboard.DashboardState.HostRow;
+import io.weft.node.events.EventLog;
+import io.weft.node.events.FailureEvents;
+import io.weft.node.health.HealthMonitor;
+import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.status.StatusResource;
+import io.weft.node.resource.tunnels.TunnelResource;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.health.Quorum;
+import io.weft.security.identity.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Assembles the page's data from local state only, so it works without a quorum. */
+public record Dashboard(
+    CoreClient calls,
+    HealthMonitor health,
+    EventLog events,
+    StatusResource status,
+    TunnelResource tunnels,
+    PolicyResource policies) {
+  private static final int MAX_EVENTS = 100;
+
+  /** Every tunnel rekeys regularly, which would crowd out all other events. */
+  private static final String ROUTINE_EVENT = "key-rotated";
+
+  public DashboardState state(String search) {
+    Map<String, TunnelView> byPeer = new HashMap<>();
+    tunnels.listTunnels().tunnels().forEach(tunnel -> byPeer.put(tunnel.peer(), tunnel));
+    long sampledAtMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    EndpointSearch endpoints = calls.look(EndpointSearch::of);
+    Quorum quorum = calls.look(Quorum::of);
+    List<HostRow> hosts =
+        calls.look(HostCore::members).stream()
+            .filter(m -> m.state() != MemberState.LEFT)
+            .map(
+                m ->
+                    new HostRow(
+                        m.id().hex(),
+                        m.name(),
+                        m.address().toString(),
+                        m.state().name().toLowerCase(Locale.ROOT),
+                        role(m.id(), quorum),
+                        endpoints.countOn(m.id()),
+                        byPeer.get(m.id().hex())))
+            .toList();
+    return new DashboardState(
+        sampledAtMillis,
+        status.getStatus(),
+        hosts,
+        health.addresses(),
+        endpoints.find(search),
+        PolicyPanel.of(policies),
+        recentEvents());
+  }
+
+  private static String role(NodeId host, Quorum quorum) {
+    Member leader = quorum.leader();
+    if (leader != null && leader.id().equals(host)) {
+      return "leader";
+    }
+    return quorum.voters().contains(host) ? "voter" : "";
+  }
+
+  private List<EventRow> recentEvents() {
+    return events.from(0).reversed().stream()
+        .filter(e -> !e.type().equals(ROUTINE_EVENT))
+        .limit(MAX_EVENTS)
+        .map(
+            e ->
+                new EventRow(
+                    e.time(),
+                    e.type(),
+                    e.subject(),
+                    e.user() == null ? e.cause() : "",
+                    FailureEvents.includes(e.type())))
+        .toList();
+  }
+}

@@ -1,0 +1,46 @@
+package io.weft.node.dashboard;
+
+import io.weft.node.api.view.StatusView;
+import io.weft.node.api.view.TunnelView;
+import io.weft.overlay.health.AddressUse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the page polls; {@code state.d.ts} mirrors it. Not part of the stable API. */
+public record DashboardState(
+    long sampledAtMillis,
+    StatusView status,
+    List<HostRow> hosts,
+    List<AddressUse> subnets,
+    Endpoints endpoints,
+    Policies policy,
+    List<EventRow> events) {
+  /** A member, and this host's tunnel to it. */
+  public record HostRow(
+      String id,
+      String name,
+      String address,
+      String state,
+      String role,
+      int endpoints,
+      @Nullable TunnelView tunnel) {}
+
+  /** The first matches of a search. */
+  public record Endpoints(int total, int matched, List<EndpointRow> rows) {}
+
+  /** An endpoint, with labels as {@code key=value}. */
+  public record EndpointRow(
+      String name, String network, List<String> addresses, String host, List<String> labels) {}
+
+  /** The cluster's policies and this host's denials. */
+  public record Policies(String enforcement, List<PolicyRow> policies, List<DenialRow> denials) {}
+
+  /** A policy in words. */
+  public record PolicyRow(String name, String network, String selector, List<String> rules) {}
+
+  /** Packets dropped at a local endpoint. */
+  public record DenialRow(String endpoint, String network, String reason, long packets) {}
+
+  /** An event, without a user event's payload. */
+  public record EventRow(String time, String type, String subject, String cause, boolean failure) {}
+}

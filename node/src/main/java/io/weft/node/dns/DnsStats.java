@@ -1,0 +1,31 @@
+package io.weft.node.dns;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts the responses of all resolvers. Thread-safe. */
+public final class DnsStats {
+  /** How a query ended. */
+  public enum Result {
+    LOCAL,
+    NXDOMAIN,
+    FORWARDED,
+    SERVFAIL,
+    INVALID
+  }
+
+  private final Map<Result, LongAdder> counts = new ConcurrentHashMap<>();
+
+  void record(Result result) {
+    counter(result).increment();
+  }
+
+  public long count(Result result) {
+    return counter(result).sum();
+  }
+
+  private LongAdder counter(Result result) {
+    return counts.computeIfAbsent(result, _ -> new LongAdder());
+  }
+}

@@ -1,0 +1,100 @@
+package io.weft.node.doctor;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.StatusView;
+import io.weft.node.api.view.TunnelCountsView;
+import io.weft.node.api.view.WarningView;
+import io.weft.overlay.config.WeftConfig;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What the running agent, if any, says about itself.
+ *
+ * @param running whether something listens on its socket
+ * @param responsive whether it returned its status
+ */
+public record AgentProbe(
+    ApiClient client, boolean running, boolean responsive, List<Check> checks) {
+  private static final int TIMEOUT_SECONDS = 15;
+  private static final String AGENT = "agent";
+
+  /** Probes the socket from the command line, then the one from the configuration. */
+  public static AgentProbe of(ApiClient named, Path configuredSocket) {
+    AgentProbe first = probe(named);
+    AgentProbe second = first.running() ? first : probe(new ApiClient(configuredSocket));
+    return second.running() ? second : first;
+  }
+
+  /** Calls the agent with a shorter timeout than the client's, since it may hang. */
+  public static <T> T promptly(Supplier<T> call) {
+    try {
+      return CompletableFuture.supplyAsync(call, Thread.ofPlatform().daemon()::start)
+          .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw switch (e.getCause()) {
+        case ApiException failure -> failure;
+        case TimeoutException _ ->
+            new ApiException(ErrorKind.REFUSED, "no response within " + TIMEOUT_SECONDS + " s", e);
+        case null, default -> e;
+      };
+    }
+  }
+
+  public static AgentProbe probe(ApiClient client) {
+    try {
+      return new AgentProbe(client, true, true, checksOf(promptly(client::status)));
+    } catch (ApiException e) {
+      Check check =
+          switch (e.kind()) {
+            case UNREACHABLE -> Check.warn(AGENT, "not running", e.line());
+            case NOT_PERMITTED -> Check.warn(AGENT, "its health could not be checked", e.line());
+            case REFUSED, USAGE, NOT_FOUND_OR_FALSE ->
+                Check.fail(AGENT, e.line(), "save 'weft report', then restart the agent");
+          };
+      return new AgentProbe(client, e.kind() != ErrorKind.UNREACHABLE, false, List.of(check));
+    }
+  }
+
+  private static List<Check> checksOf(StatusView status) {
+    TunnelCountsView tunnels = status.tunnels();
+    if (tunnels == null) {
+      return List.of(
+          Check.warn(
+              AGENT,
+              "runs an older version that does not report its health",
+              "restart it to complete the upgrade"));
+    }
+    List<Check> checks = new ArrayList<>();
+    checks.add(Check.ok(AGENT, "running as " + status.name()));
+    if (tunnels.up() == tunnels.total()) {
+      checks.add(Check.ok("tunnels", tunnels.up() + " of " + tunnels.total() + " up"));
+    }
+    QuorumView quorum = status.quorum();
+    if (quorum != null && quorum.available()) {
+      checks.add(Check.ok("quorum", "available"));
+    }
+    for (WarningView warning : status.warnings()) {
+      Level level = warning.level().equals(Level.FAIL.label()) ? Level.FAIL : Level.WARN;
+      checks.add(new Check(warning.code(), level, warning.message(), warning.remedy()));
+    }
+    return checks;
+  }
+
+  /** The host's checks, followed by the agent's. */
+  public Diagnosis diagnose(WeftConfig config) {
+    return Diagnosis.of(
+        Stream.concat(Doctor.examine(config, running).checks().stream(), checks.stream()).toList());
+  }
+}

@@ -1,0 +1,17 @@
+package io.weft.node.events;
+
+import java.util.regex.Pattern;
+
+/** The event types that report a failure. They are logged at WARN. */
+public final class FailureEvents {
+  private static final Pattern TYPES =
+      Pattern.compile(
+          ".*-(failed|refused|down|degraded|conflict|diverged|unenforced|expired|outdated|required"
+              + "|not-saved|too-large|given-up|undone|disabled|disconnected|finding|mended)");
+
+  private FailureEvents() {}
+
+  public static boolean includes(String type) {
+    return TYPES.matcher(type).matches();
+  }
+}

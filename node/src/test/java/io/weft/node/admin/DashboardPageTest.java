@@ -1,0 +1,56 @@
+package io.weft.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.config.WeftConfig;
+import io.weft.testing.Browser;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The page in Chromium at a scale beyond the lab's. MonitoringTest covers a real cluster. */
+@Tag("ci")
+class DashboardPageTest {
+  private static final String MARKUP = "\"><i id=markup>&amp;</i>";
+  private static final String BACKGROUND = "getComputedStyle(document.body).backgroundColor";
+
+  @Test
+  void twoHundredHostsFitOneScreenAndALostAgentIsNotShownAsLive() throws IOException {
+    try (Browser browser = new Browser()) {
+      try (AdminServer server = new AdminServer(new WeftConfig.Admin(0, "", true))) {
+        server.serve(new LargeCluster(200, MARKUP));
+        browser.open("http://127.0.0.1:" + server.port() + "/");
+        browser.await("[data-zone=up] h3", "166 hosts.*Mbit/s");
+
+        assertThat(browser.count(".tile")).isEqualTo(199);
+        assertThat(browser.count("[data-zone=unreachable] .tile")).isEqualTo(LargeCluster.CUT_OFF);
+        browser.screenshot("200-light");
+        assertThat(browser.evaluate("document.querySelector('#map').offsetHeight < innerHeight"))
+            .isEqualTo("true");
+        assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+            .isEqualTo("true");
+        assertThat(browser.count("#markup")).isZero();
+        assertThat(
+                browser.texts(
+                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #endpoints, #events"))
+            .hasSize(8)
+            .allMatch(text -> text.contains(MARKUP));
+
+        String light = browser.evaluate(BACKGROUND);
+        browser.scheme("dark");
+        browser.screenshot("200-dark");
+        assertThat(browser.evaluate(BACKGROUND)).isNotEqualTo(light);
+        browser.click("#theme");
+        assertThat(browser.evaluate(BACKGROUND)).isEqualTo(light);
+
+        browser.click(".tile[value^='ip-10-0-0-42.']");
+        assertThat(browser.texts("#hosts tbody tr"))
+            .singleElement()
+            .asString()
+            .contains("10.0.0.42:7940", "1 ms");
+        assertThat(browser.errors()).isEmpty();
+      }
+      browser.await("#health", "Disconnected");
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.weft.node.admin;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.StatusView;
+import io.weft.node.api.view.TunnelCountsView;
+import io.weft.node.api.view.TunnelView;
+import io.weft.node.api.view.WarningView;
+import io.weft.node.dashboard.DashboardState;
+import io.weft.node.dashboard.DashboardState.DenialRow;
+import io.weft.node.dashboard.DashboardState.EndpointRow;
+import io.weft.node.dashboard.DashboardState.Endpoints;
+import io.weft.node.dashboard.DashboardState.EventRow;
+import io.weft.node.dashboard.DashboardState.HostRow;
+import io.weft.node.dashboard.DashboardState.Policies;
+import io.weft.node.dashboard.DashboardState.PolicyRow;
+import io.weft.overlay.health.AddressUse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Generated data for more hosts than a lab can run. The last 30 are across a partition. */
+record LargeCluster(int hosts, String userText) implements AdminContent {
+  static final int CUT_OFF = 30;
+
+  @Override
+  public Optional<String> notReady() {
+    return Optional.of("no quorum yet");
+  }
+
+  @Override
+  public String metrics() {
+    return "weft_quorum 0\n";
+  }
+
+  @Override
+  public DashboardState dashboard(String search) {
+    long millis = System.currentTimeMillis();
+    int alive = hosts - CUT_OFF;
+    Map<String, Object> status =
+        Map.of(
+            "node",
+            "1",
+            "name",
+            "ip-10-0-0-1",
+            "cluster",
+            userText,
+            "driver",
+            "kernel",
+            "members",
+            hosts,
+            "alive",
+            alive,
+            "health",
+            "warn",
+            "quorum",
+            new QuorumView(true, 5, 5, null),
+            "tunnels",
+            new TunnelCountsView(hosts - 1, alive - 4, 3, 0, CUT_OFF),
+            "warnings",
+            List.of(new WarningView("hosts-unreachable", "warn", userText, userText)));
+    return new DashboardState(
+        millis,
+        view(status, StatusView.class),
+        IntStream.rangeClosed(1, hosts).mapToObj(n -> host(n, millis)).toList(),
+        List.of(
+            new AddressUse(userText, "10.32.0.0/20", 3_800, 294, 256, 40),
+            new AddressUse("blue", "fd00::/64", 9, 0x1p64, 0x1p16, 65_000)),
+        new Endpoints(
+            3_800,
+            1,
+            List.of(
+                new EndpointRow(
+                    userText, "blue", List.of("10.32.0.1"), userText, List.of(userText)))),
+        new Policies(
+            "",
+            List.of(new PolicyRow(userText, "blue", userText, List.of(userText))),
+            List.of(new DenialRow(userText, "blue", userText, 7))),
+        List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));
+  }
+
+  private HostRow host(int n, long millis) {
+    boolean failed = n > hosts - CUT_OFF;
+    Map<String, Object> tunnel =
+        Map.of(
+            "state",
+            n % 50 == 0 ? "degraded" : "up",
+            "rttMillis",
+            0.2 + n % 17 / 10.0,
+            "pathMtu",
+            1408,
+            "txBytes",
+            millis * n,
+            "rxBytes",
+            millis * 40);
+    return new HostRow(
+        Integer.toString(n),
+        n == hosts ? userText : "ip-10-0-0-" + n + ".eu.example",
+        "10.0.0." + n + ":7940",
+        failed ? "failed" : "alive",
+        n <= 5 ? "voter" : "",
+        19,
+        failed || n == 1 ? null : view(tunnel, TunnelView.class));
+  }
+
+  private static <T> T view(Map<String, Object> fields, Class<T> type) {
+    return new ObjectMapper().convertValue(fields, type);
+  }
+}

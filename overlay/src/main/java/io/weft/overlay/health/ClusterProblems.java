@@ -1,0 +1,85 @@
+package io.weft.overlay.health;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.Problem;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Problems of membership and the registry. */
+public final class ClusterProblems {
+  private static final int MAX_NAMES = 5;
+
+  private ClusterProblems() {}
+
+  public static void find(HostCore core, Quorum quorum, Consumer<Problem> report) {
+    registry(core, quorum, report);
+    List<Member> members = core.members();
+    List<String> failed =
+        members.stream().filter(m -> m.state() == MemberState.FAILED).map(Member::name).toList();
+    if (!failed.isEmpty()) {
+      boolean isolated = members.stream().filter(Member::present).count() <= 1;
+      report.accept(
+          isolated
+              ? Problem.fail(
+                  "isolated",
+                  "this host reaches no other host: lost " + names(failed),
+                  "check this host's network and firewall, and that the other agents are running")
+              : Problem.warn(
+                  "hosts-unreachable",
+                  "cannot reach " + names(failed),
+                  "check the network and the agents there; run 'weft node remove HOST' if a host is permanently gone"));
+    }
+    List<String> degraded =
+        members.stream().filter(m -> m.present() && m.degraded()).map(Member::name).toList();
+    if (!degraded.isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "gossip-degraded",
+              "gossip reaches " + names(degraded) + " only over TCP",
+              "allow UDP on the gossip port in both directions"));
+    }
+  }
+
+  private static void registry(HostCore core, Quorum quorum, Consumer<Problem> report) {
+    String voters = quorum.reachable() + " of " + quorum.voters().size() + " voters reachable";
+    if (!core.registry().created()) {
+      report.accept(
+          Problem.fail(
+              "not-synchronized",
+              "this host has not received the registry yet",
+              "check that a voter is running and reachable on the gossip port; see 'weft peers'"));
+    } else if (!quorum.available()) {
+      report.accept(
+          Problem.fail(
+              "no-quorum",
+              "no registry quorum ("
+                  + voters
+                  + "): networks, policies and address blocks cannot change",
+              "start or reconnect the voters that 'weft voters' lists; existing endpoints keep working"));
+    } else if (quorum.reachable() < quorum.voters().size()
+        && (quorum.reachable() - 1) * 2 <= quorum.voters().size()) {
+      report.accept(
+          Problem.warn(
+              "quorum-at-risk",
+              voters + ": one more failure loses the quorum",
+              "restore the missing voters before restarting another; see 'weft voters'"));
+    }
+    if (core.registryDiverged()) {
+      report.accept(
+          Problem.fail(
+              "registry-diverged",
+              "this replica of the registry differs from the leader's",
+              "follow 'Replica checks' in the upgrade guide"));
+    }
+  }
+
+  /** A list short enough for one line. */
+  static String names(List<String> names) {
+    String first = String.join(", ", names.stream().sorted().limit(MAX_NAMES).toList());
+    return names.size() > MAX_NAMES
+        ? first + " and " + (names.size() - MAX_NAMES) + " more"
+        : first;
+  }
+}

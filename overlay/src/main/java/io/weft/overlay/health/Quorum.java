@@ -1,0 +1,43 @@
+package io.weft.overlay.health;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.HostCore;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry's quorum as one host sees it.
+ *
+ * @param available whether this host is in contact with a leader, directly or through a voter
+ * @param reachable how many voters are alive, this host included
+ * @param leader null without a quorum, or while it is unknown
+ */
+public record Quorum(
+    boolean available, SortedSet<NodeId> voters, int reachable, @Nullable Member leader) {
+  public static Quorum of(HostCore core) {
+    SortedSet<NodeId> voters = new TreeSet<>(core.engine().voterIds());
+    SortedMap<NodeId, String> roles = core.voterRoles();
+    if (voters.isEmpty()) {
+      // A non-voter learns roles by gossip, which omits the voters that have failed.
+      voters.addAll(roles.keySet());
+      voters.addAll(core.registry().wantedVoters());
+    }
+    List<Member> alive =
+        core.members().stream()
+            .filter(m -> m.state() == MemberState.ALIVE && voters.contains(m.id()))
+            .toList();
+    boolean available = core.registryInReach() && core.registryAgeMillis().isEmpty();
+    Optional<NodeId> elected = core.engine().leader();
+    Optional<Member> leader =
+        alive.stream()
+            .filter(m -> elected.map(m.id()::equals).orElse("leader".equals(roles.get(m.id()))))
+            .findFirst();
+    return new Quorum(available, voters, alive.size(), available ? leader.orElse(null) : null);
+  }
+}
