@@ -46,6 +46,7 @@ public record AgentApi(
     RegistryWatch watch,
     DockerSupport docker,
     DnsService dns,
+    PolicyResource policies,
     Runnable purge) {
   private record Resource<T>(Class<T> type, Function<AgentApi, T> factory) {}
 
@@ -68,7 +69,7 @@ public record AgentApi(
           new Resource<>(IpamResource.class, a -> new IpamResource(a.calls)),
           new Resource<>(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),
-          new Resource<>(PolicyResource.class, a -> new PolicyResource(a.calls)),
+          new Resource<>(PolicyResource.class, AgentApi::policies),
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),
           new Resource<>(
               RegistryResource.class, a -> new RegistryResource(a.calls, a.options, a.watch)),

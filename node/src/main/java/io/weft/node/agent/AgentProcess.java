@@ -36,6 +36,8 @@ import io.weft.node.metrics.TunnelMetrics;
 import io.weft.node.resource.diagnostics.DiagnosticsResource;
 import io.weft.node.resource.diagnostics.RecentLog;
 import io.weft.node.resource.networks.NetworkResource;
+import io.weft.node.resource.policies.FlowMonitor;
+import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
@@ -54,12 +56,13 @@ import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.driver.PortTakenException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
+import io.weft.vxlan.policy.KernelSupport;
+import io.weft.vxlan.policy.PolicyEnforcer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -193,7 +196,8 @@ final class AgentProcess implements AutoCloseable {
         opened(
             new HostAccess(
                 kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding")));
-    PortWirer ports = new VethWirer(wiring, new PortFilters(kernel), access, inbox::put);
+    PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport.probe()));
+    PortWirer ports = new VethWirer(wiring, enforcer, access, inbox::put);
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,
@@ -233,6 +237,8 @@ final class AgentProcess implements AutoCloseable {
     health.add(dns::problems);
     health.add(docker::problems);
     AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
+    FlowMonitor flows = opened(new FlowMonitor(calls, enforcer));
+    PolicyResource policies = new PolicyResource(calls, enforcer, flows);
     AgentApi api =
         new AgentApi(
             options,
@@ -246,6 +252,7 @@ final class AgentProcess implements AutoCloseable {
             watch,
             docker,
             dns,
+            policies,
             () -> purge.set(true));
 
     tunnels.states(paths::statuses);
@@ -260,6 +267,7 @@ final class AgentProcess implements AutoCloseable {
     paths.start(() -> loop.look(HostCore::watchedPeers), emit);
     opened(health).start();
     admin.serve(AgentAdmin.of(api, meters));
+    flows.start(emit);
     transport.start(inbox);
     if (settings.advertise().isEmpty()) {
       opened(
@@ -297,6 +305,7 @@ final class AgentProcess implements AutoCloseable {
     try {
       try {
         wiring.attached().forEach(ports::detach);
+        ports.filter(DesiredState.empty(advertised));
       } finally {
         plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
       }

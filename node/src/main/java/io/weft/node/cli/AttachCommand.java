@@ -6,10 +6,12 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ServiceView;
+import io.weft.overlay.registry.PolicyLabels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -72,6 +74,20 @@ final class AttachCommand extends AgentCall<EndpointView> {
       description = "Add a default route for outbound traffic, masqueraded as this host.")
   private @Nullable Boolean defaultRoute;
 
+  @Option(
+      names = "--allow-address",
+      paramLabel = "CIDR",
+      split = ",",
+      description =
+          "Let the endpoint also use these addresses, such as a floating IP; may be repeated.")
+  private @Nullable List<String> allowedAddresses;
+
+  @Option(
+      names = "--port",
+      paramLabel = "NAME=PORT",
+      description = "Name a port for policies, as in http=tcp/8080; may be repeated.")
+  private Map<String, String> ports = new TreeMap<>();
+
   /** Where the endpoint is to be. */
   static final class Target {
     @Option(
@@ -112,11 +128,24 @@ final class AttachCommand extends AgentCall<EndpointView> {
             target.path().toString(),
             address(client),
             name,
-            new TreeMap<>(labels),
+            allLabels(),
             ifname,
             aliases,
             dns,
-            defaultRoute));
+            defaultRoute,
+            allowedAddresses));
+  }
+
+  private SortedMap<String, String> allLabels() {
+    SortedMap<String, String> all = new TreeMap<>(labels);
+    try {
+      ports.forEach(
+          (port, number) ->
+              all.put(PolicyLabels.PORT + port, PolicyLabels.port(port, number).toString()));
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, "--port: " + e.getMessage(), e);
+    }
+    return all;
   }
 
   private @Nullable String address(ApiClient client) {

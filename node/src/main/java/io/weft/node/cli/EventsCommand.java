@@ -55,11 +55,11 @@ final class EventsCommand implements Callable<Integer> {
           .follow(
               fromIndex,
               event -> {
-                print(out, filter, event);
+                print(filter, event);
                 return !out.checkError();
               });
     } else {
-      socket.client().events(fromIndex).events().forEach(event -> print(out, filter, event));
+      socket.client().events(fromIndex).events().forEach(event -> print(filter, event));
     }
     return ExitCodes.DONE;
   }
@@ -79,15 +79,9 @@ final class EventsCommand implements Callable<Integer> {
         event.time() + "  " + event.type() + "  " + event.subject() + payload + cause);
   }
 
-  private void print(PrintWriter out, ItemFilter filter, EventView event) {
-    if (!filter.test(Json.convert(event, JsonNode.class))) {
-      return;
+  private void print(ItemFilter filter, EventView event) {
+    if (filter.test(Json.convert(event, JsonNode.class))) {
+      output.printItem(event, line(event));
     }
-    switch (output.format()) {
-      case table -> out.println(line(event));
-      case json -> out.println(Json.line(event));
-      case yaml -> out.print("---\n" + OutputOption.yaml(event));
-    }
-    out.flush();
   }
 }

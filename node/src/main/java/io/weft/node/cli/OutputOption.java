@@ -84,4 +84,14 @@ public final class OutputOption {
       throw new IllegalStateException("cannot serialize as YAML", e);
     }
   }
+
+  /** Prints one item of a stream: a line of text or JSON, or a YAML document. */
+  void printItem(Object item, String line) {
+    switch (format()) {
+      case table -> out().println(line);
+      case json -> out().println(Json.line(item));
+      case yaml -> out().print("---\n" + yaml(item));
+    }
+    out().flush();
+  }
 }

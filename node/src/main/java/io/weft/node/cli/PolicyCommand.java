@@ -1,92 +1,128 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PoliciesView;
-import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RemovedPolicyView;
-import java.nio.file.Path;
+import io.weft.node.resource.policies.PolicyVerdictView;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.overlay.registry.Policy;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft policy apply|ls|rm}. */
+/** {@code weft policy apply|ls|rm|explain}. */
 @Command(
     name = "policy",
     aliases = "policies",
     description = "Manage network policies.",
-    subcommands = {PolicyCommand.Apply.class, PolicyCommand.Ls.class, PolicyCommand.Remove.class},
+    subcommands = {
+      PolicyApplyCommand.class,
+      PolicyCommand.Ls.class,
+      PolicyCommand.Remove.class,
+      PolicyCommand.Explain.class
+    },
     footer = {"", "Example:", "  weft policy apply db.yaml"})
 final class PolicyCommand extends CommandGroup {
   /** A row for each rule. */
-  private static String table(List<PolicyView> policies) {
-    Table table = new Table("NAME", "NETWORK", "SELECT", "FROM", "PORTS");
-    for (PolicyView policy : policies) {
-      String select = endpoints(policy.select());
-      if (policy.allow().isEmpty()) {
-        table.row(policy.name(), policy.network(), select, "nobody", null);
-      }
-      for (PolicyRuleView rule : policy.allow()) {
-        String from =
-            rule.from() != null
-                ? endpoints(rule.from())
-                : Objects.requireNonNullElse(rule.cidr(), "anybody");
-        String ports = rule.ports() == null ? "all" : String.join(",", rule.ports());
-        table.row(policy.name(), policy.network(), select, from, ports);
-      }
+  static String table(List<PolicyView> policies, Map<String, Long> denied) {
+    Table table = new Table("NAME", "NETWORK", "SELECT", "FROM", "PORTS", "TO", "DENIED");
+    for (PolicyView view : policies) {
+      Policy policy = PolicyViews.policy(view);
+      policy
+          .directions()
+          .forEach(
+              (direction, rules) -> {
+                boolean ingress = direction == PolicyDirection.INGRESS;
+                BiConsumer<String, String> row =
+                    (peers, ports) ->
+                        table.row(
+                            policy.name(),
+                            policy.network(),
+                            policy.select(),
+                            ingress ? peers : null,
+                            ports,
+                            ingress ? null : peers,
+                            denied.get(policy.id()));
+                if (rules.isEmpty()) {
+                  row.accept("nobody", "-");
+                }
+                rules.forEach(rule -> row.accept(rule.peersText(), rule.portsText()));
+              });
     }
     return table.format();
   }
 
-  private static String endpoints(SortedMap<String, String> labels) {
-    return labels.isEmpty()
-        ? "all endpoints"
-        : labels.entrySet().stream()
-            .map(label -> label.getKey() + "=" + label.getValue())
-            .collect(Collectors.joining(","));
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
   @Command(
-      name = "apply",
+      name = "explain",
       description = {
-        "Create or replace a policy.",
-        "Selected endpoints accept only replies and traffic that a policy allows."
+        "Show whether policy allows a connection, and which rule decides.",
+        "Exits 1 if it is denied."
       },
-      footer = {
-        "",
-        "Example:",
-        "  weft policy apply db.yaml",
-        "",
-        "with db.yaml:",
-        "  name: db",
-        "  network: blue",
-        "  select: {app: db}",
-        "  allow:",
-        "    - {from: {app: web}, ports: [tcp/5432, icmp]}",
-        "    - {cidr: 10.32.9.0/24, ports: [tcp/8000-8100]}"
-      })
-  static final class Apply extends AgentCall<PolicyView> {
-    @Parameters(paramLabel = "FILE", description = "Policy file in YAML.")
-    private Path file = Path.of("");
+      footer = {"", "Example:", "  weft policy explain web db tcp/5432"})
+  static final class Explain extends AgentCall<PolicyVerdictView> {
+    @Parameters(
+        index = "0",
+        paramLabel = "FROM",
+        description = "Source: an endpoint's name or ID, or an address.")
+    private String from = "";
+
+    @Parameters(index = "1", paramLabel = "TO", description = "Destination, in the same form.")
+    private String to = "";
+
+    @Parameters(
+        index = "2",
+        paramLabel = "PORT",
+        description = "Such as tcp/443, udp/53, tcp/http or icmp.")
+    private String port = "";
+
+    @Option(
+        names = "--network",
+        paramLabel = "NAME",
+        description = "Look for the endpoints in this network.")
+    private @Nullable String network;
 
     @Override
-    PolicyView ask(ApiClient client) {
-      return client.applyPolicy(PolicyFile.read(file));
+    PolicyVerdictView ask(ApiClient client) {
+      return client.get(
+          "/v1/policy-verdict?from=%s&to=%s&port=%s"
+                  .formatted(encoded(from), encoded(to), encoded(port))
+              + (network == null ? "" : "&network=" + encoded(network)),
+          PolicyVerdictView.class);
     }
 
     @Override
-    String text(PolicyView policy) {
-      return table(List.of(policy));
+    String text(PolicyVerdictView verdict) {
+      return new Table(
+              verdict.allowed() ? "allowed" : "denied",
+              verdict.from() + " -> " + verdict.to() + " " + verdict.port())
+          .row("egress", verdict.egress())
+          .row("ingress", verdict.ingress())
+          .format();
+    }
+
+    @Override
+    int exitCode(PolicyVerdictView verdict) {
+      return verdict.allowed() ? ExitCodes.DONE : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
     }
   }
 
   @Command(
       name = "ls",
-      description = "List the policies.",
+      description = "List the policies, with the packets that each has denied on this host.",
       footer = {"", "Example:", "  weft policy ls"})
   static final class Ls extends RegistryCall<PoliciesView> {
     @Mixin final ListOptions list = new ListOptions(ResourceType.POLICY);
@@ -98,7 +134,7 @@ final class PolicyCommand extends CommandGroup {
 
     @Override
     String text(PoliciesView answer) {
-      return table(answer.policies());
+      return table(answer.policies(), answer.denied());
     }
   }
 
@@ -108,12 +144,26 @@ final class PolicyCommand extends CommandGroup {
           "Remove a policy. Endpoints that no other policy selects accept all traffic again.",
       footer = {"", "Example:", "  weft policy rm db"})
   static final class Remove extends AgentCall<RemovedPolicyView> {
-    @Parameters(paramLabel = "NAME", description = "Policy name.")
+    @Parameters(paramLabel = "NAME", description = "Policy name, or NETWORK/NAME.")
     private String name = "";
+
+    @Option(
+        names = "--network",
+        paramLabel = "NAME",
+        description = "Its network, if several have a policy of this name.")
+    private @Nullable String network;
 
     @Override
     RemovedPolicyView ask(ApiClient client) {
-      return client.removePolicy(name);
+      int slash = name.indexOf('/');
+      String in = slash > 0 ? name.substring(0, slash) : network;
+      return in == null
+          ? client.removePolicy(name)
+          : client.call(
+              "DELETE",
+              "/v1/policies/" + encoded(name.substring(slash + 1)) + "?network=" + encoded(in),
+              null,
+              RemovedPolicyView.class);
     }
 
     @Override

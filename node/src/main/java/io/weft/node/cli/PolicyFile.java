@@ -4,28 +4,32 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
-import io.weft.node.config.InputFiles;
+import io.weft.node.resource.policies.PolicyViews;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.input.YamlNode.Mapping;
 import io.weft.overlay.input.YamlNode.Scalar;
 import io.weft.overlay.input.YamlNode.Sequence;
+import io.weft.overlay.policy.NetworkPolicyReader;
+import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a policy's YAML, strictly: a key that is misspelt, said twice or left without a value would
- * else allow more than was meant.
+ * Reads policies in Weft's format or Kubernetes', strictly: a key that is misspelt, said twice or
+ * left without a value would else allow more than was meant.
  */
 final class PolicyFile {
-  private static final int MAX_KIB = 64;
+
   private static final String KEYS = "name, network, select and allow";
   private static final String RULES =
       "'allow' must be a list of rules, like [{from: {app: web}, ports: [tcp/80]}]";
@@ -33,28 +37,41 @@ final class PolicyFile {
   private PolicyFile() {}
 
   /**
-   * The policy in this file.
+   * The policies in a file's text.
    *
+   * @param network overrides each policy's network or namespace
+   * @param skipped receives the kind of each Kubernetes object that is not a policy
    * @throws ApiException of kind USAGE with the file, the line and what is wrong there
    */
-  static PolicyView read(Path file) {
-    return parse(file.toString(), InputFiles.read(file, MAX_KIB));
-  }
-
-  static PolicyView parse(String file, String text) {
+  static List<PolicyView> parse(
+      String file, String text, @Nullable String network, Consumer<String> skipped) {
     try {
-      YamlDocument document = YamlDocument.parse(text);
+      YamlDocument document = YamlDocument.parseAll(text);
       if (!document.duplicates().isEmpty()) {
         YamlDocument.Duplicate first = document.duplicates().getFirst();
         throw new InputException(first.line(), first.message());
       }
-      return policy(document.root());
+      NetworkPolicyReader kubernetes = new NetworkPolicyReader(network, skipped);
+      List<PolicyView> policies = new ArrayList<>();
+      for (YamlNode root : ((Sequence) document.root()).items()) {
+        for (Policy policy :
+            NetworkPolicyReader.isManifest(root)
+                ? kubernetes.read(root)
+                : List.of(PolicyViews.policy(policy(root, network)))) {
+          Optional<String> defect = policy.defect();
+          if (defect.isPresent()) {
+            throw new InputException(root.line(), defect.get());
+          }
+          policies.add(PolicyViews.view(policy));
+        }
+      }
+      return policies;
     } catch (InputException e) {
       throw new ApiException(ErrorKind.USAGE, file + ":" + e.line() + ": " + e.getMessage(), e);
     }
   }
 
-  private static PolicyView policy(YamlNode root) {
+  private static PolicyView policy(YamlNode root, @Nullable String override) {
     String name = null;
     String network = null;
     SortedMap<String, String> select = null;
@@ -75,7 +92,7 @@ final class PolicyFile {
     }
     return new PolicyView(
         given(name, root, "name: db"),
-        given(network, root, "network: blue"),
+        given(override != null ? override : network, root, "network: blue"),
         given(select, root, "select: {app: db}"),
         allow);
   }

@@ -109,6 +109,7 @@ public final class WeftMain extends CommandGroup {
         new NetworkCommand(),
         new ServiceCommand(),
         new PolicyCommand(),
+        new FlowsCommand(),
         new IpamCommand(),
         new AttachCommand(),
         new DetachCommand(),

@@ -1,6 +1,8 @@
 package io.weft.node.dataplane;
 
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;
@@ -8,12 +10,13 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
-import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.policy.PolicyEnforcer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Makes endpoints' interfaces as veth pairs in this host's kernel, and keeps their filters. */
 public final class VethWirer implements PortWirer {
@@ -22,13 +25,13 @@ public final class VethWirer implements PortWirer {
 
   private final PortWiring wiring;
   private final PortMonitor monitor;
-  private final PortFilters filters;
+  private final PolicyEnforcer filters;
   private final HostAccess access;
   private final Consumer<HostInput> inputs;
-  private List<ApplyFailure> told = List.of();
+  private @Nullable HostInput reported;
 
   public VethWirer(
-      PortWiring wiring, PortFilters filters, HostAccess access, Consumer<HostInput> inputs) {
+      PortWiring wiring, PolicyEnforcer filters, HostAccess access, Consumer<HostInput> inputs) {
     this.wiring = wiring;
     this.monitor = wiring.monitor();
     this.filters = filters;
@@ -79,7 +82,7 @@ public final class VethWirer implements PortWirer {
     try {
       filters.shut(new LocalPort(order.endpointId(), order.mac()), order.netns());
     } catch (IllegalStateException e) {
-      inputs.accept(new HostInput.Unenforced(String.valueOf(e.getMessage())));
+      report(List.of(String.valueOf(e.getMessage())));
       throw e;
     }
   }
@@ -99,18 +102,27 @@ public final class VethWirer implements PortWirer {
   @Override
   public ApplyReport filter(DesiredState desired) {
     monitor.vanished(desired).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
-    ApplyReport report = filters.apply(desired.filters(), desired.settled().byDefault());
-    for (ApplyFailure failure : report.failures()) {
-      if (!told.contains(failure)) {
-        inputs.accept(new HostInput.Unenforced(failure.text()));
-      }
-    }
-    told = report.failures();
+    ApplyReport report = filters.apply(desired.policy(), desired.settled().byDefault());
+    report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
     return report;
+  }
+
+  private void report(List<String> failures) {
+    HostInput state =
+        new PolicyController.Enforcement(
+            failures,
+            filters
+                .weakness()
+                .map(weak -> Problem.warn("policy-weakened", weak.detail(), weak.remedy())));
+    if (!state.equals(reported)) {
+      reported = state;
+      inputs.accept(state);
+    }
   }
 
   @Override
   public void resync() {
     monitor.resync();
+    filters.resync();
   }
 }

@@ -5,17 +5,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.AllowedAddresses;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Docker's remote network driver protocol. Join names no gateway, so Docker adds its own {@code
@@ -102,6 +105,12 @@ final class NetworkDriver {
             .toList();
     String macText = given.path("MacAddress").asText("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
+    // An option and not a label, since an image could grant itself addresses by its own labels.
+    List<IpPrefix> allowed =
+        AllowedAddresses.parse(
+            Stream.of(request.path("Options").path("allow-address").asText("").split("[, ]", -1))
+                .filter(text -> !text.isEmpty())
+                .toList());
     String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
     LocalEndpoint created =
         ControlPlane.await(
@@ -113,7 +122,7 @@ final class NetworkDriver {
                         mac,
                         "",
                         peer,
-                        new EndpointOptions(true, false),
+                        new EndpointOptions(true, false, allowed),
                         reply)));
     ObjectNode response = Engine.JSON.createObjectNode();
     if (mac == null) { // Docker refuses a response that repeats what it gave

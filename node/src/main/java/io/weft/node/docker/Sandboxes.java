@@ -16,6 +16,7 @@ import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.policy.KernelSupport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ final class Sandboxes implements AutoCloseable {
   private final Containers containers;
   private final DnsService dns;
   private final Kernel kernel = LinuxKernel.open();
+  private final boolean filtersInside = !KernelSupport.probe().hostSide();
   private final Set<Owner> watched = ConcurrentHashMap.newKeySet();
 
   Sandboxes(ControlPlane control, Containers containers, DnsService dns) {
@@ -162,7 +164,8 @@ final class Sandboxes implements AutoCloseable {
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
       stage = endpoint.stage(); // without labels any policy might select it
     } else if (isMoved(endpoint)) {
-      if (policies.stream().anyMatch(policy -> policy.select().matches(metadata.labels()))) {
+      if (filtersInside
+          && policies.stream().anyMatch(policy -> policy.selects(metadata.labels()))) {
         // Throws if no filter can be installed, and the port stays closed.
         new PortFilters(kernel).shut(new LocalPort(record.id(), record.mac()), netns);
       }

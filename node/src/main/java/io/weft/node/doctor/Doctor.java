@@ -30,6 +30,7 @@ public final class Doctor {
         Devices devices = new Devices(config, local);
         checks.addAll(devices.examine(agentRuns));
         kind = devices.kind();
+        checks.add(PolicyCheck.examine());
       }
       checks.add(
           agentRuns

@@ -40,6 +40,7 @@ public final class AuditTrail implements AutoCloseable {
           "network-removed",
           "policy-applied",
           "policy-removed",
+          "port-scan",
           "token-created",
           "token-used",
           "token-revoked",

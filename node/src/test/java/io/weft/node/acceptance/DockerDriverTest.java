@@ -157,10 +157,7 @@ class DockerDriverTest {
     serve(one, "friend", "--network guarded -l org.opencontainers.image.title=friend" + noise);
     awaitOutput(one, fetch("friend", "safe"), "safe");
     two.sh("kill $(cat /run/spawned-pings.pid)");
-    assertThat(
-            Integer.parseInt(
-                two.sh("docker exec safe cat /sys/class/net/eth0/statistics/rx_packets")))
-        .isGreaterThan(30);
+    assertThat(two.client().policies().denied().get("safe")).isGreaterThan(30);
     assertThat(two.sh("docker exec safe awk '/^Icmp: [0-9]/ {print $10}' /proc/net/snmp"))
         .as("echo requests let in")
         .isEqualTo("0");
@@ -172,6 +169,35 @@ class DockerDriverTest {
             assertThat(two.succeeds("docker exec stranger ping -c1 -W1 10.71.5.5"))
                 .as("a dropped label returns for a new policy")
                 .isTrue());
+  }
+
+  @Test
+  void egressPolicyCoversDockersGatewayFromTheFirstPacket() {
+    createNetwork(hosts, "jail", "--subnet 10.79.0.0/16");
+    two.sh(
+        """
+    weft policy apply - <<EOF
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata: {name: jail, namespace: jail}
+    spec:
+      podSelector: {matchLabels: {role: inmate}}
+      egress: [{to: [{ipBlock: {cidr: 192.0.2.0/24, except: [192.0.2.254/32]}}]}]
+    EOF
+    """);
+    String ping = " busybox ping -c20 -i0.02 -W1 192.0.2.254";
+    assertThat(two.run("docker run --rm --network jail -l role=inmate" + ping).out())
+        .contains("100% packet loss");
+    serve(two, "inmate", "--network jail -l role=inmate -p 8079:80");
+    two.sh("docker exec inmate ping -c1 -W5 192.0.2.1");
+    awaitOutput(one, "curl -sS -m5 192.0.2.2:8079", "inmate");
+    serve(two, "guard", "--network name=jail,driver-opt=allow-address=10.80.0.0/24");
+    two.sh("docker exec guard" + ping);
+    assertThat(two.client().endpoints().endpoints())
+        .flatMap(e -> e.allowedAddresses())
+        .containsExactly("10.80.0.0/24");
+    assertThat(two.sh("weft flows --denied"))
+        .containsPattern("192.0.2.254 +icmp +denied \\(egress\\) +jail");
   }
 
   @Test

@@ -134,6 +134,19 @@ final class HostAccessTest {
 
   @Test
   @Order(3)
+  void egressPolicyCoversTheDefaultRoute() throws Exception {
+    Place app = Place.in(two, "app");
+    two.sh(
+        "echo '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: out}, spec: {egress: [{to: [{ipBlock: {cidr: 2001:db8::/32}}]}]}}' | weft policy apply --network blue -");
+    until("IPv4 is denied", () -> !app.pings(ROUTER));
+    app.assertCannotReach(Place.of(hosts.router()), ROUTER);
+    app.awaitPing(ROUTER6);
+    two.client().removePolicy("out");
+    app.awaitPing(ROUTER);
+  }
+
+  @Test
+  @Order(3)
   void nothingButRepliesEntersByTheGateway() throws Exception {
     attachWithRoute("red", "other");
     Place app = Place.in(two, "app");

@@ -6,17 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.node.acceptance.AcceptanceLab.Attached;
 import io.weft.node.acceptance.WeftProcess.Outcome;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.lab.AgentProgram;
 import io.weft.node.lab.Families;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
+import io.weft.node.testing.Netns;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +43,8 @@ final class ReleasedUpgradeTest {
 
   private static AcceptanceLab lab;
   private static Lab releasedLab;
+  private static Attached guarded;
+  private static PingLoop intruder;
 
   @BeforeAll
   static void startReleasedCluster() throws Exception {
@@ -54,12 +63,26 @@ final class ReleasedUpgradeTest {
     for (int host = 1; host <= 3; host++) {
       ENDPOINTS.add(lab.attach(host, "blue", "e" + host));
     }
+    lab.client(1)
+        .applyPolicy(
+            new PolicyView(
+                "db",
+                "blue",
+                new TreeMap<>(Map.of("app", "db")),
+                List.of(new PolicyRuleView(null, ENDPOINTS.get(1).view().ip() + "/32", null))));
+    guarded = lab.attach(1, "blue", "db", Map.of("app", "db"));
+    try (NetworkNamespace from = NetworkNamespace.open(ENDPOINTS.getFirst().netns())) {
+      intruder = new PingLoop(from, guarded.address());
+    }
     lab.untilAllPing(ENDPOINTS);
     succeeds(released(3, "registry", "backup", backup(), "--socket=" + lab.lab().socket(3)));
   }
 
   @AfterAll
   static void remove() throws Exception {
+    if (intruder != null) {
+      intruder.close();
+    }
     if (lab != null) {
       lab.close();
     }
@@ -168,6 +191,19 @@ final class ReleasedUpgradeTest {
 
   @Test
   @Order(6)
+  void aReleasedPolicyMovedToTheHostAndWasNeverOpen() throws Exception {
+    until("the host denies", () -> lab.client(1).policies().denied().getOrDefault("db", 0L) > 0);
+    intruder.close();
+    try (NetworkNamespace inside = NetworkNamespace.open(guarded.netns())) {
+      assertThat(Netns.receivedEchoes(inside)).isZero();
+      assertThat(inside.call(() -> PortFilters.revisionHere(new LocalPort(guarded.view().id()))))
+          .isNegative();
+    }
+    lab.untilAllPing(List.of(ENDPOINTS.get(1), guarded));
+  }
+
+  @Test
+  @Order(7)
   @Tag("slow")
   void upgradingTheLastHostRaisesTheLevel() throws Exception {
     lab.close();

@@ -17,6 +17,7 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -224,10 +225,10 @@ final class SabotageTest {
         .extracting(RegistryChangeView::policy)
         .contains(lab.client(1).policies().policies().getFirst());
 
-    try (NetworkNamespace inside = NetworkNamespace.open(db.netns())) {
-      inside.run(new TableChange("weft-" + DeviceNames.port(db.view().id())).delete()::commit);
+    try (NetworkNamespace host = lab.hostNamespace(2)) {
+      host.run(new TableChange(Table.bridge("weft-policy")).delete()::commit);
     }
-    AcceptanceLab.until("it is mended", () -> hasEvent(2, "dataplane-mended", "the filter of"));
+    AcceptanceLab.until("it is mended", () -> hasEvent(2, "dataplane-mended", "weft-policy"));
 
     byte[] knock = {1};
     try (Echo stranger = new Echo(second.netns());

@@ -7,6 +7,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,15 @@ import org.junit.jupiter.api.Test;
 class PolicyFileTest {
   private static final String HEAD = "name: db\nnetwork: blue\nselect: {version: 1.10}\n";
 
+  private static final String MANIFEST =
+      "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: a}\nspec:\n  ";
+
+  private static PolicyView parse(String text) {
+    return PolicyFile.parse("f", text, null, _ -> {}).getFirst();
+  }
+
   private static void assertRefused(String text, String beginning) {
-    assertThatThrownBy(() -> PolicyFile.parse("f", text))
+    assertThatThrownBy(() -> parse(text))
         .isInstanceOf(ApiException.class)
         .hasMessageStartingWith(beginning)
         .hasMessageNotContaining("\n");
@@ -23,8 +31,7 @@ class PolicyFileTest {
 
   @Test
   void valuesAreTakenAsTheyAreWritten() throws IOException {
-    PolicyView policy =
-        PolicyFile.parse("f", HEAD + "allow: [{from: {}, ports: [tcp/1-9]}, {cidr: 10.0.0.0/8}]");
+    PolicyView policy = parse(HEAD + "allow: [{from: {}, ports: [tcp/1-9]}, {cidr: 10.0.0.0/8}]");
     assertThat(policy.select()).containsEntry("version", "1.10");
     assertThat(policy.allow())
         .containsExactly(
@@ -48,18 +55,53 @@ class PolicyFileTest {
 
   @Test
   void whatIsNotOneWholePolicyIsRefused() {
-    assertRefused("", "f:1: a policy has the keys");
+    assertRefused("[]", "f:1: a policy has the keys");
     assertRefused("name: db", "f:1: a key is missing: add a line like 'network: blue'");
     assertRefused(HEAD + "select: {}", "f:4: 'select' is already set on line 3");
     assertRefused(HEAD + "allow: [", "f:4: invalid YAML");
-    assertRefused(HEAD + "---\n" + HEAD, "f:5: found a second document");
+  }
+
+  @Test
+  void aFileMayMixFormatsListsAndOtherObjects() {
+    List<String> skipped = new ArrayList<>();
+    String list =
+        "{kind: List, items: [{apiVersion: v1, kind: Pod}, {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: b, namespace: red}}]}";
+    String text = String.join("\n---\n", HEAD, "", MANIFEST + "podSelector:", list);
+
+    assertThat(PolicyFile.parse("f", text, null, skipped::add))
+        .map(p -> p.network() + "/" + p.name())
+        .containsExactly("blue/db", "default/a", "red/b");
+    assertThat(skipped).containsExactly("Pod");
+    assertThat(PolicyFile.parse("f", text, "green", _ -> {}))
+        .map(PolicyView::network)
+        .containsOnly("green");
+  }
+
+  @Test
+  void anInvalidNetworkPolicyIsRefusedWithItsLine() {
+    assertRefused(MANIFEST + "podSelector: {app: db}", "f:5: unknown key 'app'");
+    assertRefused(MANIFEST + "policyTypes: [Both]", "f:5: 'Both' is not a policy type");
+    assertRefused(
+        MANIFEST + "podSelector: {matchExpressions: [{key: a, operator: In}]}",
+        "f:5: operator In needs");
+    String rule = MANIFEST + "egress:\n  - ";
+    assertRefused(rule + "from: []", "f:6: unknown key 'from'");
+    assertRefused(rule + "to: [{}]", "f:6: a peer has either");
+    assertRefused(
+        rule + "to: [{ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/9]}}]",
+        "f:6: except 11.0.0.0/9");
+    assertRefused(rule + "ports: [{port: 70000}]", "f:6: 'tcp/70000'");
+    assertRefused(rule + "ports: [{port: http, endPort: 9}]", "f:6: with 'endPort'");
+    assertRefused(rule + "ports: [{port: a_b}]", "f:6: 'a_b' is not a port name");
+    assertRefused(
+        MANIFEST.replace("networking.k8s.io/v1", "projectcalico.org/v3"),
+        "f:1: NetworkPolicy of projectcalico.org/v3 is not supported");
   }
 
   @Test
   void aliasesAndDockerPortsAreAccepted() {
     assertThat(
-            PolicyFile.parse(
-                    "f",
+            parse(
                     HEAD
                         + "allow: [&r {from: {a: b}, ports: [80/tcp, 5-9/UDP, ICMP]}, {<<: *r, from: {}}]")
                 .allow())

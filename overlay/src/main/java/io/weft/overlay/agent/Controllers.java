@@ -20,6 +20,7 @@ import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.membership.PeerStore;
 import io.weft.overlay.agent.membership.UserEventController;
 import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.RegistryController;
 import io.weft.overlay.agent.replication.ReplicationController;
@@ -75,6 +76,7 @@ final class Controllers {
         new HostAdminController(cluster),
         takeover,
         new HostRecordPublisher(cluster, nats, keys),
+        new PolicyController(cluster),
         new PlanController(cluster, tunnels, takeover, endpoints, nats));
   }
 }

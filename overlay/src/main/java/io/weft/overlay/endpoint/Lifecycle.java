@@ -143,7 +143,7 @@ final class Lifecycle {
         Math.min(network.mtu(), host.innerMtu()),
         network.vni(),
         host.registry().policiesOf(network).stream()
-            .anyMatch(policy -> policy.select().matches(record.labels())),
+            .anyMatch(policy -> policy.selects(record.labels())),
         endpoint.options().defaultRoute());
   }
 

@@ -1,14 +1,14 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyLabels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 
 /**
@@ -48,10 +48,7 @@ public final class MetadataBudget {
    * @param id names the endpoint if its own name is unusable
    */
   public static Metadata fit(String id, Metadata full, List<Policy> policies, int optionalBytes) {
-    List<LabelSelector> matching =
-        selectors(policies).stream().filter(s -> s.matches(full.labels())).toList();
-    TreeMap<String, String> labels = new TreeMap<>();
-    matching.forEach(selector -> labels.putAll(selector.labels()));
+    SortedMap<String, String> labels = PolicyLabels.required(full.labels(), policies);
     List<Map.Entry<String, String>> optional =
         full.labels().entrySet().stream()
             .filter(
@@ -73,19 +70,6 @@ public final class MetadataBudget {
         labels,
         aliases(full),
         full.ports().stream().limit(RecordLimits.MAX_PORTS).toList());
-  }
-
-  private static List<LabelSelector> selectors(List<Policy> policies) {
-    List<LabelSelector> selectors = new ArrayList<>();
-    for (Policy policy : policies) {
-      selectors.add(policy.select());
-      for (Policy.Rule rule : policy.allow()) {
-        if (rule.from() != null) {
-          selectors.add(rule.from());
-        }
-      }
-    }
-    return selectors;
   }
 
   private static List<String> aliases(Metadata full) {

@@ -23,6 +23,11 @@ public record YamlDocument(YamlNode root, List<Duplicate> duplicates) {
    * @throws InputException if the syntax is invalid or a limit is exceeded
    */
   public static YamlDocument parse(String text) {
-    return YamlReader.read(text);
+    return YamlReader.read(text, false);
+  }
+
+  /** Like {@link #parse}, but the root is a sequence of all the documents that are not empty. */
+  public static YamlDocument parseAll(String text) {
+    return YamlReader.read(text, true);
   }
 }

@@ -48,9 +48,9 @@ final class YamlReader {
     parser = new ParserImpl(new StreamReader(text), new LoaderOptions());
   }
 
-  static YamlDocument read(String text) {
+  static YamlDocument read(String text, boolean several) {
     try {
-      return parse(text);
+      return parse(text, several);
     } catch (MarkedYAMLException e) {
       String context = e.getContext() == null ? "" : e.getContext() + ", ";
       throw invalid(
@@ -68,14 +68,14 @@ final class YamlReader {
     }
   }
 
-  private static YamlDocument parse(String text) {
+  private static YamlDocument parse(String text, boolean several) {
     try {
-      return new YamlReader(text).document();
+      return new YamlReader(text).document(several);
     } catch (ScannerException e) {
       if (!text.contains("\t")) {
         throw e;
       }
-      return new YamlReader(Tabs.replaceSeparators(text)).document();
+      return new YamlReader(Tabs.replaceSeparators(text)).document(several);
     }
   }
 
@@ -93,20 +93,24 @@ final class YamlReader {
     return new InputException(line, "invalid YAML: " + problem);
   }
 
-  private YamlDocument document() {
+  private YamlDocument document(boolean several) {
+    List<YamlNode> roots = new ArrayList<>();
     YamlNode root = new YamlNode.Nothing(1);
     while (!parser.checkEvent(Event.ID.StreamEnd)) {
       if (parser.getEvent().is(Event.ID.DocumentStart)) {
         YamlNode next = node(0);
-        if (root instanceof YamlNode.Nothing) {
-          root = next;
-        } else if (!(next instanceof YamlNode.Nothing)) {
+        root = roots.isEmpty() ? next : root;
+        if (!(next instanceof YamlNode.Nothing)) {
+          roots.add(next);
+        }
+        if (roots.size() > 1 && !several) {
           throw new InputException(
               next.line(), "found a second document; only one per file is allowed");
         }
       }
     }
-    return new YamlDocument(root, List.copyOf(duplicates));
+    return new YamlDocument(
+        several ? new YamlNode.Sequence(1, List.copyOf(roots)) : root, List.copyOf(duplicates));
   }
 
   private YamlNode node(int depth) {

@@ -1,19 +1,116 @@
 package io.weft.overlay.registry;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The endpoints that have all of these labels; with none, all endpoints. */
-public record LabelSelector(SortedMap<String, String> labels) {
-  /** Copies the labels. */
+/**
+ * The endpoints that have all of these labels and meet all expressions; with neither, all
+ * endpoints.
+ */
+public record LabelSelector(SortedMap<String, String> labels, List<Expression> expressions) {
+  /** Matches every endpoint. */
+  public static final LabelSelector ALL = new LabelSelector(new TreeMap<>());
+
+  /** Copies the collections. */
   public LabelSelector {
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    expressions = List.copyOf(expressions);
+  }
+
+  /** One without expressions. */
+  public LabelSelector(SortedMap<String, String> labels) {
+    this(labels, List.of());
+  }
+
+  /** How an expression tests a label. */
+  public enum Operator {
+    IN("In"),
+    NOT_IN("NotIn"),
+    EXISTS("Exists"),
+    DOES_NOT_EXIST("DoesNotExist");
+
+    private final String text;
+
+    Operator(String text) {
+      this.text = text;
+    }
+
+    /** Reads the Kubernetes spelling. */
+    public static Operator parse(String text) {
+      return Stream.of(values())
+          .filter(operator -> operator.text.equals(text))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "'" + text + "' is not an operator: use In, NotIn, Exists or DoesNotExist"));
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  /** An entry of Kubernetes' {@code matchExpressions}. */
+  public record Expression(String key, Operator operator, List<String> values) {
+    /** Checks that the values suit the operator. */
+    public Expression {
+      values = List.copyOf(values);
+      if (values.isEmpty() == (operator == Operator.IN || operator == Operator.NOT_IN)) {
+        throw new IllegalArgumentException(
+            "operator "
+                + operator
+                + (values.isEmpty()
+                    ? " needs at least one entry in 'values'"
+                    : " takes no 'values'; remove them"));
+      }
+    }
+
+    boolean matches(Map<String, String> labels) {
+      String value = labels.get(key);
+      return switch (operator) {
+        case IN -> value != null && values.contains(value);
+        case NOT_IN -> value == null || !values.contains(value);
+        case EXISTS -> value != null;
+        case DOES_NOT_EXIST -> value == null;
+      };
+    }
+
+    @Override
+    public String toString() {
+      return switch (operator) {
+        case IN -> key + " in (" + String.join(",", values) + ")";
+        case NOT_IN -> key + " notin (" + String.join(",", values) + ")";
+        case EXISTS -> key;
+        case DOES_NOT_EXIST -> "!" + key;
+      };
+    }
   }
 
   /** Whether an endpoint with these labels is among them. */
   public boolean matches(Map<String, String> of) {
-    return of.entrySet().containsAll(labels.entrySet());
+    return of.entrySet().containsAll(labels.entrySet())
+        && expressions.stream().allMatch(expression -> expression.matches(of));
+  }
+
+  /** 128 bits that identify it on every host and across restarts. */
+  public String id() {
+    return RegistryState.hash(PolicyCodec.encode(this).toByteArray()).substring(0, 32);
+  }
+
+  /** In the syntax of {@code kubectl --selector}. */
+  @Override
+  public String toString() {
+    return equals(ALL)
+        ? "all endpoints"
+        : Stream.concat(labels.entrySet().stream(), expressions.stream())
+            .map(Object::toString)
+            .collect(Collectors.joining(","));
   }
 }

@@ -1,42 +1,149 @@
 package io.weft.overlay.registry;
 
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.NamedPort;
+import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may reach some endpoints of a network. An endpoint that no policy selects is open; any other
- * takes what one of its policies allows, and replies.
+ * A network policy, with the semantics of Kubernetes. It isolates the endpoints that it selects in
+ * each of its directions: they then pass only replies and what a rule of some policy allows.
  *
- * @param name unique in the cluster
  * @param network its name
+ * @param kubernetes whether it was written as a NetworkPolicy; Weft's own format is a subset
  */
-public record Policy(String name, String network, LabelSelector select, List<Rule> allow) {
-  /** Copies the list. */
+public record Policy(
+    String name,
+    String network,
+    LabelSelector select,
+    Map<PolicyDirection, List<Rule>> directions,
+    boolean kubernetes) {
+  /** Copies the rules. */
   public Policy {
-    allow = List.copyOf(allow);
+    SortedMap<PolicyDirection, List<Rule>> copy = new TreeMap<>();
+    directions.forEach((direction, rules) -> copy.put(direction, List.copyOf(rules)));
+    directions = Collections.unmodifiableMap(copy);
+  }
+
+  /** A policy in Weft's own format. */
+  public Policy(String name, String network, LabelSelector select, List<Rule> allow) {
+    this(name, network, select, Map.of(PolicyDirection.INGRESS, allow), false);
+  }
+
+  /** Unique in the cluster. A NetworkPolicy's name is unique only in its network. */
+  public String id() {
+    return kubernetes ? network + "/" + name : name;
+  }
+
+  /** Why any registry would refuse it: its name or its size. */
+  public Optional<String> defect() {
+    return Optional.ofNullable(PolicyRules.check(this)).map(refused -> refused.message());
+  }
+
+  /** Whether it isolates an endpoint with these labels. */
+  public boolean selects(Map<String, String> labels) {
+    return select.matches(PolicyLabels.inNetwork(network, labels));
+  }
+
+  /** The rules of one direction. */
+  public List<Rule> rules(PolicyDirection direction) {
+    return directions.getOrDefault(direction, List.of());
+  }
+
+  /** The rules of both directions. */
+  public Stream<Rule> rules() {
+    return directions.values().stream().flatMap(List::stream);
+  }
+
+  /** Its own selector and those of its peers. */
+  public Stream<LabelSelector> selectors() {
+    return Stream.concat(Stream.of(select), rules().flatMap(Rule::selectors));
   }
 
   /**
-   * Something that is allowed; with neither {@code from} nor {@code cidr}, to anybody.
+   * Allows connections with any of the peers, on any of the ports.
    *
-   * @param from endpoints of the same network
-   * @param cidr source addresses
-   * @param ports none: every port of every protocol
+   * @param peers if empty, any peer
+   * @param ports if these and {@code namedPorts} are empty, every port and protocol
    */
-  public record Rule(@Nullable LabelSelector from, @Nullable IpPrefix cidr, List<PortRange> ports) {
-    /** Checks the source, copies the list. */
+  public record Rule(List<PolicyPeer> peers, List<PortRange> ports, List<NamedPort> namedPorts) {
+    /** Copies the lists. */
     public Rule {
+      peers = List.copyOf(peers);
+      ports = List.copyOf(ports);
+      namedPorts = List.copyOf(namedPorts);
+    }
+
+    /** A rule in Weft's own format, which has one peer at most. */
+    public static Rule of(
+        @Nullable LabelSelector from, @Nullable IpPrefix cidr, List<PortRange> ports) {
       if (from != null && cidr != null) {
         throw new IllegalArgumentException(
             "a rule has 'from' or 'cidr', not both: split it in two");
       }
-      if (cidr != null && !IpAddress.of(cidr.base().toInetAddress()).equals(cidr.base())) {
-        throw new IllegalArgumentException("'cidr' is IPv4 mapped into IPv6: write it as IPv4");
+      IpBlock block = cidr == null ? null : new IpBlock(cidr, List.of());
+      return new Rule(
+          from == null && block == null ? List.of() : List.of(PolicyPeer.of(from, null, block)),
+          ports,
+          List.of());
+    }
+
+    /** A rule with ports such as {@code tcp/80}, {@code udp/1-9} or the named {@code tcp/http}. */
+    public static Rule parse(List<PolicyPeer> peers, List<String> ports) {
+      List<PortRange> ranges = new ArrayList<>();
+      List<NamedPort> names = new ArrayList<>();
+      for (String port : ports) {
+        NamedPort.parse(port).ifPresentOrElse(names::add, () -> ranges.add(PortRange.parse(port)));
       }
-      ports = List.copyOf(ports);
+      return new Rule(peers, ranges, names);
+    }
+
+    /** Its ports, as {@link #parse} takes them. */
+    public List<String> portTexts() {
+      return Stream.concat(ports.stream(), namedPorts.stream()).map(Object::toString).toList();
+    }
+
+    /** The peers that are endpoints. */
+    public Stream<LabelSelector> selectors() {
+      return peers.stream()
+          .flatMap(
+              peer ->
+                  peer instanceof PolicyPeer.Endpoints e ? Stream.of(e.selector()) : Stream.of());
+    }
+
+    /** The peers that are addresses. */
+    public Stream<IpBlock> blocks() {
+      return peers.stream()
+          .flatMap(
+              peer -> peer instanceof PolicyPeer.Addresses a ? Stream.of(a.block()) : Stream.of());
+    }
+
+    /** How many ports, ranges and names it lists. */
+    public int portCount() {
+      return ports.size() + namedPorts.size();
+    }
+
+    /** Its peers, for display. */
+    public String peersText() {
+      return peers.isEmpty()
+          ? "anybody"
+          : peers.stream().map(Object::toString).collect(Collectors.joining(" or "));
+    }
+
+    /** Its ports, for display. */
+    public String portsText() {
+      return portCount() == 0 ? "all" : String.join(",", portTexts());
     }
   }
 }

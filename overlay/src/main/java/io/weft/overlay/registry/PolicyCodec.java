@@ -1,13 +1,19 @@
 package io.weft.overlay.registry;
 
 import io.weft.overlay.registry.proto.NetworkPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.NamedPort;
+import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Policies as they stand in commands and snapshots. */
+/** Policies in commands and snapshots. One in Weft's own format uses only the fields of level 1. */
 final class PolicyCodec {
   private PolicyCodec() {}
 
@@ -16,45 +22,157 @@ final class PolicyCodec {
         NetworkPolicy.newBuilder()
             .setName(policy.name())
             .setNetwork(policy.network())
-            .setSelect(labels(policy.select()));
-    for (Policy.Rule rule : policy.allow()) {
-      NetworkPolicy.Rule.Builder allow = proto.addAllowBuilder();
-      if (rule.from() != null) {
-        allow.setFrom(labels(rule.from()));
-      }
-      if (rule.cidr() != null) {
-        allow.setCidr(ProtoValues.block(rule.cidr()));
-      }
-      rule.ports().forEach(range -> allow.addPorts(range.toString()));
+            .setSelect(encode(policy.select()));
+    if (policy.kubernetes()) {
+      policy
+          .directions()
+          .forEach(
+              (direction, rules) -> {
+                NetworkPolicy.Rules.Builder list =
+                    direction == PolicyDirection.INGRESS
+                        ? proto.getIngressBuilder()
+                        : proto.getEgressBuilder();
+                rules.forEach(
+                    rule ->
+                        list.addRules(
+                            ports(rule)
+                                .addAllPeers(
+                                    rule.peers().stream().map(PolicyCodec::encode).toList())));
+              });
+      return proto.build();
+    }
+    for (Policy.Rule rule : policy.rules(PolicyDirection.INGRESS)) {
+      NetworkPolicy.Rule.Builder allow = ports(rule);
+      rule.selectors().forEach(from -> allow.setFrom(encode(from)));
+      rule.blocks().forEach(block -> allow.setCidr(ProtoValues.block(block.cidr())));
+      proto.addAllow(allow);
     }
     return proto.build();
+  }
+
+  private static NetworkPolicy.Peer encode(PolicyPeer peer) {
+    NetworkPolicy.Peer.Builder proto = NetworkPolicy.Peer.newBuilder();
+    switch (peer) {
+      case PolicyPeer.Endpoints e -> {
+        Optional.ofNullable(e.pods()).ifPresent(pods -> proto.setPods(encode(pods)));
+        Optional.ofNullable(e.namespaces())
+            .ifPresent(namespaces -> proto.setNamespaces(encode(namespaces)));
+      }
+      case PolicyPeer.Addresses(IpBlock block) -> {
+        proto.setCidr(ProtoValues.block(block.cidr()));
+        block.except().forEach(hole -> proto.addExcept(ProtoValues.block(hole)));
+      }
+    }
+    return proto.build();
+  }
+
+  static NetworkPolicy.Labels encode(LabelSelector selector) {
+    NetworkPolicy.Labels.Builder proto = NetworkPolicy.Labels.newBuilder();
+    selector.labels().forEach((key, value) -> proto.addLabelsBuilder().setKey(key).setValue(value));
+    selector
+        .expressions()
+        .forEach(
+            e ->
+                proto
+                    .addExpressionsBuilder()
+                    .setKey(e.key())
+                    .setOperator(e.operator().toString())
+                    .addAllValues(e.values()));
+    return proto.build();
+  }
+
+  private static NetworkPolicy.Rule.Builder ports(Policy.Rule rule) {
+    NetworkPolicy.Rule.Builder proto = NetworkPolicy.Rule.newBuilder();
+    rule.ports().forEach(range -> proto.addPorts(range.toString()));
+    rule.namedPorts()
+        .forEach(
+            port ->
+                proto
+                    .addNamedPortsBuilder()
+                    .setProtocol(port.protocol().name())
+                    .setName(port.name()));
+    return proto;
   }
 
   static Policy decode(NetworkPolicy proto) throws MalformedRegistryException {
-    List<Policy.Rule> rules = new ArrayList<>();
-    for (NetworkPolicy.Rule rule : proto.getAllowList()) {
-      try {
-        rules.add(
-            new Policy.Rule(
-                rule.hasFrom() ? selector(rule.getFrom()) : null,
-                rule.hasCidr() ? ProtoValues.block(rule.getCidr()) : null,
-                rule.getPortsList().stream().map(PortRange::parse).toList()));
-      } catch (IllegalArgumentException e) {
-        throw new MalformedRegistryException(String.valueOf(e.getMessage()));
+    try {
+      Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
+      if (proto.hasIngress()) {
+        directions.put(PolicyDirection.INGRESS, rules(proto.getIngress()));
       }
+      if (proto.hasEgress()) {
+        directions.put(PolicyDirection.EGRESS, rules(proto.getEgress()));
+      }
+      LabelSelector select = selector(proto.getSelect());
+      return directions.isEmpty()
+          ? new Policy(proto.getName(), proto.getNetwork(), select, allowed(proto))
+          : new Policy(proto.getName(), proto.getNetwork(), select, directions, true);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedRegistryException(String.valueOf(e.getMessage()));
     }
-    return new Policy(proto.getName(), proto.getNetwork(), selector(proto.getSelect()), rules);
   }
 
-  private static NetworkPolicy.Labels labels(LabelSelector selector) {
-    NetworkPolicy.Labels.Builder proto = NetworkPolicy.Labels.newBuilder();
-    selector.labels().forEach((key, value) -> proto.addLabelsBuilder().setKey(key).setValue(value));
-    return proto.build();
+  private static List<Policy.Rule> allowed(NetworkPolicy proto) throws MalformedRegistryException {
+    List<Policy.Rule> rules = new ArrayList<>();
+    for (NetworkPolicy.Rule rule : proto.getAllowList()) {
+      rules.add(
+          Policy.Rule.of(
+              rule.hasFrom() ? selector(rule.getFrom()) : null,
+              rule.hasCidr() ? ProtoValues.block(rule.getCidr()) : null,
+              ranges(rule)));
+    }
+    return rules;
+  }
+
+  private static List<Policy.Rule> rules(NetworkPolicy.Rules proto)
+      throws MalformedRegistryException {
+    List<Policy.Rule> rules = new ArrayList<>();
+    for (NetworkPolicy.Rule rule : proto.getRulesList()) {
+      List<PolicyPeer> peers = new ArrayList<>();
+      for (NetworkPolicy.Peer peer : rule.getPeersList()) {
+        peers.add(peer(peer));
+      }
+      rules.add(
+          new Policy.Rule(
+              peers,
+              ranges(rule),
+              rule.getNamedPortsList().stream()
+                  .map(
+                      port ->
+                          new NamedPort(
+                              PortRange.Protocol.valueOf(port.getProtocol()), port.getName()))
+                  .toList()));
+    }
+    return rules;
+  }
+
+  private static List<PortRange> ranges(NetworkPolicy.Rule rule) {
+    return rule.getPortsList().stream().map(PortRange::parse).toList();
+  }
+
+  private static PolicyPeer peer(NetworkPolicy.Peer proto) throws MalformedRegistryException {
+    List<IpPrefix> except = new ArrayList<>();
+    for (var hole : proto.getExceptList()) {
+      except.add(ProtoValues.block(hole));
+    }
+    return PolicyPeer.of(
+        proto.hasPods() ? selector(proto.getPods()) : null,
+        proto.hasNamespaces() ? selector(proto.getNamespaces()) : null,
+        proto.hasCidr() ? new IpBlock(ProtoValues.block(proto.getCidr()), except) : null);
   }
 
   private static LabelSelector selector(NetworkPolicy.Labels proto) {
     SortedMap<String, String> labels = new TreeMap<>();
     proto.getLabelsList().forEach(label -> labels.put(label.getKey(), label.getValue()));
-    return new LabelSelector(labels);
+    return new LabelSelector(
+        labels,
+        proto.getExpressionsList().stream()
+            .map(
+                e ->
+                    new LabelSelector.Expression(
+                        e.getKey(),
+                        LabelSelector.Operator.parse(e.getOperator()),
+                        e.getValuesList()))
+            .toList());
   }
 }

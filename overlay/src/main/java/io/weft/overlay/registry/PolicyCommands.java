@@ -1,6 +1,7 @@
 package io.weft.overlay.registry;
 
 import io.weft.overlay.registry.proto.Command;
+import io.weft.vxlan.desired.PortRange;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for network policies. */
@@ -9,6 +10,18 @@ public final class PolicyCommands {
 
   /** Makes a policy, or puts it in the place of the one of its name. */
   public record ApplyPolicy(Policy policy) implements RegistryCommand {
+    @Override
+    public FeatureLevel.Requirement requirement() {
+      if (policy.kubernetes()) {
+        return new FeatureLevel.Requirement(2, "a Kubernetes NetworkPolicy");
+      }
+      boolean sctp =
+          policy
+              .rules()
+              .flatMap(rule -> rule.ports().stream())
+              .anyMatch(port -> port.protocol() == PortRange.Protocol.SCTP);
+      return sctp ? new FeatureLevel.Requirement(2, "an SCTP port") : FeatureLevel.NONE;
+    }
 
     @Override
     public boolean permits(Requester from) {
@@ -27,7 +40,7 @@ public final class PolicyCommands {
 
     @Override
     public void announce(CommandOutcome outcome) {
-      outcome.event("policy-applied", policy.name(), "to network " + policy.network());
+      outcome.event("policy-applied", policy.id(), "to network " + policy.network());
     }
 
     @Override
@@ -36,7 +49,7 @@ public final class PolicyCommands {
     }
   }
 
-  /** Removes a policy. */
+  /** Removes a policy by its {@link Policy#id}. */
   public record RemovePolicy(String name) implements RegistryCommand {
 
     @Override

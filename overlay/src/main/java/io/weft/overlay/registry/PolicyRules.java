@@ -4,23 +4,31 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for network policies. */
 final class PolicyRules {
+  private static final Pattern KUBERNETES_NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,252}");
+
   private PolicyRules() {}
 
   static CommandResult apply(RegistryData data, Policy policy) {
-    Refused bad = Refusals.label("policy", policy.name());
-    bad = bad != null ? bad : Refusals.label("network", policy.network());
-    bad = bad != null ? bad : checkSize(policy);
+    Refused bad = check(policy);
     if (bad != null) {
       return bad;
     }
     if (data.networks.named(policy.network()) == null) {
       return Refusals.noNetwork(policy.network());
     }
-    Policy former = data.policies.get(policy.name());
+    // The same name in the same network is the same policy, whatever its format.
+    Policy former =
+        data.policies.containsKey(policy.id())
+            ? data.policies.get(policy.id())
+            : data.policies.values().stream()
+                .filter(p -> p.network().equals(policy.network()) && p.name().equals(policy.name()))
+                .findFirst()
+                .orElse(null);
     if (former != null && !former.network().equals(policy.network())) {
       // A file that was copied for another network must not open the first one's endpoints.
       return new Refused(
@@ -46,23 +54,39 @@ final class PolicyRules {
           "the policies of network '%s' would have %s ports or ranges, and may have %s; join ports into ranges, or remove rules"
               .formatted(policy.network(), ports, RegistryLimits.MAX_NETWORK_PORTS));
     }
+    if (former != null && !former.id().equals(policy.id())) {
+      drop(data, former.id());
+    }
     if (!policy.equals(former)) {
-      data.policies.put(policy.name(), policy);
+      data.policies.put(policy.id(), policy);
       changed(data, new RegistryChange.PolicyIs(policy));
     }
     return new Done(new Nothing());
   }
 
-  /** A rule for all ports costs the kernel as much as a rule for one. */
+  /** What is wrong with the policy itself, or null. */
+  static @Nullable Refused check(Policy policy) {
+    Refused bad =
+        policy.kubernetes() && KUBERNETES_NAME.matcher(policy.name()).matches()
+            ? null
+            : Refusals.label("policy", policy.name());
+    bad = bad != null ? bad : Refusals.label("network", policy.network());
+    return bad != null ? bad : checkSize(policy);
+  }
+
+  /** A rule for all ports, and each further peer, costs the kernel as much as one port. */
   private static int ports(Policy policy) {
-    return policy.allow().stream().mapToInt(rule -> Math.max(1, rule.ports().size())).sum();
+    return policy
+        .rules()
+        .mapToInt(rule -> Math.max(1, rule.portCount()) + Math.max(0, rule.peers().size() - 1))
+        .sum();
   }
 
   private static @Nullable Refused checkSize(Policy policy) {
     boolean fits =
-        policy.allow().size() <= RegistryLimits.MAX_POLICY_RULES
-            && policy.allow().stream()
-                .allMatch(r -> r.ports().size() <= RegistryLimits.MAX_RULE_PORTS)
+        policy.directions().values().stream()
+                .allMatch(rules -> rules.size() <= RegistryLimits.MAX_POLICY_RULES)
+            && policy.rules().allMatch(r -> r.portCount() <= RegistryLimits.MAX_RULE_PORTS)
             && PolicyCodec.encode(policy).getSerializedSize() <= RegistryLimits.MAX_POLICY_BYTES;
     return fits
         ? null
@@ -75,7 +99,7 @@ final class PolicyRules {
   }
 
   static CommandResult remove(RegistryData data, String name) {
-    Refused bad = Refusals.label("policy", name);
+    Refused bad = data.policies.containsKey(name) ? null : Refusals.label("policy", name);
     if (bad != null) {
       return bad;
     }
@@ -92,7 +116,7 @@ final class PolicyRules {
   static void removeAllOf(RegistryData data, Network network) {
     for (Policy policy : List.copyOf(data.policies.values())) {
       if (policy.network().equals(network.name())) {
-        drop(data, policy.name());
+        drop(data, policy.id());
       }
     }
   }

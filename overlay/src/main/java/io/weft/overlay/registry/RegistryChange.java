@@ -74,7 +74,7 @@ public sealed interface RegistryChange {
   record PolicyIs(Policy policy) implements RegistryChange {
     @Override
     public String key() {
-      return policy.name();
+      return policy.id();
     }
   }
 

@@ -161,7 +161,8 @@ final class SnapshotCodec {
       data.leases.put(StateCodec.lease(proto));
     }
     for (var proto : snapshot.getPoliciesList()) {
-      data.policies.put(proto.getName(), PolicyCodec.decode(proto));
+      Policy policy = PolicyCodec.decode(proto);
+      data.policies.put(policy.id(), policy);
     }
     data.policyRevision = snapshot.getPolicyRevision();
     for (var proto : snapshot.getTokensList()) {

@@ -26,6 +26,7 @@ import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.filter.FilterResolver;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
@@ -187,7 +188,7 @@ class LifecycleTest {
     assertThat(plannedPorts()).isEmpty();
     granted(join(Stage.JOINED));
     assertThat(plannedPorts()).hasSize(1);
-    assertThat(Objects.requireNonNull(host.plan).filters())
+    assertThat(FilterResolver.resolve(Objects.requireNonNull(host.plan).policy()))
         .map(PortFilter::netns)
         .containsExactly("/sandbox");
   }

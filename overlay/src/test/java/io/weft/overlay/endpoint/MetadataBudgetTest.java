@@ -8,6 +8,7 @@ import io.weft.overlay.records.GossipUsage;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyPeer;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,33 @@ class MetadataBudgetTest {
   }
 
   @Test
+  void aLabelThatExcludesAContainerIsKept() {
+    LabelSelector trusted =
+        new LabelSelector(
+            new TreeMap<>(),
+            List.of(
+                new LabelSelector.Expression(
+                    "guest", LabelSelector.Operator.DOES_NOT_EXIST, List.of())));
+    Policy policy =
+        new Policy(
+            "p",
+            "blue",
+            LabelSelector.ALL,
+            List.of(
+                Policy.Rule.parse(
+                    List.of(PolicyPeer.of(trusted, null, null)), List.of("tcp/http"))));
+    Metadata full =
+        new Metadata(
+            "a",
+            new TreeMap<>(Map.of("guest", "", "weft.port.http", "80", "other", "")),
+            List.of(),
+            List.of());
+
+    assertThat(MetadataBudget.fit("0", full, List.of(policy), 0).labels())
+        .containsOnlyKeys("guest", "weft.port.http");
+  }
+
+  @Test
   void anyContainerYieldsValidMetadata() {
     Metadata fit = MetadataBudget.fit(ID, noisy("n".repeat(300)), List.of(), Integer.MAX_VALUE);
     assertThat(OrderCheck.invalid(ID, fit)).isNull();
@@ -47,7 +75,7 @@ class MetadataBudgetTest {
             "blue",
             new LabelSelector(new TreeMap<>(Map.of("app", "db"))),
             List.of(
-                new Policy.Rule(
+                Policy.Rule.of(
                     new LabelSelector(
                         new TreeMap<>(Map.of("org.opencontainers.image.vendor", "acme"))),
                     null,

@@ -3,12 +3,15 @@ package io.weft.overlay.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
+import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyCommands;
 import io.weft.vxlan.desired.Allowance;
+import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.filter.FilterResolver;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class PolicyPlanTest {
   private static final List<PortRange> SQL = List.of(PortRange.parse("tcp/5432"));
   private final World world = new World(3);
+  private final PolicyPlanner planner = new PolicyPlanner();
 
   @BeforeEach
   void aDatabaseIsHere() {
@@ -40,9 +44,14 @@ class PolicyPlanTest {
     world.run(new PolicyCommands.ApplyPolicy(new Policy(name, network, app(app), List.of(rules))));
   }
 
+  private List<PortFilter> filters() {
+    return FilterResolver.resolve(
+        planner.addTo(world.plan(), world.registry, id -> "/run/netns/" + id).policy());
+  }
+
   private Optional<List<Allowance>> allowed() {
     String id = world.locals.getFirst().id();
-    return world.plan().desired().filters().stream()
+    return filters().stream()
         .filter(filter -> filter.netns().endsWith(id))
         .findFirst()
         .orElseThrow()
@@ -55,7 +64,7 @@ class PolicyPlanTest {
 
   @Test
   void withoutAPolicyNothingIsSaidOfFilters() {
-    assertThat(world.plan().desired().filters()).isEmpty();
+    assertThat(filters()).isEmpty();
   }
 
   @Test
@@ -71,7 +80,7 @@ class PolicyPlanTest {
 
   @Test
   void labelsBecomeTheAddressesOfThoseWhoHoldThemNow() {
-    apply("db", "a", "db", new Policy.Rule(app("web"), null, SQL));
+    apply("db", "a", "db", Policy.Rule.of(app("web"), null, SQL));
     assertThat(allowed()).contains(List.of(sql()));
     world.local("a", labelled("10.32.0.2", "web"));
     world
@@ -87,15 +96,16 @@ class PolicyPlanTest {
 
   @Test
   void policiesAddUp() {
-    apply("one", "a", "db", new Policy.Rule(null, IpPrefix.parseSubnet("fd00::/64"), SQL));
-    apply("two", "a", "db", new Policy.Rule(null, null, SQL));
+    apply("one", "a", "db", Policy.Rule.of(null, IpPrefix.parseSubnet("fd00::/64"), SQL));
+    apply("two", "a", "db", Policy.Rule.of(null, null, SQL));
     assertThat(allowed()).contains(List.of(sql("fd00::/64"), sql("0.0.0.0/0", "::/0")));
   }
 
   @Test
   void anEndpointThatOutlivesItsNetworkIsNotOpened() {
     apply("db", "a", "db");
+    assertThat(allowed()).contains(List.of());
     world.run(new NetworkCommands.RemoveNetwork("a"));
-    assertThat(world.plan().desired().filters()).isEmpty();
+    assertThat(allowed()).contains(List.of());
   }
 }

@@ -174,10 +174,6 @@ final class World {
   }
 
   Plan plan() {
-    Plan plan = new Planner(input()).plan(endpoints());
-    return new Plan(
-        PolicyPlan.addTo(plan, registry, id -> "/run/netns/" + id),
-        plan.findings(),
-        plan.networks());
+    return new Planner(input()).plan(endpoints());
   }
 }

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.PolicyCommands.RemovePolicy;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.overlay.registry.proto.Snapshot;
+import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
@@ -16,12 +17,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PolicyRulesTest {
   private static final LabelSelector ALL = new LabelSelector(new TreeMap<>());
-  private static final Policy.Rule ANY = new Policy.Rule(null, null, List.of());
+  private static final Policy.Rule ANY = Policy.Rule.of(null, null, List.of());
   private static final Policy DB =
       new Policy(
           "db",
@@ -29,8 +31,8 @@ class PolicyRulesTest {
           new LabelSelector(new TreeMap<>(Map.of("app", "db"))),
           List.of(
               ANY,
-              new Policy.Rule(ALL, null, List.of(PortRange.parse("icmp"))),
-              new Policy.Rule(
+              Policy.Rule.of(ALL, null, List.of(PortRange.parse("icmp"))),
+              Policy.Rule.of(
                   null, Commands.block("fd00::/64"), List.of(PortRange.parse("udp/5-9")))));
 
   private final Commands commands = Commands.cluster(1);
@@ -43,6 +45,22 @@ class PolicyRulesTest {
 
   private static ApplyPolicy closed(String name, String network) {
     return new ApplyPolicy(new Policy(name, network, ALL, List.of()));
+  }
+
+  @Test
+  void aNetworkPolicyNeedsLevel2AndIsNamedWithinItsNetwork() throws Exception {
+    Function<String, Policy> in =
+        network -> new Policy("db", network, ALL, Map.of(PolicyDirection.EGRESS, List.of()), true);
+    assertThat(FeatureLevel.requiredBy(new ApplyPolicy(in.apply("blue")))).isEqualTo(2);
+    commands.done(new ApplyPolicy(DB));
+    commands.done(FeatureLevel.raiseTo(2, commands.state));
+    commands.done(new ApplyPolicy(in.apply("red")));
+    commands.done(new ApplyPolicy(in.apply("blue")));
+
+    assertThat(RegistryState.restore(commands.state.snapshot()).policies())
+        .containsExactly(in.apply("blue"), in.apply("red"));
+    commands.done(new RemovePolicy("blue/db"));
+    assertThat(commands.state.policies()).containsExactly(in.apply("red"));
   }
 
   @Test
@@ -116,7 +134,7 @@ class PolicyRulesTest {
     List<Policy.Rule> rules =
         Collections.nCopies(
             16,
-            new Policy.Rule(
+            Policy.Rule.of(
                 null, null, List.of(PortRange.parse("tcp/1"), PortRange.parse("udp/1-9"))));
     for (int i = 0; i < RegistryLimits.MAX_NETWORK_PORTS / 32; i++) {
       commands.done(new ApplyPolicy(new Policy("p" + i, "blue", ALL, rules)));

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param networks the networks present on this host, each VNI once
  * @param tunnels one for each peer host with which frames may be exchanged
  * @param settled the hosts whose endpoints are all in here
- * @param filters what endpoints take; one that is not named keeps the filter that it has, if any
+ * @param policy what endpoints may send and receive
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
  *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
  */
@@ -22,15 +22,15 @@ public record DesiredState(
     List<DesiredNetwork> networks,
     List<DesiredTunnel> tunnels,
     Settled settled,
-    List<PortFilter> filters,
+    DesiredPolicy policy,
     boolean formerKeys) {
-  /** One that says nothing of filters, and lets former keys serve. */
+  /** One that has no policy, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
       List<DesiredTunnel> tunnels,
       Settled settled) {
-    this(localVtep, networks, tunnels, settled, List.of(), true);
+    this(localVtep, networks, tunnels, settled, DesiredPolicy.NONE, true);
   }
 
   /** One that is complete. */
@@ -44,7 +44,7 @@ public record DesiredState(
     Objects.requireNonNull(localVtep);
     networks = List.copyOf(networks);
     tunnels = List.copyOf(tunnels);
-    filters = List.copyOf(filters);
+
     long distinct = networks.stream().mapToInt(DesiredNetwork::vni).distinct().count();
     if (distinct != networks.size()) {
       throw new IllegalArgumentException("a VNI appears twice in the desired state");
@@ -55,19 +55,19 @@ public record DesiredState(
   public DesiredState settled(Settled hosts) {
     return hosts.equals(settled)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, hosts, filters, formerKeys);
+        : new DesiredState(localVtep, networks, tunnels, hosts, policy, formerKeys);
   }
 
-  /** The same with these filters. */
-  public DesiredState filtered(List<PortFilter> by) {
-    return by.equals(filters)
+  /** The same with this policy. */
+  public DesiredState filtered(DesiredPolicy by) {
+    return by.equals(policy)
         ? this
         : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
-    return new DesiredState(localVtep, networks, tunnels, settled, filters, false);
+    return new DesiredState(localVtep, networks, tunnels, settled, policy, false);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */

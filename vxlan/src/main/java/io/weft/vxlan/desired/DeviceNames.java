@@ -24,11 +24,18 @@ public final class DeviceNames {
   /** Prefix of the host's end of an endpoint's gateway link. */
   public static final String GATEWAY = "wfg";
 
+  /** The endpoint's end of its gateway link. */
+  public static final String INNER_GATEWAY = "weftgw";
+
   /** Prefix of the host's own interface on an exposed network. */
   public static final String EXPOSED = "wfh";
 
-  private static final String VXLAN = "wfx";
-  private static final String PORT = "wfe";
+  /** Prefix of VXLAN devices. */
+  public static final String VXLAN = "wfx";
+
+  /** Prefix of bridge ports. */
+  public static final String PORT = "wfe";
+
   private static final Pattern CANONICAL_VNI = Pattern.compile("[1-9][0-9]{0,7}");
 
   private DeviceNames() {}

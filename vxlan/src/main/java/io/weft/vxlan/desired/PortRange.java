@@ -12,15 +12,28 @@ import java.util.regex.Pattern;
  */
 public record PortRange(Protocol protocol, int first, int last) {
   private static final int MAX_PORT = 65_535;
-  private static final Pattern TEXT = Pattern.compile("(tcp|udp)/([0-9]{1,9})(?:-([0-9]{1,9}))?");
+  private static final Pattern TEXT =
+      Pattern.compile("(tcp|udp|sctp)/([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
-  private static final Pattern PROTOCOL_LAST = Pattern.compile("^([0-9-]+)/(tcp|udp)$");
+  private static final Pattern PROTOCOL_LAST = Pattern.compile("^([0-9-]+)/(tcp|udp|sctp)$");
 
   /** What a filter can tell apart; ICMP is that of both IPv4 and IPv6. */
   public enum Protocol {
-    TCP,
-    UDP,
-    ICMP
+    TCP(6),
+    UDP(17),
+    ICMP(1),
+    SCTP(132);
+
+    private final int number;
+
+    Protocol(int number) {
+      this.number = number;
+    }
+
+    /** Its IPv4 protocol number. */
+    public int number() {
+      return number;
+    }
   }
 
   /** Checks the range. */
@@ -52,9 +65,14 @@ public record PortRange(Protocol protocol, int first, int last) {
     int first = Integer.parseInt(parts.group(2));
     String last = parts.group(3);
     return new PortRange(
-        parts.group(1).equals("tcp") ? Protocol.TCP : Protocol.UDP,
+        Protocol.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
         first,
         last == null ? first : Integer.parseInt(last));
+  }
+
+  /** Whether it includes all of the other range. */
+  public boolean contains(PortRange other) {
+    return protocol == other.protocol && first <= other.first && other.last <= last;
   }
 
   private static String text(Protocol protocol, int first, int last) {

@@ -1,5 +1,6 @@
 package io.weft.vxlan.detached;
 
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -117,7 +118,7 @@ final class ControlLink implements AutoCloseable {
         List.of(),
         readList(this::readTunnel),
         new Settled(in.readBoolean(), readList(this::readAddress)),
-        List.of(),
+        DesiredPolicy.NONE,
         in.readBoolean());
   }
 

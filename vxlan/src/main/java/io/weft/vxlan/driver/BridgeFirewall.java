@@ -196,7 +196,9 @@ public final class BridgeFirewall implements AutoCloseable {
 
   private void see(Family family, boolean networks, List<String> found) throws IOException {
     Optional<String> program = find(family.program + variant);
-    if (program.isEmpty() || (accepted.stream().allMatch(Rule::bridged) && !isAsked(family))) {
+    // Whatever the sysctl says, since policy may enable br_netfilter on single bridges.
+    if (program.isEmpty()
+        || (accepted.stream().allMatch(Rule::bridged) && !Files.exists(SWITCHES))) {
       return;
     }
     List<String> present = run(program.get(), "-S", List.of("FORWARD"));

@@ -26,7 +26,7 @@ final class Setting {
         desired.networks(),
         desired.tunnels(),
         desired.settled(),
-        desired.filters(),
+        desired.policy(),
         desired.formerKeys());
   }
 }

@@ -1,13 +1,16 @@
 package io.weft.vxlan.filter;
 
 import io.weft.vxlan.desired.Allowance;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableState;
 import java.net.InetAddress;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * One endpoint's table, in the network namespace of the calling thread.
@@ -24,10 +28,13 @@ import java.util.TreeMap;
  *                   saddr { ... } jump ports-N; jump newcomers; drop comment "revision R" }
  * chain ports-N   { tcp dport ... accept }
  * chain newcomers { saddr { ... } jump ports-N }
+ * chain egress    { like ingress, by daddr, and also for the gateway link }
  * </pre>
  */
 final class FilterTable {
   private static final String INGRESS = "ingress";
+  private static final String EGRESS = "egress";
+  private static final String OUTPUT = "postrouting";
   private static final String PORTS = "ports-";
   private static final String NEWCOMERS = "newcomers";
   private static final String REVISION = "revision ";
@@ -36,8 +43,7 @@ final class FilterTable {
   private static final int PRIORITY = -160;
 
   private static final int ICMP = 1;
-  private static final int TCP = 6;
-  private static final int UDP = 17;
+
   private static final int ICMPV6 = 58;
 
   /** Listener query (RFC 3810), neighbour solicitation and advertisement (RFC 4861). */
@@ -69,14 +75,14 @@ final class FilterTable {
   }
 
   /** Puts these rules in the place of all former ones. */
-  void write(long revision, List<Allowance> allowed) {
+  void write(PortFilter filter) {
     int device = device();
     try {
       // The chain stays: a packet could pass a new one before the commit, and the old one after it.
-      fill(new TableChange(name).flush(), device, revision, allowed);
+      fill(new TableChange(name).flush(), device, filter);
     } catch (LibcException e) {
       // Somebody may have made chains of our names and of another kind.
-      fill(new TableChange(name).delete().create(), device, revision, allowed);
+      fill(new TableChange(name).delete().create(), device, filter);
     }
   }
 
@@ -84,7 +90,7 @@ final class FilterTable {
   void admit(List<Allowance> allowed) {
     TableChange change = new TableChange(name);
     change.flush(NEWCOMERS);
-    sources(change, NEWCOMERS, allowed);
+    peers(change, NEWCOMERS, PORTS, Field::source, allowed);
     change.commit();
   }
 
@@ -102,23 +108,42 @@ final class FilterTable {
     }
   }
 
-  private static void fill(TableChange change, int device, long revision, List<Allowance> allowed) {
-    change.chain(INGRESS, TableChange.PREROUTING, PRIORITY);
-    change.chain(NEWCOMERS);
-    for (int i = 0; i < allowed.size(); i++) {
-      ports(change, PORTS + i, allowed.get(i).ports());
+  private static void fill(TableChange change, int device, PortFilter filter) {
+    if (filter.allowed().isPresent()) {
+      change.chain(INGRESS, TableChange.PREROUTING, PRIORITY);
+      change.chain(NEWCOMERS);
+      change.rule(INGRESS).notInBy(device).accept();
+      allow(change, INGRESS, PORTS, Field::source, filter.allowed().get());
+      change.rule(INGRESS).jump(NEWCOMERS);
+      change.rule(INGRESS).drop(REVISION + filter.revision());
     }
-    change.rule(INGRESS).notInBy(device).accept();
-    // Not all that is established: who is allowed no more loses the connections that it has, too.
-    change.rule(INGRESS).reply().accept();
-    change.rule(INGRESS).related().accept();
-    for (int type : NEIGHBOUR_DISCOVERY) {
-      change.rule(INGRESS).family(true).protocol(ICMPV6).icmpType(type).accept();
+    if (filter.egress().isPresent()) {
+      change.chain(OUTPUT, TableChange.POSTROUTING, PRIORITY);
+      change.chain(EGRESS);
+      change.rule(OUTPUT).outBy(device).jump(EGRESS);
+      change.rule(OUTPUT).outByName(DeviceNames.INNER_GATEWAY).jump(EGRESS);
+      allow(change, EGRESS, EGRESS + "-" + PORTS, Field::destination, filter.egress().get());
+      change.rule(EGRESS).drop(REVISION + filter.revision());
     }
-    sources(change, INGRESS, allowed);
-    change.rule(INGRESS).jump(NEWCOMERS);
-    change.rule(INGRESS).drop(REVISION + revision);
     change.commit();
+  }
+
+  private static void allow(
+      TableChange change,
+      String chain,
+      String portChains,
+      Function<Boolean, Field> peer,
+      List<Allowance> allowed) {
+    for (int i = 0; i < allowed.size(); i++) {
+      ports(change, portChains + i, allowed.get(i).ports());
+    }
+    // Not all that is established: who is allowed no more loses the connections that it has, too.
+    change.rule(chain).reply().accept();
+    change.rule(chain).related().accept();
+    for (int type : NEIGHBOUR_DISCOVERY) {
+      change.rule(chain).family(true).protocol(ICMPV6).icmpType(type).accept();
+    }
+    peers(change, chain, portChains, peer, allowed);
   }
 
   private static void ports(TableChange change, String chain, List<PortRange> ports) {
@@ -128,8 +153,12 @@ final class FilterTable {
     }
     for (PortRange range : ports) {
       switch (range.protocol()) {
-        case TCP -> change.rule(chain).protocol(TCP).toPorts(range.first(), range.last()).accept();
-        case UDP -> change.rule(chain).protocol(UDP).toPorts(range.first(), range.last()).accept();
+        case TCP, UDP, SCTP ->
+            change
+                .rule(chain)
+                .protocol(range.protocol().number())
+                .toPorts(range.first(), range.last())
+                .accept();
         case ICMP -> {
           change.rule(chain).protocol(ICMP).accept();
           change.rule(chain).protocol(ICMPV6).accept();
@@ -141,9 +170,14 @@ final class FilterTable {
   /**
    * Single addresses go into a set for each family: one look-up a packet, however many they are.
    */
-  private static void sources(TableChange change, String chain, List<Allowance> allowed) {
+  private static void peers(
+      TableChange change,
+      String chain,
+      String portChains,
+      Function<Boolean, Field> peer,
+      List<Allowance> allowed) {
     for (int i = 0; i < allowed.size(); i++) {
-      String ports = PORTS + i;
+      String ports = portChains + i;
       Map<Boolean, List<InetAddress>> byFamily = new TreeMap<>();
       for (IpPrefix source : allowed.get(i).sources()) {
         if (source.equals(IpPrefix.host(source.address()))) {
@@ -151,10 +185,16 @@ final class FilterTable {
               .computeIfAbsent(source.isIpv6(), ipv6 -> new ArrayList<>())
               .add(source.address());
         } else {
-          change.rule(chain).from(source).jump(ports);
+          change
+              .rule(chain)
+              .family(source.isIpv6())
+              .within(peer.apply(source.isIpv6()), source, List.of())
+              .jump(ports);
         }
       }
-      byFamily.values().forEach(addresses -> change.rule(chain).from(addresses).jump(ports));
+      byFamily.forEach(
+          (ipv6, addresses) ->
+              change.rule(chain).family(ipv6).oneOf(peer.apply(ipv6), addresses).jump(ports));
     }
   }
 }

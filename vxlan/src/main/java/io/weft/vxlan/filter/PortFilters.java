@@ -15,11 +15,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Keeps the endpoints' filters as desired (docs/internals/data-plane.md). They stay when this
- * process ends. No namespace is held open, which would keep a container's interfaces alive after
- * its end. Not safe for use by several threads at once.
+ * Keeps the endpoints' filters as desired, where the kernel cannot filter on the host. They stay
+ * when this process ends. No namespace is held open, which would keep a container's interfaces
+ * alive after its end. Not safe for use by several threads at once.
  */
 public final class PortFilters {
   /**
@@ -67,7 +68,7 @@ public final class PortFilters {
       String device = filter.port().deviceName();
       Known known = byEndpoint.get(filter.port().endpointId());
       boolean staysOpen =
-          filter.allowed().isEmpty() && (known == null || known.state().equals(TableState.NONE));
+          filter.isOpen() && (known == null || known.state().equals(TableState.NONE));
       // An open one is looked at once, for what a former run may have left.
       if ((staysOpen && known != null) || host.link(device).isEmpty()) {
         continue;
@@ -86,6 +87,11 @@ public final class PortFilters {
     return new ApplyReport(found, failures);
   }
 
+  /** Calls {@link #forget} for each matching endpoint ID. */
+  public void forgetIf(Predicate<String> test) {
+    List.copyOf(byEndpoint.keySet()).stream().filter(test).forEach(this::forget);
+  }
+
   /** Takes away the filter of an endpoint whose interface is gone, if it had one. */
   public void forget(String endpointId) {
     unseen.remove(endpointId);
@@ -97,6 +103,16 @@ public final class PortFilters {
         // The namespace is gone, and the table with it.
       }
     }
+  }
+
+  /** The revision of the port's filter in the calling thread's namespace; -1 if it has none. */
+  public static long revisionHere(LocalPort port) {
+    return FilterTable.revision(new FilterTable(port).read());
+  }
+
+  /** Removes the port's filter from the calling thread's namespace. */
+  public static void removeHere(LocalPort port) {
+    new FilterTable(port).remove();
   }
 
   private void reconcile(PortFilter filter, boolean settled, List<String> found) {
@@ -121,7 +137,7 @@ public final class PortFilters {
       change(table, state, filter, early);
     }
     TableState now = table.read();
-    if (filter.allowed().isPresent() && FilterTable.revision(now) < 0) {
+    if (!filter.isOpen() && FilterTable.revision(now) < 0) {
       throw new IllegalStateException("its rules were removed as soon as they were set");
     }
     byEndpoint.put(filter.port().endpointId(), new Known(filter, now, ahead || early));
@@ -132,14 +148,14 @@ public final class PortFilters {
 
   private static void change(
       FilterTable table, TableState state, PortFilter filter, boolean onlyAdd) {
-    if (filter.allowed().isEmpty()) {
+    if (filter.isOpen()) {
       if (!state.equals(TableState.NONE)) {
         table.remove();
       }
     } else if (onlyAdd) {
-      table.admit(filter.allowed().get());
+      filter.allowed().ifPresent(table::admit);
     } else {
-      table.write(filter.revision(), filter.allowed().get());
+      table.write(filter);
     }
   }
 

@@ -31,7 +31,7 @@ final class GatewayLink {
   /** Address pairs in each range. */
   private static final int SLOTS = 2048;
 
-  private static final String INNER_NAME = "weftgw";
+  private static final String INNER_NAME = DeviceNames.INNER_GATEWAY;
 
   /** A router needs a link-local source for neighbour solicitations. */
   private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::1/64");

@@ -55,6 +55,11 @@ public final class Attributes {
     return found;
   }
 
+  /** The contents of every attribute of a nested list. */
+  public List<Attributes> items() {
+    return entries.stream().map(entry -> parse(entry.value(), 0)).toList();
+  }
+
   /** Payload of the attribute; null when absent. */
   public @Nullable ByteBuffer find(int type) {
     ByteBuffer last = null;

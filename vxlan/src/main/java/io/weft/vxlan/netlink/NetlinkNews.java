@@ -35,6 +35,14 @@ public final class NetlinkNews implements AutoCloseable {
     fd = NetlinkSocket.bound(protocol, groups, NetlinkSocket.ANSWER_TIMEOUT_SECONDS);
   }
 
+  /** Sends a request, such as a subscription. Only an error gets a response. */
+  public void send(MessageWriter request) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment datagram = arena.allocateFrom(JAVA_BYTE, request.finish(0));
+      Descriptors.write(fd, datagram, datagram.byteSize());
+    }
+  }
+
   /** What has come since the last time, the oldest first. Does not wait. */
   public List<NetlinkMessage> take() {
     return take(() -> {});

@@ -75,7 +75,7 @@ public final class NetlinkSocket implements AutoCloseable {
   }
 
   /** A socket that hears these multicast groups, a bit each. */
-  static int bound(int protocol, int groups, int timeoutSeconds) {
+  public static int bound(int protocol, int groups, int timeoutSeconds) {
     int fd = Sockets.socket(Sockets.AF_NETLINK, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, protocol);
     try (Arena local = Arena.ofConfined()) {
       Sockets.setsockopt(fd, SOL_NETLINK, NETLINK_EXT_ACK, 1);

@@ -2,7 +2,6 @@ package io.weft.vxlan.nftables;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.weft.vxlan.ffi.Descriptors;
@@ -11,6 +10,7 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -26,8 +26,7 @@ final class NetfilterBatch {
   private static final int SOL_SOCKET = 1;
   private static final int SO_SNDBUF = 7;
   private static final int SO_SNDBUFFORCE = 32;
-  private static final int SO_RCVTIMEO = 20;
-  private static final int TIMEOUT_SECONDS = 10;
+
   private static final int TYPE_ERROR = 2;
   private static final int HEADER_BYTES = 16;
   private static final int RECEIVE_BYTES = 64 * 1024;
@@ -45,33 +44,40 @@ final class NetfilterBatch {
 
   /** Commits and returns the socket, which the caller must close. */
   static int commitAndKeepSocket(List<MessageWriter> messages) {
-    try (Arena arena = Arena.ofConfined()) {
-      int fd =
-          Sockets.socket(
-              Sockets.AF_NETLINK,
-              Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC,
-              Netlink.PROTOCOL_NETFILTER);
-      try {
-        MemorySegment datagram = join(arena, messages);
-        MemorySegment timeout = arena.allocate(16, 8);
-        timeout.set(JAVA_LONG, 0, TIMEOUT_SECONDS);
-        Sockets.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, timeout);
-        makeRoom(fd, (int) (2 * datagram.byteSize()));
-        MemorySegment kernel = arena.allocate(SOCKADDR_NL_BYTES, 8);
-        kernel.set(JAVA_SHORT, 0, (short) Sockets.AF_NETLINK);
-        Sockets.bind(fd, kernel);
-        long sent = Sockets.trySendto(fd, datagram, datagram.byteSize(), 0, kernel);
-        if (sent < 0) {
-          throw new LibcException("send to nf_tables", (int) -sent);
-        }
-        // The last but one asked for an acknowledgement; any refusal comes before that.
-        await(arena, fd, messages.size() - 1);
-        return fd;
-      } catch (RuntimeException e) {
-        Descriptors.close(fd);
-        throw e;
-      }
+    int fd = open();
+    try {
+      commit(fd, messages);
+      return fd;
+    } catch (RuntimeException e) {
+      Descriptors.close(fd);
+      throw e;
     }
+  }
+
+  static int open() {
+    return NetlinkSocket.bound(Netlink.PROTOCOL_NETFILTER, 0, NetlinkSocket.ANSWER_TIMEOUT_SECONDS);
+  }
+
+  static void commit(int fd, List<MessageWriter> messages) {
+    try (Arena arena = Arena.ofConfined()) {
+      discardResponses(fd, arena.allocate(1));
+      MemorySegment datagram = join(arena, messages);
+      makeRoom(fd, (int) (2 * datagram.byteSize()));
+      long sent = Descriptors.tryWrite(fd, datagram, datagram.byteSize());
+      if (sent < 0) {
+        throw new LibcException("send to nf_tables", (int) -sent);
+      }
+      // The last but one asked for an acknowledgement; any refusal comes before that.
+      await(arena, fd, messages.size() - 1);
+    }
+  }
+
+  /** A failed transaction can leave further errors in the socket. */
+  private static void discardResponses(int fd, MemorySegment buffer) {
+    long length;
+    do {
+      length = Sockets.tryRecvfrom(fd, buffer, 1, Sockets.MSG_DONTWAIT, null, null);
+    } while (length >= 0 || length == -Errno.ENOBUFS);
   }
 
   private static void makeRoom(int fd, int bytes) {

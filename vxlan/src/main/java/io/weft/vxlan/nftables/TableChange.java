@@ -32,7 +32,7 @@ public final class TableChange extends RuleSink {
   /** The kernel puts a number of its own into it. */
   static final String SET_NAME = "__set%d";
 
-  private static final int MAX_ELEMENTS_A_MESSAGE = 200;
+  static final int MAX_ELEMENTS_A_MESSAGE = 200;
   private static final int NFPROTO_UNSPEC = 0;
 
   private static final int BATCH_BEGIN = 16;
@@ -45,6 +45,10 @@ public final class TableChange extends RuleSink {
   private static final int NEWSET = 9;
   private static final int NEWSETELEM = 12;
   private static final int NEWOBJ = 18;
+  private static final int DELCHAIN = 5;
+  private static final int DELSET = 11;
+  private static final int DELSETELEM = 14;
+  private static final int DELOBJ = 20;
   private static final int SET_ANONYMOUS_CONSTANT = 3;
   private static final int SET_TIMEOUT_EVAL = 0x30;
 
@@ -123,6 +127,26 @@ public final class TableChange extends RuleSink {
     MessageWriter counter =
         add(NEWOBJ, Netlink.CREATE).attributeString(2, name).attributeBe32(3, OBJECT_COUNTER);
     counter.end(counter.begin(4 | NESTED));
+  }
+
+  void deleteChain(String name) {
+    add(DELCHAIN, 0).attributeString(3, name);
+  }
+
+  void deleteSet(String name) {
+    add(DELSET, 0).attributeString(2, name);
+  }
+
+  void deleteCounter(String name) {
+    add(DELOBJ, 0).attributeString(2, name).attributeBe32(3, OBJECT_COUNTER);
+  }
+
+  void addElements(String set, List<byte[]> keys) {
+    elements(() -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, set), keys);
+  }
+
+  void deleteElements(String set, List<byte[]> keys) {
+    elements(() -> add(DELSETELEM, 0).attributeString(2, set), keys);
   }
 
   /** Begins a rule, which its verdict appends to the chain. */

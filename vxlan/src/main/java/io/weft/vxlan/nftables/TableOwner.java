@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * the table, and the kernel deletes it when this is closed or the process exits.
  */
 public final class TableOwner implements AutoCloseable {
-  private static final int NFT_TABLE_F_OWNER = 2;
+  static final int NFT_TABLE_F_OWNER = 2;
 
   private final int fd;
   private final AtomicBoolean closed = new AtomicBoolean();

@@ -156,6 +156,8 @@ class PortFiltersTest {
 
   @Test
   void aNewEndpointTakesOnlyRepliesAndErrorsAndItsOtherDevicesAreLeftAlone() throws IOException {
+    assertDropped(V4, 53);
+    apply(only(1), true);
     for (String address : List.of("10.1.0.1", "fd01::1")) {
       connect(server, client, address, PATIENCE_MILLIS);
       try (DatagramSocket socket = udp(server, 0)) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param aliases further DNS names
  * @param dns whether the namespace gets a resolver
  * @param defaultRoute whether it gets masqueraded outbound traffic
+ * @param allowedAddresses further addresses or CIDRs that it may use
  */
 public record AttachRequest(
     String network,
@@ -31,11 +32,26 @@ public record AttachRequest(
     // Omitted when unset, because older agents refuse unknown keys.
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> aliases,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean defaultRoute) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean defaultRoute,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> allowedAddresses) {
   /** Copies the labels, so that the request never changes. */
   public AttachRequest {
     labels =
         labels == null ? new TreeMap<>() : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+  }
+
+  /** A request without allowed addresses. */
+  public AttachRequest(
+      String network,
+      String netns,
+      @Nullable String ip,
+      @Nullable String name,
+      @Nullable SortedMap<String, String> labels,
+      @Nullable String ifname,
+      @Nullable List<String> aliases,
+      @Nullable Boolean dns,
+      @Nullable Boolean defaultRoute) {
+    this(network, netns, ip, name, labels, ifname, aliases, dns, defaultRoute, null);
   }
 
   /** A request for the interface alone. */
@@ -46,7 +62,7 @@ public record AttachRequest(
       @Nullable String name,
       @Nullable SortedMap<String, String> labels,
       @Nullable String ifname) {
-    this(network, netns, ip, name, labels, ifname, null, null, null);
+    this(network, netns, ip, name, labels, ifname, null, null, null, null);
   }
 
   /** The labels, never null. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param host the identity of the host it is on, 64 hex digits
  * @param aliases its further DNS names
  * @param runtime what manages it: attach, host or docker; null for another host's endpoint
+ * @param allowedAddresses further CIDRs that it may use
  */
 public record EndpointView(
     String id,
@@ -24,10 +25,12 @@ public record EndpointView(
     String host,
     SortedMap<String, String> labels,
     List<String> aliases,
-    @Nullable String runtime) {
+    @Nullable String runtime,
+    List<String> allowedAddresses) {
   /** Older agents send no aliases. */
   public EndpointView {
     aliases = aliases == null ? List.of() : List.copyOf(aliases);
+    allowedAddresses = allowedAddresses == null ? List.of() : List.copyOf(allowedAddresses);
   }
 
   /** An endpoint without aliases, of an unknown runtime. */
@@ -40,6 +43,6 @@ public record EndpointView(
       String mac,
       String host,
       SortedMap<String, String> labels) {
-    this(id, name, network, ip, ip6, mac, host, labels, List.of(), null);
+    this(id, name, network, ip, ip6, mac, host, labels, List.of(), null, List.of());
   }
 }

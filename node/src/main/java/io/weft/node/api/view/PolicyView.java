@@ -1,7 +1,9 @@
 package io.weft.node.api.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A network policy, as it is applied and as it is listed.
@@ -9,6 +11,18 @@ import java.util.SortedMap;
  * @param network its name
  * @param select the labels that an endpoint must all have; with none, every endpoint is selected
  * @param allow what they take beside replies
+ * @param spec of a Kubernetes NetworkPolicy; {@code select} then repeats its labels, and {@code
+ *     allow} is empty
  */
 public record PolicyView(
-    String name, String network, SortedMap<String, String> select, List<PolicyRuleView> allow) {}
+    String name,
+    String network,
+    SortedMap<String, String> select,
+    List<PolicyRuleView> allow,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PolicySpecView spec) {
+  /** A policy in Weft's own format. */
+  public PolicyView(
+      String name, String network, SortedMap<String, String> select, List<PolicyRuleView> allow) {
+    this(name, network, select, allow, null);
+  }
+}

@@ -17,6 +17,7 @@ import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.endpoint.AllowedAddresses;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.EndpointRequest;
@@ -80,18 +81,20 @@ public final class EndpointResource {
   }
 
   private CompletableFuture<EndpointView> create(AttachRequest request) {
+    EndpointOptions wanted = options(request);
     catchUp(request.network());
     String ifName = request.ifname();
     return ifName != null
-        ? create(request, ifName)
+        ? create(request, ifName, wanted)
         : interfaceNames.claim(
             request.netns(),
             DEFAULT_IFNAME,
             namesIn(request.netns()),
-            free -> create(request, free));
+            free -> create(request, free, wanted));
   }
 
-  private CompletableFuture<EndpointView> create(AttachRequest request, String ifName) {
+  private CompletableFuture<EndpointView> create(
+      AttachRequest request, String ifName, EndpointOptions wanted) {
     String id = newId();
     return submit(
         new AttachOrder(
@@ -104,9 +107,18 @@ public final class EndpointResource {
             request.labels(),
             requireNonNullElse(request.aliases(), List.of()),
             Owner.attached(id, ifName),
-            new EndpointOptions(
-                requireNonNullElse(request.dns(), false),
-                requireNonNullElse(request.defaultRoute(), false))));
+            wanted));
+  }
+
+  private static EndpointOptions options(AttachRequest request) {
+    try {
+      return new EndpointOptions(
+          requireNonNullElse(request.dns(), false),
+          requireNonNullElse(request.defaultRoute(), false),
+          AllowedAddresses.parse(requireNonNullElse(request.allowedAddresses(), List.of())));
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, "allowed address: " + e.getMessage(), e);
+    }
   }
 
   @Route(

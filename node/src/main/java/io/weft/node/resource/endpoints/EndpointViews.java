@@ -63,7 +63,8 @@ public final class EndpointViews {
         host.hex(),
         r.labels(),
         r.aliases(),
-        runtime);
+        runtime,
+        r.allowedAddresses().stream().map(Object::toString).toList());
   }
 
   static EndpointView view(LocalEndpoint e, NodeId host) {

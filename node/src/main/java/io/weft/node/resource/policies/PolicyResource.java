@@ -1,5 +1,7 @@
 package io.weft.node.resource.policies;
 
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
 import io.weft.node.api.Route;
 import io.weft.node.api.view.FreshnessView;
@@ -9,14 +11,26 @@ import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyCommands;
+import io.weft.vxlan.policy.DropCounters;
+import io.weft.vxlan.policy.KernelSupport;
+import io.weft.vxlan.policy.PolicyEnforcer;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Serves network policies. */
 public final class PolicyResource {
 
   private final CoreClient calls;
+  private final PolicyEnforcer enforcer;
+  private final FlowMonitor flows;
 
-  public PolicyResource(CoreClient calls) {
+  public PolicyResource(CoreClient calls, PolicyEnforcer enforcer, FlowMonitor flows) {
+    this.enforcer = enforcer;
+    this.flows = flows;
     this.calls = calls;
   }
 
@@ -30,7 +44,60 @@ public final class PolicyResource {
     return new PoliciesView(
         calls.look(core -> core.registry().policies()).stream().map(PolicyViews::view).toList(),
         freshness.stale(),
-        freshness.ageSeconds());
+        freshness.ageSeconds(),
+        getPolicyStatus().denied());
+  }
+
+  @Route(
+      value = "GET /v1/policy-status",
+      summary = "Show how this host enforces policy",
+      description = "Counts start again with the agent.")
+  public PolicyStatusView getPolicyStatus() {
+
+    DropCounters counters = DropCounters.read(enforcer.kernel());
+    SortedMap<String, Long> denied = new TreeMap<>();
+    if (enforcer.hostSide()) {
+      calls
+          .look(core -> core.registry().policies())
+          .forEach(policy -> denied.put(policy.id(), counters.denied(policy.id())));
+    }
+    return new PolicyStatusView(
+        enforcer.hostSide() ? "host" : "endpoint",
+        enforcer.weakness().map(KernelSupport.Weakness::detail).orElse(null),
+        enforcer.unenforced(),
+        denied,
+        counters.spoofed());
+  }
+
+  @Route(
+      value = "GET /v1/policy-verdict",
+      summary = "Explain whether policy allows a connection",
+      description = "Evaluates the policies without sending a packet.")
+  public PolicyVerdictView explainPolicy(
+      @Param(name = "from", description = "The source: an endpoint's name or ID, or an address.")
+          String from,
+      @Param(name = "to", description = "The destination, in the same form.") String to,
+      @Param(name = "port", description = "Such as tcp/443 or icmp.") String port,
+      @Param(name = "network", description = "Where to look for the names.")
+          @Nullable String network) {
+    var _ = calls.freshness(false); // catches up with a policy just applied on another host
+    try {
+      return calls
+          .look(Explanations::of)
+          .explain(from, to, port, Objects.requireNonNullElse(network, ""));
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Route(
+      value = "GET /v1/flows",
+      summary = "List this host's recent connections and denials",
+      description = "Sampled at a limited rate.")
+  public FlowsView listFlows(
+      @Param(name = "after", description = "Only flows after this index.") long after,
+      @Param(name = "denied", description = "Only denied flows.") boolean denied) {
+    return flows.after(after, denied);
   }
 
   @Route(
@@ -50,9 +117,29 @@ public final class PolicyResource {
       summary = "Remove a policy",
       description = "Endpoints that no other policy selects accept all traffic again.")
   public CompletableFuture<RemovedPolicyView> removePolicy(
-      @Param(name = "policy", description = "The policy name.") String name) {
+      @Param(name = "policy", description = "The policy name.") String name,
+      @Param(
+              name = "network",
+              description = "Required if several networks have a policy of this name.")
+          @Nullable String network) {
+    var _ = calls.freshness(false);
+    List<Policy> found =
+        calls.look(core -> core.registry().policies()).stream()
+            .filter(p -> p.name().equals(name) && (network == null || p.network().equals(network)))
+            .toList();
+    if (found.size() > 1) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "networks %s each have a policy '%s'; choose one with --network"
+              .formatted(String.join(", ", found.stream().map(Policy::network).toList()), name));
+    }
+    if (found.isEmpty() && network != null) {
+      throw new ApiException(
+          ErrorKind.NOT_FOUND_OR_FALSE,
+          "network '%s' has no policy '%s'; see 'weft policy ls'".formatted(network, name));
+    }
     return calls
-        .submit(new PolicyCommands.RemovePolicy(name))
+        .submit(new PolicyCommands.RemovePolicy(found.isEmpty() ? name : found.getFirst().id()))
         .thenApply(done -> new RemovedPolicyView(name));
   }
 }

@@ -18,17 +18,25 @@ public final class PolicyViews {
   private PolicyViews() {}
 
   public static PolicyView view(Policy policy) {
+    if (policy.kubernetes()) {
+      return new PolicyView(
+          policy.name(),
+          policy.network(),
+          policy.select().labels(),
+          List.of(),
+          SpecViews.view(policy));
+    }
     return new PolicyView(
         policy.name(),
         policy.network(),
         policy.select().labels(),
-        policy.allow().stream().map(PolicyViews::view).toList());
+        policy.rules().map(PolicyViews::view).toList());
   }
 
   private static PolicyRuleView view(Policy.Rule rule) {
     return new PolicyRuleView(
-        rule.from() == null ? null : rule.from().labels(),
-        rule.cidr() == null ? null : rule.cidr().toString(),
+        rule.selectors().map(LabelSelector::labels).findFirst().orElse(null),
+        rule.blocks().map(Object::toString).findFirst().orElse(null),
         rule.ports().isEmpty() ? null : rule.ports().stream().map(PortRange::toString).toList());
   }
 
@@ -38,6 +46,9 @@ public final class PolicyViews {
    * @throws ApiException of kind USAGE that says what does not fit
    */
   public static Policy policy(PolicyView request) {
+    if (request.spec() != null) {
+      return SpecViews.policy(request, request.spec());
+    }
     List<Policy.Rule> rules = new ArrayList<>();
     for (PolicyRuleView rule : given(request.allow(), "the key 'allow'")) {
       String where = "rule " + (rules.size() + 1) + " of 'allow'";
@@ -60,7 +71,7 @@ public final class PolicyViews {
       throw new IllegalArgumentException(
           "'ports' is empty: list at least one port, or omit it to allow all");
     }
-    return new Policy.Rule(
+    return Policy.Rule.of(
         rule.from() == null ? null : selector(rule.from()),
         rule.cidr() == null ? null : IpPrefix.parseSubnet(rule.cidr()),
         ports == null

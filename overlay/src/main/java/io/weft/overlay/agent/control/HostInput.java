@@ -94,9 +94,6 @@ public interface HostInput {
    */
   record Mended(String found) implements HostInput {}
 
-  /** An endpoint's filter could not be set as its policies ask. */
-  record Unenforced(String why) implements HostInput {}
-
   /** Somebody else took these security associations with a peer from the kernel. */
   record KeysLost(InetAddress peer, Set<Integer> spis) implements HostInput {}
 

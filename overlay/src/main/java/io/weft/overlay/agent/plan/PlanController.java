@@ -17,12 +17,14 @@ import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.planner.Finding;
+import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.planner.PlannedPeer;
 import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
-import io.weft.overlay.planner.PolicyPlan;
+import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -41,6 +43,8 @@ public final class PlanController implements Controller {
   private final EndpointController local;
   private final NatDetector nats;
   private final PlanLog log;
+  private final PolicyPlanner policies = new PolicyPlanner();
+  private List<NetworkEndpoints> networks = List.of();
   private @Nullable Planner planner;
   private @Nullable DesiredState last;
   private @Nullable DesiredState applied;
@@ -69,7 +73,6 @@ public final class PlanController implements Controller {
     bus.on(Signal.RegistryUpdated.class, signal -> registryUpdated(signal.update()));
     bus.on(HostInput.PlanApplied.class, p -> applied(p.version()));
     bus.on(HostInput.Mended.class, m -> context.event("dataplane-mended", name, m.found()));
-    bus.on(HostInput.Unenforced.class, u -> context.event("policy-unenforced", name, u.why()));
   }
 
   @Override
@@ -89,6 +92,11 @@ public final class PlanController implements Controller {
 
   private void registryUpdated(RegistryUpdate update) {
     log.registryUpdated(update);
+    if (last != null
+        && last.policy().rollbackPossible()
+        && replica.view().featureLevel() > FeatureLevel.BASE) {
+      context.planIsStale();
+    }
     if (update.reset()) {
       planner = null;
     } else if (planner != null) {
@@ -127,9 +135,10 @@ public final class PlanController implements Controller {
     ClusterEndpoints endpoints = directory.endpoints().known().with(context.self, local.records());
     Plan plan = planner.plan(endpoints);
     log.endpoints(endpoints);
+    networks = plan.networks();
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
-    DesiredState desired = takeover.addedTo(PolicyPlan.addTo(plan, replica.view(), local::netnsOf));
+    DesiredState desired = takeover.addedTo(policies.addTo(plan, replica.view(), local::netnsOf));
     if (!desired.equals(last)) {
       context.plan(desired);
       log.planned(context.planVersion(), hostsChanged, last, desired);
@@ -168,6 +177,11 @@ public final class PlanController implements Controller {
       }
     }
     findings = distinct;
+  }
+
+  /** The networks on this host, as last planned. */
+  public List<NetworkEndpoints> networks() {
+    return networks;
   }
 
   public long topologyRevision() {

@@ -1,0 +1,171 @@
+package io.weft.node.resource.policies;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.policy.Party;
+import io.weft.overlay.policy.PolicyEvaluator;
+import io.weft.overlay.policy.Verdict;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyLabels;
+import io.weft.vxlan.desired.NamedPort;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.InvalidAddressException;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves the arguments of {@code weft policy explain} and evaluates them. */
+record Explanations(List<EndpointRecord> endpoints, List<Network> networks, List<Policy> policies) {
+  private static final int MIN_ID_PREFIX = 8;
+
+  static Explanations of(HostCore core) {
+    return new Explanations(
+        core.endpoints().values().stream().flatMap(List::stream).toList(),
+        core.registry().networks(),
+        core.registry().policies());
+  }
+
+  /** {@code network} is empty unless the user named one. */
+  PolicyVerdictView explain(String from, String to, String port, String network) {
+    List<EndpointRecord> sources = find(from, network);
+    List<EndpointRecord> targets = find(to, network);
+    EndpointRecord source = choose(from, sources, targets);
+    EndpointRecord target = choose(to, targets, sources);
+    EndpointRecord either = source != null ? source : target;
+    if (either == null) {
+      throw new IllegalArgumentException(
+          "neither address belongs to an endpoint; see 'weft endpoints'");
+    }
+    PortRange number = port(port, target);
+    if (target != null && !target.networkId().equals(either.networkId())) {
+      String reason = "they are in different networks, which never exchange traffic";
+      return new PolicyVerdictView(
+          either.name(), target.name(), number.toString(), false, null, null, reason, reason);
+    }
+    boolean ipv6 = from.contains(":") || to.contains(":");
+    Party a = party(from, source, ipv6);
+    Party b = party(to, target, ipv6);
+    String name = networkOf(either);
+    Verdict verdict =
+        PolicyEvaluator.evaluate(
+            policies.stream().filter(p -> p.network().equals(name)).toList(), a, b, number);
+    Verdict.Decision deciding = verdict.deciding();
+    return new PolicyVerdictView(
+        a.name(),
+        b.name(),
+        number.toString(),
+        verdict.allowed(),
+        deciding.policies().stream().findFirst().orElse(null),
+        deciding.rule() == 0 ? null : deciding.rule(),
+        verdict.egress().reason(),
+        verdict.ingress().reason());
+  }
+
+  private List<EndpointRecord> find(String text, String network) {
+    IpAddress address = address(text).orElse(null);
+    List<Predicate<EndpointRecord>> tests =
+        address != null
+            ? List.of(
+                e -> e.ips().contains(address.toInetAddress()),
+                e -> e.allowedAddresses().stream().anyMatch(prefix -> prefix.contains(address)))
+            : List.of(
+                e -> e.name().equals(text),
+                e -> text.length() >= MIN_ID_PREFIX && e.id().startsWith(text),
+                e -> e.aliases().contains(text));
+    for (Predicate<EndpointRecord> test : tests) {
+      List<EndpointRecord> found =
+          endpoints.stream()
+              .filter(test)
+              .filter(e -> network.isEmpty() || networkOf(e).equals(network))
+              .toList();
+      if (!found.isEmpty()) {
+        return found;
+      }
+    }
+    if (address == null) {
+      throw new ApiException(
+          ErrorKind.NOT_FOUND_OR_FALSE,
+          "no endpoint '%s'%s; see 'weft endpoints'"
+              .formatted(text, network.isEmpty() ? "" : " in network " + network));
+    }
+    return List.of();
+  }
+
+  /** Prefers the network that both ends share. Any holder of a floating address stands for all. */
+  private @Nullable EndpointRecord choose(
+      String text, List<EndpointRecord> found, List<EndpointRecord> other) {
+    List<EndpointRecord> shared =
+        found.stream()
+            .filter(e -> other.stream().anyMatch(o -> o.networkId().equals(e.networkId())))
+            .toList();
+    List<EndpointRecord> candidates = shared.isEmpty() ? found : shared;
+    if (candidates.size() > 1 && address(text).isEmpty()) {
+      throw new IllegalArgumentException(
+          "'%s' matches several endpoints; use --network or an address: %s"
+              .formatted(
+                  text,
+                  candidates.stream()
+                      .limit(5)
+                      .map(e -> Party.of(e).address() + " in " + networkOf(e))
+                      .collect(Collectors.joining(", "))));
+    }
+    return candidates.isEmpty() ? null : candidates.getFirst();
+  }
+
+  private String networkOf(EndpointRecord endpoint) {
+    return networks.stream()
+        .filter(n -> n.id().equals(endpoint.networkId()))
+        .map(Network::name)
+        .findFirst()
+        .orElse("");
+  }
+
+  private static Party party(String text, @Nullable EndpointRecord endpoint, boolean ipv6) {
+    Stream<IpAddress> own =
+        endpoint == null ? Stream.of() : endpoint.ips().stream().map(IpAddress::of);
+    return Stream.concat(address(text).stream(), own)
+        .filter(ip -> ip.isIpv6() == ipv6)
+        .findFirst()
+        .map(ip -> new Party(ip, endpoint))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "'" + text + "' has no address of the other end's family"));
+  }
+
+  private static PortRange port(String text, @Nullable EndpointRecord target) {
+    PortRange port =
+        NamedPort.parse(text)
+            .map(
+                named ->
+                    named
+                        .resolve(
+                            target == null ? Map.of() : PolicyLabels.namedPorts(target.labels()))
+                        .orElseThrow(
+                            () ->
+                                new IllegalArgumentException(
+                                    "the destination has no port " + named + "; give its number")))
+            .orElseGet(() -> PortRange.parse(text.matches("[0-9]+") ? "tcp/" + text : text));
+    if (port.first() != port.last()) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is a range: give one port, such as tcp/443");
+    }
+    return port;
+  }
+
+  private static Optional<IpAddress> address(String text) {
+    try {
+      return Optional.of(IpAddress.parse(text));
+    } catch (InvalidAddressException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.weft.node.resource.policies;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sampled connection or denial.
+ *
+ * @param from the source endpoint's name, or else its address
+ * @param port the destination port, such as tcp/443, or only the protocol
+ * @param verdict allowed or denied
+ * @param direction the direction that denied it: ingress or egress
+ * @param policies the policy that allowed it, or those that isolate the endpoint
+ */
+public record FlowView(
+    long index,
+    String time,
+    String network,
+    String from,
+    String fromIp,
+    String to,
+    String toIp,
+    String port,
+    String verdict,
+    @Nullable String direction,
+    List<String> policies) {}

@@ -1,0 +1,209 @@
+package io.weft.node.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.weft.node.policy.PolicyRig.Pod;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkNews;
+import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.policy.DropCounters;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class PolicyEnforcerTest {
+  private static final String DB =
+      "{podSelector: {matchLabels: {app: db}}, ingress: [{from: [{podSelector: {matchLabels: {app: web}}}]}]}";
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  @AutoClose private final PolicyRig rig = new PolicyRig(UnaryOperator.identity());
+  private final PolicyRig.Node host = rig.one;
+  private final Pod db = rig.attach(host, Map.of("app", "db"));
+  private final Pod web = rig.attach(rig.two, Map.of("app", "web"), "10.32.9.0/24");
+  private final Pod other = rig.attach(host, Map.of());
+  private int nextPort = 2_000;
+
+  @Test
+  void repliesPassUntilTheRuleIsRevoked() throws IOException {
+    host.sh("for f in /proc/sys/net/bridge/*tables; do [ ! -e $f ] || echo 0 >$f; done");
+    rig.enforce(DB, "{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}");
+    assertDelivery(db, web, ++nextPort, false);
+    assertDelivery(web, db, 53, true);
+    assertDelivery(db, web, 53, true);
+    rig.enforce("{}");
+    assertDelivery(web, db, 53, false);
+  }
+
+  @Test
+  void neitherTheEndpointNorAFirewallReloadLiftsPolicy() throws IOException {
+    rig.enforce(DB);
+    assertThat(host.sh("nft list ruleset")).contains("flags owner", "10.32.0.2");
+    db.sh("nft flush ruleset");
+    host.sh("nft flush ruleset");
+    assertEnforced();
+    assertThat(host.apply(host.plan(rig.pods), true).damage()).hasSize(1);
+    rig.sync();
+    assertThat(
+            host.namespace
+                .call(() -> DropCounters.read(host.enforcer.kernel()))
+                .denied("default/p0"))
+        .isEqualTo(2);
+
+    host.restart();
+    host.sh("nft flush ruleset");
+    assertEnforced();
+    host.apply(DesiredPolicy.NONE, true);
+    assertThat(host.sh("nft list tables")).isEmpty();
+  }
+
+  @Test
+  void policyOutlivesEveryProcess() throws IOException {
+    List<ProcessHandle> earlier = ProcessHandle.current().children().toList();
+    rig.enforce(DB);
+    host.restart();
+    ProcessHandle.current()
+        .children()
+        .filter(child -> !earlier.contains(child))
+        .forEach(ProcessHandle::destroy);
+    host.sh("timeout 20 sh -c 'while nft list tables | grep -q owned; do sleep 0.02; done'");
+    assertEnforced();
+    rig.sync();
+    assertEnforced();
+  }
+
+  @Test
+  void anEndpointChangeTouchesAFewElementsAndNoRule() throws IOException {
+    rig.enforce(DB);
+    Pod late = rig.attach(rig.two, Map.of("app", "web"));
+    assertDelivery(late, other, ++nextPort, false);
+    assertDelivery(web, late, ++nextPort, false);
+    try (NetlinkNews changes =
+        host.namespace.call(
+            () -> new NetlinkNews(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES))) {
+      rig.sync();
+      rig.sync();
+      // In each copy, six NFT_MSG_NEWSETELEM and the commit's NFT_MSG_NEWGEN.
+      assertThat(changes.take())
+          .map(message -> message.type() & 0xff)
+          .hasSize(14)
+          .containsOnly(12, 15);
+    }
+    assertDelivery(late, db, ++nextPort, true);
+    rig.pods.remove(late);
+    host.apply(host.plan(rig.pods), true);
+    assertDelivery(late, db, ++nextPort, false);
+  }
+
+  @Test
+  void anAgentThatStartsKnowingLessNeitherOpensNorCloses_INV_NET_4() throws IOException {
+    DesiredPolicy older = host.plan(rig.pods);
+    rig.enforce(DB);
+    host.restart();
+    host.apply(older, true);
+    assertEnforced();
+    DesiredPolicy withoutWeb = host.plan(List.of(db, other));
+    host.apply(withoutWeb, false);
+    assertEnforced();
+    host.apply(withoutWeb, true);
+    assertDelivery(web, db, ++nextPort, false);
+
+    host.restart();
+    FilterNetwork n = older.networks().getFirst();
+    host.apply(
+        new DesiredPolicy(
+            99,
+            List.of(new FilterNetwork(n.vni(), false, List.of(), n.ports(), n.addresses())),
+            false),
+        true);
+    assertDelivery(other, db, ++nextPort, false);
+  }
+
+  @Test
+  void filtersMoveToTheHostWithTheirConnections() throws IOException {
+    rig.store(DB);
+    DesiredPolicy desired = host.plan(rig.pods);
+    host.apply(new DesiredPolicy(desired.revision(), desired.networks(), true), true);
+    assertThat(host.sh("nft list tables")).isEmpty();
+    try (ServerSocket server = other.namespace().call(() -> new ServerSocket(80));
+        Socket outbound = db.namespace().call(() -> new Socket(other.ip(false), 80));
+        Socket accepted = server.accept()) {
+      host.restart();
+      host.apply(host.plan(List.of(db, other)), false);
+      assertEnforced();
+      host.apply(desired, true);
+      assertThat(db.sh("nft list tables")).isEmpty();
+      assertEnforced();
+      accepted.getOutputStream().write(7);
+      outbound.setSoTimeout(TIMEOUT_MILLIS);
+      assertThat(outbound.getInputStream().read()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void nothingSlipsThroughOrIsLostWhileRulesAreReplaced() throws Exception {
+    rig.enforce(DB);
+    CompletableFuture<Void> changes =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < 4; i++) {
+                rig.enforce("{podSelector: {matchLabels: {app: db}}}", DB);
+                host.restart();
+                rig.enforce(DB);
+              }
+            });
+    try {
+      while (!changes.isDone()) {
+        assertEnforced();
+      }
+    } finally {
+      changes.get();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theMostPoliciesFit() throws IOException {
+    rig.enforce(
+        IntStream.range(0, RegistryLimits.MAX_POLICIES)
+            .mapToObj(i -> i == 999 ? DB : DB.replace("web", "web" + i))
+            .toArray(String[]::new));
+    assertEnforced();
+  }
+
+  private void assertEnforced() throws IOException {
+    assertDelivery(web, db, ++nextPort, true);
+    assertDelivery(other, db, ++nextPort, false);
+  }
+
+  /** Sends a fragmented datagram in each family, from and to the same port. */
+  private static void assertDelivery(Pod from, Pod to, int port, boolean expected)
+      throws IOException {
+    try (DatagramSocket sender = from.namespace().call(() -> new DatagramSocket(port));
+        DatagramSocket receiver = to.namespace().call(() -> new DatagramSocket(port))) {
+      receiver.setSoTimeout(expected ? TIMEOUT_MILLIS : 1);
+      for (InetAddress address : to.record().ips()) {
+        sender.send(new DatagramPacket(new byte[2_000], 2_000, address, port));
+        Throwable timeout =
+            catchThrowable(() -> receiver.receive(new DatagramPacket(new byte[1], 1)));
+        assertThat(timeout == null)
+            .as("%s reaches %s", from.record().name(), address)
+            .isEqualTo(expected);
+      }
+    }
+  }
+}

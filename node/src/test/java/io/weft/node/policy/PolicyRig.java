@@ -1,0 +1,276 @@
+package io.weft.node.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.node.testing.Netns;
+import io.weft.overlay.endpoint.AllowedAddresses;
+import io.weft.overlay.input.YamlDocument;
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.planner.Plan;
+import io.weft.overlay.policy.NetworkPolicyReader;
+import io.weft.overlay.policy.PolicyPlanner;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.PolicyCommands;
+import io.weft.overlay.registry.RegistryCodec;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.RegistryState;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Neighbour;
+import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.policy.KernelSupport;
+import io.weft.vxlan.policy.PolicyEnforcer;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * The real reader, registry, planner and enforcer on two hosts. A veth pair stands in for the
+ * tunnel.
+ */
+final class PolicyRig implements AutoCloseable {
+  private static final NodeId NODE = NodeId.ofBytes(new byte[NodeId.BYTES]);
+
+  record Pod(Node node, NetworkNamespace namespace, EndpointRecord record) {
+    InetAddress ip(boolean ipv6) {
+      return record.ips().get(ipv6 ? 1 : 0);
+    }
+
+    String sh(String script) {
+      return PolicyRig.sh(namespace, script);
+    }
+  }
+
+  final class Node {
+    final NetworkNamespace namespace = newNamespace();
+    final Kernel kernel = LinuxKernel.open(namespace);
+    private final PolicyPlanner planner = new PolicyPlanner();
+    PolicyEnforcer enforcer = start();
+
+    private PolicyEnforcer start() {
+      return namespace.call(() -> new PolicyEnforcer(kernel, support.apply(KernelSupport.probe())));
+    }
+
+    /** A bridge notices a port's carrier up to a second late. */
+    void awaitPorts() {
+      sh("timeout 20 sh -c 'while bridge link | grep -qv forwarding; do sleep 0.02; done'");
+    }
+
+    /** Stops and starts the enforcer, which then has applied nothing. */
+    void restart() {
+      enforcer.close();
+      enforcer = start();
+    }
+
+    DesiredPolicy plan(List<Pod> known) {
+      PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
+      PersistentMap<InetAddress, PlacedEndpoint> holders =
+          PersistentMap.empty(AddressOrder.BY_OCTETS);
+      Map<String, String> paths = new HashMap<>();
+      for (Pod pod : known) {
+        local = pod.node().equals(this) ? local.with(pod.record().id(), pod.record()) : local;
+        paths.put(pod.record().id(), path(pod.namespace()));
+        for (InetAddress ip : pod.record().ips()) {
+          holders = holders.with(ip, new PlacedEndpoint(NODE, pod.record()));
+        }
+      }
+      NetworkEndpoints endpoints =
+          new NetworkEndpoints(network.id(), network.vni(), Optional.of(network), local, holders);
+      return planner
+          .addTo(
+              new Plan(
+                  DesiredState.empty(InetAddress.getLoopbackAddress()),
+                  List.of(),
+                  List.of(endpoints)),
+              registry,
+              id -> paths.getOrDefault(id, ""))
+          .policy();
+    }
+
+    ApplyReport apply(DesiredPolicy desired, boolean settled) {
+      ApplyReport report = namespace.call(() -> enforcer.apply(desired, settled));
+      assertThat(report.failures()).isEmpty();
+      return report;
+    }
+
+    String sh(String script) {
+      return PolicyRig.sh(namespace, script);
+    }
+  }
+
+  final RegistryState registry = new RegistryState();
+  final List<Pod> pods = new ArrayList<>();
+  final Node one;
+  final Node two;
+  private final List<NetworkNamespace> namespaces = new ArrayList<>();
+  private final UnaryOperator<KernelSupport> support;
+  private final Network network;
+  private long index;
+
+  /** {@code support} can take features away from the kernel. */
+  PolicyRig(UnaryOperator<KernelSupport> support) {
+    this.support = support;
+    run(
+        new ClusterCommands.CreateGenesis(
+            "c", Blob.of(new byte[1]), NODE, "host", Blob.of(new byte[1]), 1_000));
+    run(FeatureLevel.raiseTo(2, registry));
+    run(NetworkCommands.CreateNetwork.named("default"));
+    network = registry.network("default").orElseThrow();
+    one = new Node();
+    two = new Node();
+    one.sh(
+        "ip link add wfx%1$d index 99 type veth peer name wfx%1$d netns %2$s"
+            .formatted(network.vni(), path(two.namespace)));
+    for (Node node : List.of(one, two)) {
+      node.sh(
+          "ip link add wfb%1$d up type bridge mcast_snooping 0; ip link set wfx%1$d master wfb%1$d up"
+              .formatted(network.vni()));
+    }
+  }
+
+  /** Attaches endpoint N at 10.32.0.N and fd00::N, without planning it. */
+  Pod attach(Node node, Map<String, String> labels, String... allowed) {
+    int n = pods.size() + 1;
+    List<IpPrefix> prefixes =
+        List.of(IpPrefix.parse("10.32.0." + n + "/16"), IpPrefix.parse("fd00::" + n + "/64"));
+    EndpointRecord record =
+        new EndpointRecord(
+            "%011d".formatted(n),
+            "pod" + n,
+            network.id(),
+            network.vni(),
+            prefixes.stream().map(IpPrefix::address).toList(),
+            new MacAddress(0x0200_0000_0000L + n),
+            new TreeMap<>(labels),
+            1,
+            List.of(),
+            List.of(),
+            AllowedAddresses.parse(List.of(allowed)));
+    Pod pod = new Pod(node, newNamespace(), record);
+    new PortWiring(node.kernel)
+        .attach(
+            Path.of(path(pod.namespace())),
+            "eth0",
+            record.id(),
+            record.mac(),
+            prefixes,
+            1_500,
+            network.vni());
+    // With static neighbours, a packet is delivered or dropped within the call that sends it.
+    for (Pod other : pods) {
+      introduce(pod, other);
+      introduce(other, pod);
+    }
+    node.awaitPorts();
+    pods.add(pod);
+    return pod;
+  }
+
+  private static void introduce(Pod pod, Pod neighbour) {
+    try (Kernel inside = LinuxKernel.open(pod.namespace())) {
+      neighbour
+          .record()
+          .ips()
+          .forEach(
+              ip ->
+                  inside.change(
+                      new KernelChange.PutNeighbour(
+                          new Neighbour("eth0", ip, neighbour.record().mac()))));
+    }
+  }
+
+  /** Replaces the registry's policies with p0, p1... of these specs. */
+  void store(String... specs) {
+    registry.policies().forEach(policy -> run(new PolicyCommands.RemovePolicy(policy.id())));
+    for (int i = 0; i < specs.length; i++) {
+      String manifest =
+          "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: p%d}, spec: %s}"
+              .formatted(i, specs[i]);
+      new NetworkPolicyReader(null, _ -> {})
+          .read(YamlDocument.parse(manifest).root())
+          .forEach(
+              policy ->
+                  run(
+                      new PolicyCommands.ApplyPolicy(
+                          PolicyViews.policy(PolicyViews.view(policy)))));
+    }
+    assertThat(registry.policies()).hasSameSizeAs(specs);
+  }
+
+  void enforce(String... specs) {
+    store(specs);
+    sync();
+  }
+
+  void sync() {
+    List.of(one, two)
+        .forEach(node -> assertThat(node.apply(node.plan(pods), true).damage()).isEmpty());
+  }
+
+  private void run(RegistryCommand command) {
+    byte[] key = ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putLong(++index).array();
+    registry.apply(index, index, RegistryCodec.encode(key, command));
+  }
+
+  private NetworkNamespace newNamespace() {
+    try {
+      namespaces.add(NetworkNamespace.createPrivate());
+    } catch (MissingCapabilityException e) {
+      throw Netns.skipOrFail(e);
+    }
+    return namespaces.getLast();
+  }
+
+  private static String path(NetworkNamespace namespace) {
+    return "/proc/" + ProcessHandle.current().pid() + "/fd/" + namespace.fd();
+  }
+
+  private static String sh(NetworkNamespace namespace, String script) {
+    return namespace.call(
+        () -> {
+          Process process =
+              new ProcessBuilder("sh", "-ec", script).redirectErrorStream(true).start();
+          String output =
+              new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+          assertThat(process.waitFor()).as("%s: %s", script, output).isZero();
+          return output;
+        });
+  }
+
+  @Override
+  public void close() {
+    for (Node node : List.of(one, two)) {
+      node.apply(DesiredPolicy.NONE, true);
+      node.enforcer.close();
+      node.kernel.close();
+    }
+    namespaces.forEach(NetworkNamespace::close);
+  }
+}

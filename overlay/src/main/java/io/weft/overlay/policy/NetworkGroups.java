@@ -1,0 +1,155 @@
+package io.weft.overlay.policy;
+
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyLabels;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.ip.AddressOrder;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks which endpoints of one network match each selector of its policies. */
+final class NetworkGroups {
+  private static final long UNKNOWN = -1;
+
+  private final Set<String> withoutNamespace = new TreeSet<>();
+
+  /** Matches by label set, for one plan: replicas share their labels. */
+  private Map<Map<String, String>, List<String>> matches = new LinkedHashMap<>();
+
+  private String name = "";
+  private long revision = UNKNOWN;
+  private List<FilterPolicy> policies = List.of();
+  private SortedMap<String, LabelSelector> selectors = new TreeMap<>();
+  private PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
+  private PersistentMap<InetAddress, PlacedEndpoint> holders =
+      PersistentMap.empty(AddressOrder.BY_OCTETS);
+  private PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
+  private PersistentMap<InetAddress, FilterNetwork.Identity> addresses =
+      PersistentMap.empty(AddressOrder.BY_OCTETS);
+
+  /** A network that has left the registry keeps its last policies. */
+  FilterNetwork plan(
+      RegistryView registry, NetworkEndpoints network, UnaryOperator<String> namespaces) {
+    Set<String> changed = new TreeSet<>(withoutNamespace);
+    network.local().diff(local, (id, _, _) -> changed.add(id));
+    local = network.local();
+    if (network.known().isPresent()
+        && revision != registry.policyRevision()
+        && compile(registry, network.known().get())) {
+      changed.addAll(local.keySet());
+      network.holders().forEach(this::updateAddress);
+    }
+    network.holders().diff(holders, (ip, _, holder) -> updateAddress(ip, holder));
+    holders = network.holders();
+    changed.forEach(id -> updatePort(id, namespaces));
+    matches = new LinkedHashMap<>();
+    return new FilterNetwork(network.vni(), revision != UNKNOWN, policies, ports, addresses);
+  }
+
+  Stream<String> selectedWithoutNamespace() {
+    return withoutNamespace.stream()
+        .map(id -> Objects.requireNonNull(ports.get(id)))
+        .filter(
+            port ->
+                policies.stream()
+                    .anyMatch(policy -> port.identity().groups().contains(policy.group())))
+        .map(port -> port.port().deviceName());
+  }
+
+  /** Returns whether the selectors have changed. */
+  private boolean compile(RegistryView registry, Network network) {
+    name = network.name();
+    revision = registry.policyRevision();
+    SortedMap<String, LabelSelector> before = selectors;
+    selectors = new TreeMap<>();
+    List<FilterPolicy> compiled = new ArrayList<>();
+    for (Policy policy : registry.policiesOf(network)) {
+      policy
+          .directions()
+          .forEach(
+              (direction, rules) ->
+                  compiled.add(
+                      new FilterPolicy(
+                          policy.id(),
+                          group(policy.select()),
+                          direction,
+                          rules.stream().map(this::rule).toList())));
+    }
+    policies = List.copyOf(compiled);
+    return !selectors.equals(before);
+  }
+
+  private FilterPolicy.Rule rule(Policy.Rule rule) {
+    return new FilterPolicy.Rule(
+        rule.selectors().map(this::group).toList(),
+        rule.peers().isEmpty() ? IpBlock.ANY : rule.blocks().toList(),
+        rule.ports(),
+        rule.namedPorts());
+  }
+
+  private String group(LabelSelector selector) {
+    String id = selector.id();
+    selectors.put(id, selector);
+    return id;
+  }
+
+  private void updateAddress(InetAddress ip, @Nullable PlacedEndpoint holder) {
+    addresses =
+        holder == null ? addresses.without(ip) : addresses.with(ip, identity(holder.endpoint()));
+  }
+
+  private void updatePort(String id, UnaryOperator<String> namespaces) {
+    withoutNamespace.remove(id);
+    EndpointRecord endpoint = local.get(id);
+    if (endpoint == null) {
+      ports = ports.without(id);
+      return;
+    }
+    String netns = namespaces.apply(id);
+    if (netns.isEmpty()) {
+      withoutNamespace.add(id);
+    }
+    ports =
+        ports.with(
+            id,
+            new FilterNetwork.Port(new LocalPort(id, endpoint.mac()), netns, identity(endpoint)));
+  }
+
+  private FilterNetwork.Identity identity(EndpointRecord endpoint) {
+    return new FilterNetwork.Identity(
+        endpoint.equals(local.get(endpoint.id())) ? endpoint.id() : null,
+        endpoint.mac(),
+        endpoint.allowedAddresses(),
+        selectors.isEmpty() ? List.of() : matches.computeIfAbsent(endpoint.labels(), this::groups),
+        PolicyLabels.namedPorts(endpoint.labels()));
+  }
+
+  private List<String> groups(Map<String, String> labels) {
+    Map<String, String> all = PolicyLabels.inNetwork(name, labels);
+    return selectors.entrySet().stream()
+        .filter(e -> e.getValue().matches(all))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

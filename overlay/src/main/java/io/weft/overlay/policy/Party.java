@@ -1,0 +1,22 @@
+package io.weft.overlay.policy;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.ip.IpAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One end of a connection.
+ *
+ * @param endpoint null for an address that belongs to no endpoint
+ */
+public record Party(IpAddress address, @Nullable EndpointRecord endpoint) {
+  /** An endpoint at its first address. */
+  public static Party of(EndpointRecord endpoint) {
+    return new Party(IpAddress.of(endpoint.ips().getFirst()), endpoint);
+  }
+
+  /** The endpoint's name, or else the address. */
+  public String name() {
+    return endpoint != null ? endpoint.name() : address.toString();
+  }
+}

@@ -1,0 +1,100 @@
+package io.weft.overlay.policy;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyLabels;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the verdict that the kernel's rules reach for a new connection. */
+public final class PolicyEvaluator {
+  private PolicyEvaluator() {}
+
+  /**
+   * Evaluates one network's policies.
+   *
+   * @param port the destination port; null for a protocol that rules cannot name
+   */
+  public static Verdict evaluate(
+      List<Policy> policies, Party from, Party to, @Nullable PortRange port) {
+    if (from.equals(to)) {
+      Verdict.Decision own = open("an endpoint can always reach itself");
+      return new Verdict(own, own);
+    }
+    Map<String, PortRange> named =
+        to.endpoint() == null ? Map.of() : PolicyLabels.namedPorts(to.endpoint().labels());
+    Predicate<Policy.Rule> onPort =
+        rule ->
+            rule.portCount() == 0
+                || Stream.concat(
+                        rule.ports().stream(),
+                        rule.namedPorts().stream().flatMap(name -> name.resolve(named).stream()))
+                    .anyMatch(range -> port != null && range.contains(port));
+    return new Verdict(
+        decide(policies, PolicyDirection.EGRESS, from, to, onPort),
+        decide(policies, PolicyDirection.INGRESS, to, from, onPort));
+  }
+
+  private static Verdict.Decision decide(
+      List<Policy> policies,
+      PolicyDirection direction,
+      Party subject,
+      Party peer,
+      Predicate<Policy.Rule> onPort) {
+    EndpointRecord endpoint = subject.endpoint();
+    List<String> isolating = new ArrayList<>();
+    for (Policy policy : policies) {
+      if (endpoint == null
+          || !policy.directions().containsKey(direction)
+          || !policy.selects(endpoint.labels())) {
+        continue;
+      }
+      isolating.add(policy.name());
+      List<Policy.Rule> rules = policy.rules(direction);
+      for (int i = 0; i < rules.size(); i++) {
+        Policy.Rule rule = rules.get(i);
+        if (onPort.test(rule) && matches(rule, policy.network(), peer)) {
+          return new Verdict.Decision(
+              true,
+              List.of(policy.name()),
+              i + 1,
+              "allowed by policy %s, %s rule %d (peers: %s; ports: %s)"
+                  .formatted(policy.name(), direction, i + 1, rule.peersText(), rule.portsText()));
+        }
+      }
+    }
+    return isolating.isEmpty()
+        ? open("no policy selects " + subject.name() + " for " + direction)
+        : new Verdict.Decision(
+            false,
+            isolating,
+            0,
+            "%s is isolated by %s %s, and no %s rule matches"
+                .formatted(
+                    subject.name(),
+                    isolating.size() == 1 ? "policy" : "policies",
+                    String.join(", ", isolating),
+                    direction));
+  }
+
+  private static boolean matches(Policy.Rule rule, String network, Party peer) {
+    EndpointRecord endpoint = peer.endpoint();
+    return rule.peers().isEmpty()
+        || rule.blocks().anyMatch(block -> block.contains(peer.address()))
+        || (endpoint != null
+            && rule.selectors()
+                .anyMatch(
+                    selector ->
+                        selector.matches(PolicyLabels.inNetwork(network, endpoint.labels()))));
+  }
+
+  private static Verdict.Decision open(String reason) {
+    return new Verdict.Decision(true, List.of(), 0, reason);
+  }
+}

@@ -1,0 +1,52 @@
+package io.weft.overlay.policy;
+
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.Plan;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.FilterNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Turns policies and labels into a {@link DesiredPolicy}. It revisits only the endpoints that
+ * changed.
+ */
+public final class PolicyPlanner {
+  private Map<String, NetworkGroups> networks = Map.of();
+
+  /**
+   * Adds policy to a plan.
+   *
+   * @param namespaces each local endpoint's namespace path by ID; empty while it has none
+   */
+  public DesiredState addTo(Plan plan, RegistryView registry, UnaryOperator<String> namespaces) {
+    List<DesiredNetwork> devices = new ArrayList<>(plan.desired().networks());
+    Map<String, NetworkGroups> next = new TreeMap<>();
+    List<FilterNetwork> planned = new ArrayList<>();
+    for (NetworkEndpoints network : plan.networks()) {
+      NetworkGroups groups =
+          Objects.requireNonNullElseGet(networks.get(network.id()), NetworkGroups::new);
+      next.put(network.id(), groups);
+      planned.add(groups.plan(registry, network, namespaces));
+      // On some kernels the filter lives in the endpoint's namespace, so the port waits for one.
+      groups
+          .selectedWithoutNamespace()
+          .forEach(port -> devices.replaceAll(n -> n.withPorts(n.portsByDevice().without(port))));
+    }
+    networks = next;
+    return new DesiredState(plan.desired().localVtep(), devices, plan.desired().tunnels())
+        .filtered(
+            new DesiredPolicy(
+                planned.isEmpty() ? 0 : registry.policyRevision(),
+                planned,
+                registry.featureLevel() == FeatureLevel.BASE));
+  }
+}

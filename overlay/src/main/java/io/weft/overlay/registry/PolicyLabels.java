@@ -1,0 +1,90 @@
+package io.weft.overlay.registry;
+
+import io.weft.vxlan.desired.NamedPort;
+import io.weft.vxlan.desired.PortRange;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The endpoint labels that stand in for Kubernetes' container ports and namespace labels. */
+public final class PolicyLabels {
+  /** {@code weft.port.http=tcp/8080} names a port. */
+  public static final String PORT = "weft.port.";
+
+  /** {@code weft.namespace.team=ops} is what a namespace selector sees as {@code team=ops}. */
+  static final String NAMESPACE = "weft.namespace.";
+
+  private static final String NAMESPACE_NAME = NAMESPACE + "kubernetes.io/metadata.name";
+
+  private PolicyLabels() {}
+
+  /**
+   * The labels that peers are matched against: by default, the namespace is named after the
+   * network.
+   */
+  public static Map<String, String> inNetwork(String network, Map<String, String> labels) {
+    Map<String, String> all = new TreeMap<>(labels);
+    all.putIfAbsent(NAMESPACE_NAME, network);
+    return all;
+  }
+
+  /** The ports that these labels name. */
+  public static SortedMap<String, PortRange> namedPorts(SortedMap<String, String> labels) {
+    SortedMap<String, PortRange> ports = new TreeMap<>();
+    labels
+        .subMap(PORT, PORT + Character.MAX_VALUE)
+        .forEach(
+            (key, value) -> {
+              String name = key.substring(PORT.length());
+              try {
+                ports.put(name, port(name, value));
+              } catch (IllegalArgumentException _) {
+                // An image may carry any label. A port that is not defined allows nothing.
+              }
+            });
+    return Collections.unmodifiableSortedMap(ports);
+  }
+
+  /**
+   * Reads a named port's definition; the protocol defaults to TCP.
+   *
+   * @throws IllegalArgumentException if the name or the port is invalid
+   */
+  public static PortRange port(String name, String text) {
+    PortRange port = PortRange.parse(text.contains("/") ? text : "tcp/" + text);
+    NamedPort named = new NamedPort(port.protocol(), name);
+    if (port.first() != port.last()) {
+      throw new IllegalArgumentException(
+          "'" + named.name() + "' must be one port, such as tcp/8080");
+    }
+    return port;
+  }
+
+  /** The labels that an endpoint must publish for these policies to treat it correctly. */
+  public static SortedMap<String, String> required(
+      SortedMap<String, String> labels, List<Policy> policies) {
+    Set<String> keys = new TreeSet<>();
+    for (Policy policy : policies) {
+      // Omitting a label could make an expression such as NotIn match, but never an equality.
+      policy
+          .selectors()
+          .filter(selector -> new LabelSelector(selector.labels()).matches(labels))
+          .forEach(
+              selector -> {
+                keys.addAll(selector.labels().keySet());
+                selector.expressions().forEach(expression -> keys.add(expression.key()));
+              });
+      policy
+          .rules()
+          .flatMap(rule -> rule.namedPorts().stream())
+          .forEach(port -> keys.add(PORT + port.name()));
+    }
+    SortedMap<String, String> required = new TreeMap<>(labels);
+    required.keySet().retainAll(keys);
+    return required;
+  }
+}

@@ -1,0 +1,57 @@
+package io.weft.vxlan.desired;
+
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One network's policies, with each label selector replaced by a group that endpoints belong to.
+ *
+ * @param known false if the policies are unknown, because the registry replica lacks the network
+ * @param ports this host's endpoints, by ID
+ * @param addresses the owner of each address, on any host
+ */
+public record FilterNetwork(
+    int vni,
+    boolean known,
+    List<FilterPolicy> policies,
+    PersistentMap<String, Port> ports,
+    PersistentMap<InetAddress, Identity> addresses) {
+  /**
+   * What policy knows of an endpoint.
+   *
+   * @param localId its ID if it is on this host
+   * @param allowed further addresses that it may use
+   */
+  public record Identity(
+      @Nullable String localId,
+      MacAddress mac,
+      List<IpPrefix> allowed,
+      List<String> groups,
+      SortedMap<String, PortRange> namedPorts) {}
+
+  /**
+   * An endpoint of this host.
+   *
+   * @param netns its namespace's path; empty until the runtime has moved the interface there
+   */
+  public record Port(LocalPort port, String netns, Identity identity) {}
+
+  /** A network without endpoints or policies. */
+  public static FilterNetwork empty(int vni) {
+    return new FilterNetwork(
+        vni, false, List.of(), PersistentMap.empty(), PersistentMap.empty(AddressOrder.BY_OCTETS));
+  }
+
+  /** The policies that isolate a local endpoint in one direction. */
+  public List<FilterPolicy> selecting(Port port, PolicyDirection direction) {
+    return policies.stream()
+        .filter(p -> p.direction() == direction && port.identity().groups().contains(p.group()))
+        .toList();
+  }
+}

@@ -1,0 +1,23 @@
+package io.weft.vxlan.desired;
+
+import java.util.List;
+
+/**
+ * One direction of a policy: it isolates the endpoints of a group, and allows what a rule matches.
+ */
+public record FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules) {
+  /**
+   * Matches a peer that is in one of the groups or blocks, on one of the ports. Without ports of
+   * either kind, it matches every port and protocol.
+   */
+  public record Rule(
+      List<String> groups,
+      List<IpBlock> blocks,
+      List<PortRange> ports,
+      List<NamedPort> namedPorts) {
+    /** Whether it matches every port and protocol. */
+    public boolean allPorts() {
+      return ports.isEmpty() && namedPorts.isEmpty();
+    }
+  }
+}

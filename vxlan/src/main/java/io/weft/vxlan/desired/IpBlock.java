@@ -1,0 +1,47 @@
+package io.weft.vxlan.desired;
+
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The addresses of a CIDR, less some exceptions. */
+public record IpBlock(IpPrefix cidr, List<IpPrefix> except) {
+  /** All IPv4 and IPv6 addresses. */
+  public static final List<IpBlock> ANY =
+      List.of(
+          new IpBlock(IpPrefix.parse("0.0.0.0/0"), List.of()),
+          new IpBlock(IpPrefix.parse("::/0"), List.of()));
+
+  /** Copies the list. */
+  public IpBlock {
+    except = List.copyOf(except);
+  }
+
+  /** Whether the address is in the block. */
+  public boolean contains(IpAddress address) {
+    return cidr.contains(address) && except.stream().noneMatch(hole -> hole.contains(address));
+  }
+
+  /** The same addresses as disjoint prefixes. */
+  public Stream<IpPrefix> prefixes() {
+    List<IpPrefix> holes = except.stream().filter(cidr::overlaps).toList();
+    if (holes.isEmpty()) {
+      return Stream.of(cidr);
+    }
+    if (holes.stream().anyMatch(hole -> hole.contains(cidr))) {
+      return Stream.of();
+    }
+    return Stream.of(BigInteger.ZERO, BigInteger.ONE)
+        .flatMap(half -> new IpBlock(cidr.block(cidr.length() + 1, half), holes).prefixes());
+  }
+
+  @Override
+  public String toString() {
+    return cidr
+        + (except.isEmpty()
+            ? ""
+            : " except " + String.join(",", except.stream().map(IpPrefix::toString).toList()));
+  }
+}

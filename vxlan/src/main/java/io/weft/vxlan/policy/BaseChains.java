@@ -1,0 +1,167 @@
+package io.weft.vxlan.policy;
+
+import static io.weft.vxlan.nftables.Field.IIFNAME;
+import static io.weft.vxlan.nftables.Field.OIFNAME;
+import static io.weft.vxlan.nftables.TableChange.FORWARD;
+import static io.weft.vxlan.nftables.TableChange.INPUT;
+import static io.weft.vxlan.nftables.TableChange.POSTROUTING;
+import static io.weft.vxlan.nftables.TableChange.PREROUTING;
+
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.NamedSet;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.nftables.Table;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Assembles a table: which hook runs which rules. Both families number their hooks alike. */
+final class BaseChains {
+  /** Before defragmentation (-400), which would otherwise mix the fragments of all networks. */
+  private static final int EARLY = -450;
+
+  private static final int FILTER = -190;
+
+  /** After the host's mangle rules, which may overwrite marks. */
+  private static final int LATE = 1_000;
+
+  private static final NamedSet GATEWAYS = NamedSet.of(SetNames.GATEWAYS, IIFNAME);
+
+  private final Ruleset rules;
+  private final Layout layout;
+  private final boolean owned;
+  private final boolean marksReplies;
+  private final DirectionRules egress;
+
+  private BaseChains(Table table, Layout layout, boolean owned) {
+    rules = new Ruleset(table);
+    this.layout = layout;
+    this.owned = owned;
+    marksReplies = layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER;
+    egress = new DirectionRules(rules, layout, PolicyDirection.EGRESS);
+  }
+
+  /** The ruleset of one of the {@link PolicyTables}; empty if the table is not needed. */
+  static Ruleset render(Table table, Layout layout, boolean owned) {
+    BaseChains chains = new BaseChains(table, layout, owned);
+    if (table.isBridge() && (owned ? layout.restricted() : !layout.networks().isEmpty())) {
+      chains.bridge();
+    } else if (!table.isBridge() && layout.stateful()) {
+      chains.inet();
+    }
+    return chains.rules;
+  }
+
+  private void bridge() {
+    rules.declare(NamedSet.of(SetNames.REVISION, Field.source(true)));
+    String prerouting = hook("prerouting", PREROUTING, EARLY);
+    String input = hook("input", INPUT, FILTER);
+    if (layout.stateful()) {
+      trackBridged(prerouting);
+      egress.enforceIn(hook("forward-egress", FORWARD, FILTER));
+      String ingress = hook("forward-ingress", FORWARD, FILTER + 2);
+      new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(ingress);
+      layout
+          .networks()
+          .forEach(
+              n -> rules.rule(ingress).in(NamedSet.of(SetNames.ports(n.vni()), OIFNAME)).accept());
+      rules.rule(ingress).outByName(DeviceNames.PORT).drop(); // not planned yet, or being detached
+    }
+    new SourceRules(rules, layout).write();
+    rules.rule(prerouting).inByName(DeviceNames.PORT).jump(SourceRules.CHAIN);
+    for (String ports : List.of(DeviceNames.PORT, DeviceNames.VXLAN)) {
+      // The host must not route around policy, nor the bridge learn from link-local frames.
+      rules.rule(input).inByName(ports).drop();
+    }
+    if (layout.filtersEgress()) {
+      rules.rule(prerouting).in(GATEWAYS).setMark(Marks.KNOWN_GATEWAY, Marks.KNOWN_GATEWAY).end();
+      egress.enforceIn(input);
+    }
+    logFlows(DeviceNames.PORT, DeviceNames.VXLAN);
+  }
+
+  private void trackBridged(String prerouting) {
+    if (marksReplies) {
+      // Only an exposed host's frames can arrive with a mark; only a tunnel would pass one on.
+      rules.rule(prerouting).inByName(DeviceNames.PORT).setMark(Marks.REPLY, 0).end();
+      rules
+          .rule(hook("postrouting", POSTROUTING, FILTER))
+          .outByName(DeviceNames.VXLAN)
+          .setMark(Marks.REPLY, 0)
+          .end();
+      return;
+    }
+    layout
+        .zones()
+        .forEach(
+            (vni, zone) -> {
+              rules
+                  .rule(prerouting)
+                  .in(NamedSet.of(SetNames.ports(vni), IIFNAME))
+                  .setConntrackZone(zone)
+                  .end();
+              from(prerouting, DeviceNames.vxlan(vni)).setConntrackZone(zone).end();
+            });
+  }
+
+  private void inet() {
+    String early = hook("prerouting", PREROUTING, EARLY);
+    if (marksReplies) {
+      layout
+          .zones()
+          .forEach(
+              (vni, zone) -> {
+                from(early, DeviceNames.bridge(vni)).setConntrackZone(zone).accept();
+                markReplies(DeviceNames.bridge(vni));
+              });
+    }
+    if (layout.filtersEgress()) {
+      from(early, DockerGateways.BRIDGE).has(Field.MARK, Marks.KNOWN_GATEWAY, 0).drop();
+      markReplies(DockerGateways.BRIDGE);
+    }
+    String inbound = "gateway-inbound";
+    rules.rule(inbound).reply().leave();
+    rules.rule(inbound).related().leave();
+    rules.rule(inbound).drop();
+    String forward = hook("forward", FORWARD, FILTER);
+    rules.rule(forward).outByName(DeviceNames.GATEWAY).jump(inbound);
+    rules.rule(forward).inByName(DeviceNames.GATEWAY).notIn(GATEWAYS).drop();
+    egress.enforceIn(forward);
+    egress.enforceIn(hook("input", INPUT, FILTER));
+    logFlows(DeviceNames.GATEWAY);
+  }
+
+  private void markReplies(String bridge) {
+    String chain = "mark-replies";
+    if (rules.chain(chain)) {
+      rules.rule(chain).reply().setMark(Marks.REPLY, Marks.REPLY).accept();
+      rules.rule(chain).related().setMark(Marks.REPLY, Marks.REPLY).accept();
+      rules.rule(chain).setMark(Marks.REPLY, 0).accept();
+    }
+    from(hook("tracked", PREROUTING, LATE), bridge).jump(chain);
+  }
+
+  private void logFlows(String... devices) {
+    if (!owned && layout.kernel().flowLog()) {
+      String flows = FlowRules.logAllowed(rules);
+      for (String prefix : devices) {
+        rules.rule(hook("forwarded", FORWARD, LATE)).inByName(prefix).jump(flows);
+      }
+    }
+  }
+
+  private RuleWriter from(String chain, String device) {
+    return rules
+        .rule(chain)
+        .inByName(new String(SetElement.device(device), StandardCharsets.US_ASCII));
+  }
+
+  /** The owned copy runs first, so that its counters survive a flush. */
+  private String hook(String name, int hook, int priority) {
+    rules.chain(name, hook, owned ? priority - 1 : priority);
+    return name;
+  }
+}

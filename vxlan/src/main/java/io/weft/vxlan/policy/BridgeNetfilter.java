@@ -1,0 +1,58 @@
+package io.weft.vxlan.policy;
+
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkSocket;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Turns br_netfilter on for single bridges, so that policy does not depend on the global sysctl.
+ */
+final class BridgeNetfilter {
+  private static final int RTM_NEWLINK = 16;
+  private static final int IFLA_LINKINFO = 18;
+  private static final int NF_CALL_IPTABLES = 36;
+  private static final int NF_CALL_IP6TABLES = 37;
+
+  private final Kernel host;
+  private Map<Integer, Boolean> byIndex = Map.of();
+
+  BridgeNetfilter(Kernel host) {
+    this.host = host;
+  }
+
+  /** A bridge that does not exist yet is left for the call that its creation triggers. */
+  void apply(Layout layout, boolean force) {
+    Map<Integer, Boolean> desired = new HashMap<>();
+    for (Layout.Network network : layout.networks()) {
+      host.link(DeviceNames.bridge(network.vni()))
+          .filter(link -> link.kind().equals(LinkState.BRIDGE))
+          .ifPresent(link -> desired.put(link.index(), network.restricted()));
+    }
+    desired.forEach(
+        (index, on) -> {
+          if ((force && on) || !on.equals(byIndex.getOrDefault(index, false))) {
+            set(index, on ? 1 : 0);
+          }
+        });
+    byIndex = desired;
+  }
+
+  private static void set(int index, int value) {
+    MessageWriter request = new MessageWriter(RTM_NEWLINK, Netlink.ACK).u32(0).u32(index).u64(0);
+    int info = request.begin(IFLA_LINKINFO);
+    int data = request.attributeString(1, LinkState.BRIDGE).begin(2);
+    request
+        .attributeU8(NF_CALL_IPTABLES, value)
+        .attributeU8(NF_CALL_IP6TABLES, value)
+        .end(data)
+        .end(info);
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
+      socket.execute(request);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.weft.vxlan.policy;
+
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.netlink.NetlinkException;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** Reconciles the host's tables with the desired policy, at a cost that follows the change. */
+final class HostFilter implements AutoCloseable {
+  private static final String INHERITED = "inherited";
+
+  private final KernelSupport kernel;
+  private final PolicyTables tables;
+  private final BridgeNetfilter bridges;
+  private final DockerGateways gateways;
+  private final PreviousRun previous = new PreviousRun();
+  private final Elements elements = new Elements();
+  private final Migration migration = new Migration();
+  private boolean started;
+  private boolean resync;
+
+  HostFilter(Kernel host, KernelSupport kernel) {
+    this.kernel = kernel;
+    tables = new PolicyTables(kernel);
+    bridges = new BridgeNetfilter(host);
+    gateways = new DockerGateways(host);
+    elements.replace(INHERITED, previous.takePeers());
+  }
+
+  String portOf(String device) {
+    return gateways.portOf(device);
+  }
+
+  boolean inherited() {
+    return previous.leftTables();
+  }
+
+  void resync() {
+    resync = true;
+  }
+
+  ApplyReport apply(DesiredPolicy desired, boolean settled) {
+    if (!started && previous.isAheadOf(desired)) {
+      return failed(
+          desired,
+          (network, port) -> !previous.had(SetNames.ports(network.vni()), port),
+          "this host's registry replica is older than its rules; wait until it reaches a voter");
+    }
+    try {
+      boolean damaged = tables.checkDamage(resync);
+      reconcile(desired, settled);
+      resync = false;
+      List<String> repaired =
+          damaged
+              ? List.of("the table " + PolicyTables.PLAIN + " was modified or deleted")
+              : List.of();
+      return new ApplyReport(repaired, repaired, List.of());
+    } catch (LibcException | NetlinkException e) {
+      elements.replace(INHERITED, List.of()); // they may be what the kernel rejects
+      return failed(desired, (_, _) -> true, e.getMessage() + "; run 'weft doctor'");
+    }
+  }
+
+  private void reconcile(DesiredPolicy desired, boolean settled) {
+    elements.update(desired.networks());
+    if (settled) {
+      elements.replace(INHERITED, List.of());
+    }
+    Layout layout =
+        new Layout(
+            kernel,
+            desired.networks().stream()
+                .map(
+                    n ->
+                        new Layout.Network(
+                            n.vni(),
+                            !n.policies().isEmpty() || !previous.isolation(n).isEmpty(),
+                            n.policies()))
+                .toList(),
+            elements.contents().names(SetNames.PREFIXES));
+    if (!started && kernel.hostSide()) {
+      migration.start(desired, previous, layout.zones());
+    }
+    started = true;
+    elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
+    elements.replace(
+        "unknown networks",
+        desired.networks().stream().flatMap(n -> previous.isolation(n).stream()).toList());
+    elements.replace("migration", migration.exemptions(desired, settled));
+    elements.replace("docker", gateways.elements(desired, layout));
+    if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
+      bridges.apply(layout, resync);
+    }
+    tables.apply(layout, elements.contents());
+    migration.finish(desired, settled);
+  }
+
+  private static ApplyReport failed(
+      DesiredPolicy desired,
+      BiPredicate<FilterNetwork, FilterNetwork.Port> affected,
+      String cause) {
+    return new ApplyReport(
+        List.of(),
+        desired.networks().stream()
+            .flatMap(
+                network ->
+                    network.ports().values().stream().filter(port -> affected.test(network, port)))
+            .map(
+                port ->
+                    new ApplyFailure(
+                        port.port().deviceName(), "policy cannot be enforced: " + cause))
+            .toList());
+  }
+
+  @Override
+  public void close() {
+    gateways.close();
+    tables.close();
+  }
+}

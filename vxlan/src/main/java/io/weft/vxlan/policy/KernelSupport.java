@@ -1,0 +1,110 @@
+package io.weft.vxlan.policy;
+
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.flow.FlowLog;
+import io.weft.vxlan.nftables.FeatureProbe;
+import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What the kernel offers for enforcement.
+ *
+ * @param bridgeTables nf_tables has the bridge family, which source checks need
+ * @param ownedTables a table can be protected from {@code nft flush ruleset} (Linux 5.12)
+ * @param flowLog NFLOG and rate limits are available
+ */
+public record KernelSupport(
+    boolean bridgeTables, Conntrack conntrack, boolean ownedTables, boolean flowLog) {
+  /** A kernel without nf_tables. */
+  public static final KernelSupport NONE = new KernelSupport(false, Conntrack.NONE, false, false);
+
+  private static final Path BR_NETFILTER = Path.of("/proc/sys/net/bridge/bridge-nf-call-iptables");
+  private static final String PROBE = "weft-probe";
+
+  /** How the host can track bridged connections. */
+  public enum Conntrack {
+    BR_NETFILTER,
+    NF_CONNTRACK_BRIDGE,
+    NONE
+  }
+
+  /** Probes the calling thread's network namespace. */
+  public static KernelSupport probe() {
+    Table bridge = Table.bridge(PROBE);
+    try (NftConnection nft = new NftConnection(PROBE)) {
+      if (!FeatureProbe.accepts(nft, bridge, false, RuleWriter::accept)) {
+        return NONE;
+      }
+      return new KernelSupport(
+          true,
+          conntrack(nft),
+          FeatureProbe.accepts(nft, bridge, true, RuleWriter::accept),
+          FeatureProbe.accepts(
+              nft, bridge, false, rule -> rule.limit(1, 1).log(FlowLog.GROUP, PROBE).accept()));
+    } catch (LibcException _) {
+      return NONE;
+    }
+  }
+
+  /** Never loads br_netfilter, which would expose every other bridge to the host's firewall. */
+  private static Conntrack conntrack(NftConnection nft) {
+    Consumer<RuleWriter> stateful = rule -> rule.setConntrackZone(1).reply().accept();
+    if (!brNetfilterEnabled() && FeatureProbe.accepts(nft, Table.bridge(PROBE), false, stateful)) {
+      return Conntrack.NF_CONNTRACK_BRIDGE;
+    }
+    return Files.exists(BR_NETFILTER)
+            && FeatureProbe.accepts(nft, Table.inet(PROBE), false, stateful)
+        ? Conntrack.BR_NETFILTER
+        : Conntrack.NONE;
+  }
+
+  private static boolean brNetfilterEnabled() {
+    try {
+      return Files.readString(BR_NETFILTER).strip().equals("1");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Whether policy is enforced on the host, and not inside each endpoint's namespace. */
+  public boolean hostSide() {
+    return conntrack != Conntrack.NONE;
+  }
+
+  /** The most serious thing that this kernel lacks, if any. */
+  public Optional<Weakness> weakness() {
+    String inside =
+        "policy is enforced inside each endpoint, where NET_ADMIN or NET_RAW can bypass it";
+    if (!bridgeTables) {
+      return Optional.of(
+          new Weakness(
+              "source addresses are not checked, and " + inside,
+              "use a kernel with CONFIG_NF_TABLES_BRIDGE"));
+    }
+    if (!hostSide()) {
+      return Optional.of(
+          new Weakness(inside, "load nf_conntrack_bridge or br_netfilter, then restart the agent"));
+    }
+    if (!ownedTables) {
+      return Optional.of(
+          new Weakness(
+              "a firewall flush lifts policy until the agent restores it",
+              "use Linux 5.12 or later"));
+    }
+    return flowLog
+        ? Optional.empty()
+        : Optional.of(
+            new Weakness(
+                "flows and port scans are not reported",
+                "load nft_log, nft_limit and nfnetlink_log, then restart the agent"));
+  }
+
+  /** The consequence of a missing kernel feature, and its remedy. */
+  public record Weakness(String detail, String remedy) {}
+}

@@ -1,0 +1,69 @@
+package io.weft.vxlan.policy;
+
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.nftables.Field;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * All that the rules depend on. Endpoints are not part of it: they change only set elements.
+ *
+ * @param prefixSets the sets of allowed addresses that have elements
+ */
+record Layout(KernelSupport kernel, List<Network> networks, List<String> prefixSets) {
+  private static final int FIRST_ZONE = 0x8000;
+  private static final int ZONES = 0x7000;
+
+  /**
+   * A network on this host.
+   *
+   * @param restricted whether it has a policy, or had one before its policies became unknown
+   */
+  record Network(int vni, boolean restricted, List<FilterPolicy> policies) {}
+
+  boolean restricted() {
+    return networks.stream().anyMatch(Network::restricted);
+  }
+
+  /** Whether the host's tables enforce any policy. */
+  boolean stateful() {
+    return kernel.hostSide() && restricted();
+  }
+
+  boolean filtersEgress() {
+    return stateful()
+        && networks.stream()
+            .flatMap(n -> n.policies().stream())
+            .anyMatch(p -> p.direction() == PolicyDirection.EGRESS);
+  }
+
+  /** Conntrack zones by VNI. In a shared zone, one network could forge another's connections. */
+  SortedMap<Integer, Integer> zones() {
+    SortedMap<Integer, Integer> zones = new TreeMap<>();
+    for (Network network : networks) {
+      if (network.restricted()) {
+        int slot = network.vni();
+        while (zones.containsValue(FIRST_ZONE + slot % ZONES)) {
+          slot++;
+        }
+        zones.put(network.vni(), FIRST_ZONE + slot % ZONES);
+      }
+    }
+    return zones;
+  }
+
+  /**
+   * Passes each set of allowed addresses that goes with a set, and the address masked to fit it.
+   */
+  void forPrefixes(String set, boolean ipv6, Field address, BiConsumer<String, Field> action) {
+    String start = SetNames.prefixes(set, ipv6);
+    for (String name : prefixSets) {
+      if (name.startsWith(start)) {
+        action.accept(name, address.prefix(Integer.parseInt(name.substring(start.length()))));
+      }
+    }
+  }
+}
