@@ -317,6 +317,11 @@ public final class GossipCore {
     return receiver.malformed();
   }
 
+  /** The address of another live process with this node's identity, if this one has yielded. */
+  public Optional<PeerAddress> yieldedTo() {
+    return Optional.ofNullable(members.own().yieldedTo());
+  }
+
   private OwnerRecords own() {
     OwnerRecords own = store.get(members.self().id());
     if (own == null) {

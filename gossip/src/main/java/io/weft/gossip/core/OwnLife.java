@@ -34,6 +34,10 @@ final class OwnLife {
 
   private boolean gaveWay;
 
+  @Nullable PeerAddress yieldedTo() {
+    return gaveWay ? elsewhere : null;
+  }
+
   Answer to(MemberItem said, MemberItem self) {
     if (self.state() == MemberState.LEFT || said.generation() < self.generation()) {
       return Answer.LET_BE;

@@ -58,6 +58,10 @@ final class OwnMember {
     return withheld;
   }
 
+  @Nullable PeerAddress yieldedTo() {
+    return life.yieldedTo();
+  }
+
   /** How users see this node. */
   Member view() {
     return views.of(self, -1, false);

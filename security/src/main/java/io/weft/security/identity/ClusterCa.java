@@ -13,8 +13,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
 import java.util.HexFormat;
+import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -71,8 +73,21 @@ public final class ClusterCa {
    * @throws IllegalArgumentException when the cluster's name is none
    */
   public static ClusterCa create(String cluster, Instant now) {
+    return generate(cluster, new Validity(now.minus(BACKDATING), now.plus(CA_VALIDITY)));
+  }
+
+  /**
+   * A CA with a fresh key to replace this one. Its validity includes this one's, so a wrong clock
+   * cannot lock hosts out.
+   */
+  public ClusterCa successor(Instant now) {
+    Instant end =
+        Collections.max(List.of(now.plus(CA_VALIDITY), certificate.getNotAfter().toInstant()));
+    return generate(cluster, new Validity(certificate.getNotBefore().toInstant(), end));
+  }
+
+  private static ClusterCa generate(String cluster, Validity validity) {
     KeyPair keys = KeyPairs.generate();
-    Validity validity = new Validity(now.minus(BACKDATING), now.plus(CA_VALIDITY));
     BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom());
     try {
       ContentSigner signer =
@@ -193,6 +208,16 @@ public final class ClusterCa {
    * @throws IllegalArgumentException when the name is none
    */
   public X509Certificate sign(CertificateRequest request, String nodeName, Instant now) {
+    return sign(request, nodeName, now.minus(BACKDATING), now);
+  }
+
+  /** Like {@link #sign}, but valid since the CA is, in case the signer's clock is ahead. */
+  public X509Certificate signBackdated(CertificateRequest request, String nodeName, Instant now) {
+    return sign(request, nodeName, certificate.getNotBefore().toInstant(), now);
+  }
+
+  private X509Certificate sign(
+      CertificateRequest request, String nodeName, Instant notBefore, Instant now) {
     NodeCertificate subject =
         new NodeCertificate(request.nodeId(), Names.check("node name", nodeName), cluster);
     Instant wished = now.plus(NODE_VALIDITY);
@@ -202,7 +227,7 @@ public final class ClusterCa {
           new JcaX509v3CertificateBuilder(
               X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
               new BigInteger(SERIAL_BITS, random),
-              Date.from(now.minus(BACKDATING)),
+              Date.from(notBefore),
               Date.from(wished.isBefore(last) ? wished : last),
               subject.subject(),
               request.publicKey());

@@ -3,6 +3,7 @@ package io.weft.security.tls;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.KeyPairs;
 import io.weft.security.identity.NodeCertificate;
+import io.weft.security.identity.NodeId;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -74,8 +75,10 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     }
     X509Certificate leaf = chain[0];
     X509Certificate ca = authority(chain);
-    checkTime(ca, "the cluster CA's certificate");
-    checkTime(leaf, "the peer's certificate");
+    boolean renewable =
+        KeyPairs.isP256(leaf.getPublicKey()) && peerCheck.renewable(NodeId.of(leaf.getPublicKey()));
+    checkTime(ca, "the cluster CA's certificate", renewable);
+    checkTime(leaf, "the peer's certificate", renewable);
     if (leaf.getBasicConstraints() >= 0) {
       throw new CertificateException("the peer presented a CA certificate as its own");
     }
@@ -125,13 +128,14 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     return ca;
   }
 
-  private void checkTime(X509Certificate certificate, String what) throws CertificateException {
+  private void checkTime(X509Certificate certificate, String what, boolean renewable)
+      throws CertificateException {
     Instant now = clock.instant();
     if (now.plus(CLOCK_TOLERANCE).isBefore(certificate.getNotBefore().toInstant())) {
       throw new CertificateException(
           what + " is not valid before " + certificate.getNotBefore().toInstant());
     }
-    if (now.minus(CLOCK_TOLERANCE).isAfter(certificate.getNotAfter().toInstant())) {
+    if (!renewable && now.minus(CLOCK_TOLERANCE).isAfter(certificate.getNotAfter().toInstant())) {
       throw new CertificateException(
           what + " is not valid after " + certificate.getNotAfter().toInstant());
     }

@@ -13,4 +13,9 @@ public interface PeerCheck {
 
   /** Whether the node with this id has been revoked. */
   boolean revoked(NodeId id);
+
+  /** Whether the node may connect after its certificate or CA has expired, so that it can renew. */
+  default boolean renewable(NodeId id) {
+    return false;
+  }
 }

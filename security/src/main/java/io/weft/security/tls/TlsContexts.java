@@ -79,6 +79,11 @@ public final class TlsContexts {
         true);
   }
 
+  /** For a member that dials without presenting its certificate, which leaves its links alone. */
+  public static SslContext anonymous(NodeIdentity identity, PeerCheck peerCheck) {
+    return context(new KeyManager[0], trust(identity, peerCheck, InstantSource.system()), true);
+  }
+
   private static ClusterTrust trust(
       NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
     return ClusterTrust.ofMember(identity.believed(), identity.cluster(), peerCheck, clock);
