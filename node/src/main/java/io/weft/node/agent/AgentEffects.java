@@ -5,6 +5,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.api.Json;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.events.AuditTrail;
@@ -16,6 +17,7 @@ import io.weft.overlay.agent.control.EngineTask;
 import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.consensus.EraEngine;
@@ -51,7 +53,7 @@ final class AgentEffects implements HostEffects {
   private final RegistryWatch watch;
   private final AuditTrail audit;
   private final Consumer<HostInput> inputs;
-  private final Runnable left;
+  private final Consumer<AgentProcess.End> finish;
   private final Consumer<NodeId> shutOut;
 
   /** The certificates that the transport was last given. */
@@ -68,7 +70,7 @@ final class AgentEffects implements HostEffects {
       RegistryWatch watch,
       AuditTrail audit,
       Consumer<HostInput> inputs,
-      Runnable left,
+      Consumer<AgentProcess.End> finish,
       Consumer<NodeId> shutOut) {
     this.transport = transport;
     this.engine = engine;
@@ -80,7 +82,7 @@ final class AgentEffects implements HostEffects {
     this.watch = watch;
     this.audit = audit;
     this.inputs = inputs;
-    this.left = left;
+    this.finish = finish;
     this.shutOut = shutOut;
   }
 
@@ -275,6 +277,27 @@ final class AgentEffects implements HostEffects {
   @Override
   public void left() {
     registry.await();
-    left.run();
+    finish.accept(AgentProcess.End.LEFT);
+  }
+
+  @Override
+  public void saveInstance(Instance instance) {
+    registry.await();
+    try {
+      new InstanceFile(files.directory()).save(instance);
+    } catch (IOException e) {
+      LOG.warn("event=instance-not-saved cause=\"{}\"", e.getMessage());
+    }
+    if (instance.halted()) {
+      finish.accept(
+          instance.state() == Instance.State.SUPERSEDED
+              ? AgentProcess.End.SUPERSEDED
+              : AgentProcess.End.ROLLED_BACK);
+    }
+  }
+
+  @Override
+  public long wallMillis() {
+    return System.currentTimeMillis();
   }
 }

@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.config.LogLevels;
 import io.weft.node.config.Settings;
 import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.ffi.NativeHeap;
@@ -60,7 +61,9 @@ public final class AgentMain implements AgentLauncher {
     }
     // The answer to 'weft leave' is on its way to the caller.
     Thread.sleep(LINGER_MILLIS);
-    if (end == AgentProcess.End.LEFT || end == AgentProcess.End.REVOKED) {
+    if (end == AgentProcess.End.LEFT
+        || end == AgentProcess.End.REVOKED
+        || end == AgentProcess.End.SUPERSEDED) {
       process.clearKernel();
     }
     process.close();
@@ -74,6 +77,9 @@ public final class AgentMain implements AgentLauncher {
         yield 0;
       }
       case REVOKED -> throw AgentStart.gone(AgentStart.SHUT_OUT, settings);
+      case SUPERSEDED -> throw IdentityCheck.halted(Instance.State.SUPERSEDED, settings.dataDir());
+      case ROLLED_BACK ->
+          throw IdentityCheck.halted(Instance.State.ROLLED_BACK, settings.dataDir());
       case FAILED ->
           throw new ApiException(ErrorKind.REFUSED, "the agent failed: " + process.failure());
     };

@@ -16,6 +16,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.control.Inbox;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.AddressMonitor;
 import io.weft.node.dataplane.DataPlaneWorker;
@@ -43,6 +44,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
@@ -69,8 +71,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -91,6 +91,8 @@ final class AgentProcess implements AutoCloseable {
     STOPPED,
     LEFT,
     REVOKED,
+    SUPERSEDED,
+    ROLLED_BACK,
 
     /** The host has another address: what was open is closed and opened there. */
     MOVED,
@@ -100,7 +102,7 @@ final class AgentProcess implements AutoCloseable {
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean purge = new AtomicBoolean();
-  private final Set<NodeId> revoked = ConcurrentHashMap.newKeySet();
+  private final KnownHosts knownHosts = new KnownHosts();
   private final DockerSupport docker = new DockerSupport();
   private volatile End end = End.STOPPED;
   private volatile String failure = "see the log above for the cause";
@@ -166,16 +168,26 @@ final class AgentProcess implements AutoCloseable {
     PeerAddress address = new PeerAddress(local, settings.gossip().port());
 
     int linkMtu = underlay.linkMtu();
+    Instance instance =
+        IdentityCheck.run(
+            files,
+            identity,
+            new PeerAddress(underlay.advertised(), address.port()),
+            seeds.addresses());
     DataPlane plane =
         opened(DataPlane.open(Settings.dataPlane(settings, local).knownAs(underlay.advertised())));
     int underlayMtu = settings.underlayMtu() > 0 ? settings.underlayMtu() : linkMtu;
     Inbox inbox = new Inbox(this::engineFailed);
-    NettyTransport transport = opened(new NettyTransport(address, identity, revoked::contains));
+    NettyTransport transport = opened(new NettyTransport(address, identity, knownHosts));
     // The last port, taken before anything is written: a start that is refused changes no file.
     PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     AdminServer admin = opened(new AdminServer(settings.admin()));
     RaftMetrics raft = new RaftMetrics(metrics);
 
+    InstanceFile record = new InstanceFile(files.directory());
+    record.save(instance);
+    open.push(
+        () -> record.save(record.load().stopped())); // after the engine and the loop have closed
     AgentStart start = new AgentStart(settings, files, identity);
     EraEngine engine = opened(start.engine(inbox, raft::synced));
     Kernel kernel = opened(CachedKernel.openForLinks());
@@ -225,10 +237,12 @@ final class AgentProcess implements AutoCloseable {
             watch,
             audit,
             inbox::put,
-            () -> finish(End.LEFT),
+            this::finish,
             peer -> shutOut(peer, identity.id()));
     kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
+    knownHosts.update(core);
+    loop.afterEachStep(knownHosts::update);
     DnsService dns = opened(DnsFeed.connect(loop));
     CoreClient calls = new CoreClient(loop);
     HealthMonitor health = new HealthMonitor(calls, paths::statuses, paths.text()::cause);
@@ -260,7 +274,7 @@ final class AgentProcess implements AutoCloseable {
     opened(loop);
     opened(paths);
     inbox.open(loop::put);
-    loop.put(new HostInput.Start());
+    loop.put(new HostInput.Start(instance));
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
@@ -353,7 +367,7 @@ final class AgentProcess implements AutoCloseable {
     if (peer.equals(self)) {
       finish(End.REVOKED);
     } else {
-      revoked.add(peer);
+      knownHosts.revoke(peer);
     }
   }
 

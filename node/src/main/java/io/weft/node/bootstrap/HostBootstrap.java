@@ -13,7 +13,9 @@ import io.weft.node.api.view.MembershipView;
 import io.weft.node.config.SavedSettings;
 import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
+import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.Staging;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.JoinReply;
@@ -107,12 +109,7 @@ public final class HostBootstrap implements Bootstrap {
       throws IOException {
     EffectiveConfig effective = Settings.effective(config, overrides);
     WeftConfig settings = effective.config();
-    JoinToken token;
-    try {
-      token = JoinToken.parse(text);
-    } catch (InvalidTokenException e) {
-      throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
-    }
+    JoinToken token = token(text);
     List<PeerAddress> addresses = addresses(seeds, settings);
     KeyPair keys = KeyPairs.generate();
     CertificateRequest request;
@@ -124,7 +121,8 @@ public final class HostBootstrap implements Bootstrap {
     // Before the token is used: a join that cannot be kept must not count.
     try (Staging staging = Staging.begin(settings)) {
       SslContext tls = TlsContexts.joiner(token.caFingerprint(), Settings.namedCluster(effective));
-      Welcome welcome = ask(addresses, tls, token, request, settings);
+      Welcome welcome =
+          ask(addresses, tls, message(token, request, Settings.nodeName(settings), settings));
       JoinReply reply = welcome.reply();
       NodeIdentity identity = identity(reply, keys, token, request.nodeId());
       GossipKeys keyring = keyring(reply);
@@ -136,6 +134,55 @@ public final class HostBootstrap implements Bootstrap {
       staging.keep();
       return view(identity, settings);
     }
+  }
+
+  /** Gets a new certificate and gossip keyring for an existing identity. */
+  public static MembershipView renew(
+      @Nullable Path config, SortedMap<String, String> overrides, List<String> seeds, String text)
+      throws IOException {
+    WeftConfig settings = Settings.load(config, overrides);
+    JoinToken token = token(text);
+    HostFiles files = member(settings);
+    try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
+      NodeIdentity old = files.loadIdentity();
+      KeyPair keys = new KeyPair(old.certificate().getPublicKey(), old.privateKey());
+      List<PeerAddress> addresses = addresses(seeds, settings);
+      Welcome welcome =
+          ask(
+              addresses,
+              TlsContexts.joiner(token.caFingerprint(), old.cluster()),
+              message(token, CertificateRequest.create(keys, old.name()), old.name(), settings)
+                  .setRenewal(true));
+      NodeIdentity renewed = identity(welcome.reply(), keys, token, old.id());
+      files.saveGossipKeys(keyring(welcome.reply()));
+      files.savePeers(peers(addresses, welcome));
+      // With both CAs on disk, a crash leaves either certificate readable.
+      renewed.believing(old.caCertificate()).save(files.identity());
+      renewed.save(files.identity());
+      return view(renewed, settings);
+    }
+  }
+
+  /** Lets a copied data directory replace its original. */
+  public static MembershipView adopt(@Nullable Path config, SortedMap<String, String> overrides)
+      throws IOException {
+    WeftConfig settings = Settings.load(config, overrides);
+    NodeIdentity identity = member(settings).loadIdentity();
+    try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
+      new InstanceFile(settings.dataDir()).adopt();
+    }
+    return view(identity, settings);
+  }
+
+  private static HostFiles member(WeftConfig settings) {
+    HostFiles files = new HostFiles(settings.dataDir());
+    if (!files.initialised()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "%s holds no identity: check dataDir, or run 'weft join' without --renew"
+              .formatted(settings.dataDir()));
+    }
+    return files;
   }
 
   /** The addresses of the seeds that this host's agent could speak to. */
@@ -178,21 +225,27 @@ public final class HostBootstrap implements Bootstrap {
     return List.copyOf(peers.values());
   }
 
+  private static JoinToken token(String text) {
+    try {
+      return JoinToken.parse(text);
+    } catch (InvalidTokenException e) {
+      throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static JoinRequest.Builder message(
+      JoinToken token, CertificateRequest request, String name, WeftConfig settings) {
+    return JoinRequest.newBuilder()
+        .setTokenId(token.id())
+        .setSecret(token.secret())
+        .setCertificateRequest(ByteString.copyFrom(request.encoded()))
+        .setName(name)
+        .setFeatureLevel(settings.registry().maxFeatureLevel());
+  }
+
   private static Welcome ask(
-      List<PeerAddress> addresses,
-      SslContext tls,
-      JoinToken token,
-      CertificateRequest request,
-      WeftConfig settings) {
-    byte[] message =
-        JoinRequest.newBuilder()
-            .setTokenId(token.id())
-            .setSecret(token.secret())
-            .setCertificateRequest(ByteString.copyFrom(request.encoded()))
-            .setName(Settings.nodeName(settings))
-            .setFeatureLevel(settings.registry().maxFeatureLevel())
-            .build()
-            .toByteArray();
+      List<PeerAddress> addresses, SslContext tls, JoinRequest.Builder request) {
+    byte[] message = request.build().toByteArray();
     List<String> failures = new ArrayList<>();
     boolean reached = false;
     for (PeerAddress address : addresses) {

@@ -10,13 +10,13 @@ import io.weft.node.config.Settings;
 import io.weft.node.control.HostLookup;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.InstanceFile;
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
-import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.NewEra;
 import io.weft.overlay.registry.RegistryState;
@@ -43,6 +43,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,6 +133,11 @@ public final class RegistryRecovery implements Recovery {
       } else if (doIt) {
         write(logs, last, files, identity, from, own, caKey);
       }
+      InstanceFile record = new InstanceFile(settings.dataDir());
+      if (doIt
+          && (record.load().halted() || !record.load().placement().sameDisk(record.here(null)))) {
+        record.adopt();
+      }
       return new RecoveryView(
           identity.name(),
           identity.cluster(),
@@ -211,10 +218,11 @@ public final class RegistryRecovery implements Recovery {
             identity.name(),
             caKey.orElse(Blob.EMPTY),
             epochs(files.loadGossipKeys(), from.state().gossipEpochs(), era),
-            own == null ? new TreeSet<>() : revoked(own.state()));
+            own == null ? new TreeSet<>() : revoked(own.state(), from.state()));
     Founded founded;
     try (EraFounder founder = new EraFounder(logs, era, random)) {
-      founded = founder.found(begin, from.bytes()).get(WRITE_SECONDS, TimeUnit.SECONDS);
+      byte[] state = own == null ? from.bytes() : own.state().addTombstonesTo(from.bytes());
+      founded = founder.found(begin, state).get(WRITE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(ErrorKind.REFUSED, "interrupted; nothing was changed", e);
@@ -241,14 +249,11 @@ public final class RegistryRecovery implements Recovery {
     }
   }
 
-  private static SortedSet<NodeId> revoked(RegistryState state) {
-    TreeSet<NodeId> revoked = new TreeSet<>();
-    for (Host host : state.hosts()) {
-      if (host.state() == HostState.REVOKED) {
-        revoked.add(host.id());
-      }
-    }
-    return revoked;
+  private static SortedSet<NodeId> revoked(RegistryState own, RegistryState backup) {
+    return Stream.concat(own.hosts().stream(), backup.hosts().stream())
+        .map(Host::id)
+        .filter(own::revoked)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** What the registry says of the gossip keys, if this host has them; else what this host has. */

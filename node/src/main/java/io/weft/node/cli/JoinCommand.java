@@ -4,6 +4,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.MembershipView;
 import io.weft.node.bootstrap.Bootstrap;
+import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.InputFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,13 +48,22 @@ final class JoinCommand implements Callable<Integer> {
       description = "Read the token from a file or /dev/stdin, keeping it out of the process list.")
   private @Nullable Path tokenFile;
 
+  @Option(
+      names = "--renew",
+      description =
+          "Keep this host's identity and data, and get a new certificate. Stop the agent first.")
+  private boolean renew;
+
   JoinCommand(Bootstrap bootstrap) {
     this.bootstrap = bootstrap;
   }
 
   @Override
   public Integer call() throws Exception {
-    MembershipView made = bootstrap.join(config.file(), config.overrides(), seeds, token());
+    MembershipView made =
+        renew
+            ? HostBootstrap.renew(config.file(), config.overrides(), seeds, token())
+            : bootstrap.join(config.file(), config.overrides(), seeds, token());
     output.print(made, () -> text(made, "is a node of"));
     config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;

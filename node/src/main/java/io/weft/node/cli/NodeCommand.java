@@ -1,17 +1,25 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.MembershipView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
+import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.resource.keys.PendingRotationsView;
+import java.io.IOException;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft node remove|revoke}. */
+/** {@code weft node remove|revoke|adopt}. */
 @Command(
     name = "node",
     aliases = {"nodes", "host", "hosts"},
     description = "Manage hosts.",
-    subcommands = {NodeCommand.Remove.class, NodeCommand.Revoke.class},
+    subcommands = {NodeCommand.Remove.class, NodeCommand.Revoke.class, NodeCommand.Adopt.class},
     footer = {"", "Examples:", "  weft node remove h3", "  weft node revoke 3f2a91c07be4"})
 final class NodeCommand extends CommandGroup {
   @Command(
@@ -53,29 +61,85 @@ final class NodeCommand extends CommandGroup {
         "Permanently revoke a host. Run this on a voter.",
         "All hosts reject its identity and close its links and tunnels. Its address blocks are"
             + " fenced",
-        "and it is no longer a voter. It can rejoin only as a new host, with a new token."
+        "and it is no longer a voter. It can rejoin only as a new host, with a new token.",
+        "Then rotates the gossip key and, if the host may have held its key, the CA."
       },
       footer = {"", "Example:", "  weft node revoke 3f2a91c07be4"})
-  static final class Revoke extends AgentCall<RevokedView> {
+  static final class Revoke implements Callable<Integer> {
+    @Mixin private final SocketOption socket = new SocketOption();
+    @Mixin private final OutputOption output = new OutputOption();
+    @Mixin private final RotationWait wait = new RotationWait();
+
     @Parameters(
         paramLabel = "ID",
         description = "Host name, or at least 8 characters of its ID from 'weft members'.")
     private String node = "";
 
     @Override
-    RevokedView ask(ApiClient client) {
-      return client.revokeNode(node);
+    public Integer call() throws InterruptedException {
+      ApiClient client = socket.client();
+      RevokedView revoked = client.revokeNode(node);
+      String rotated =
+          wait.isOff()
+              ? "keys are being rotated; check progress with 'weft keys'"
+              : awaitRotations(client);
+      output.print(
+          revoked,
+          () ->
+              "node %s (%s) is revoked; address blocks fenced: %d%n%s%n"
+                  .formatted(
+                      QueryCommands.shortId(revoked.node()),
+                      revoked.name(),
+                      revoked.fencedBlocks(),
+                      rotated));
+      return ExitCodes.DONE;
     }
 
+    private String awaitRotations(ApiClient client) throws InterruptedException {
+      PendingRotationsView pending;
+      try {
+        pending = pending(client);
+      } catch (ApiException e) {
+        if (e.kind() != ErrorKind.NOT_FOUND_OR_FALSE) {
+          throw e;
+        }
+        return "this agent is too old to rotate keys itself: run 'weft ca rotate', then 'weft keys rotate --gossip'";
+      }
+      boolean ca = pending.ca();
+      while (pending.gossip() || (pending.ca() && pending.blocker() == null)) {
+        wait.pause("the host is revoked, but its keys are still in use");
+        pending = pending(client);
+      }
+      if (pending.ca()) {
+        output.note("the CA rotation is postponed: " + pending.blocker());
+      }
+      return ca && !pending.ca()
+          ? "rotated the CA and the gossip key; earlier tokens and backups are invalid, so run 'weft registry backup'"
+          : "rotated the gossip key";
+    }
+
+    private static PendingRotationsView pending(ApiClient client) {
+      return client.get("/v1/keys/pending", PendingRotationsView.class);
+    }
+  }
+
+  @Command(
+      name = "adopt",
+      description = {
+        "Let a copied data directory replace its original. Run this with the agent stopped.",
+        "Use it only if the original is permanently down: otherwise both can assign the same addresses.",
+        "A directory that was copied after a clean stop needs no adoption."
+      },
+      footer = {"", "Example:", "  weft node adopt"})
+  static final class Adopt implements Callable<Integer> {
+    @Mixin private final ConfigOption config = new ConfigOption();
+    @Mixin private final OutputOption output = new OutputOption();
+
     @Override
-    String text(RevokedView revoked) {
-      return "node "
-          + QueryCommands.shortId(revoked.node())
-          + " ("
-          + revoked.name()
-          + ") is revoked; address blocks fenced: "
-          + revoked.fencedBlocks()
-          + "\n";
+    public Integer call() throws IOException {
+      MembershipView adopted = HostBootstrap.adopt(config.file(), config.overrides());
+      output.print(adopted, () -> JoinCommand.text(adopted, "will run on this machine in"));
+      return ExitCodes.DONE;
     }
   }
 }

@@ -18,17 +18,18 @@ record GenerationFile(Path path) {
   private static final String GUARD =
       "\nDo not edit. This cluster is above feature level 1 and an older build would corrupt its registry: upgrade Weft on this host.";
 
-  long next(long wallMillis) throws IOException {
-    String text = Files.exists(path) ? read() : "0";
-    long last;
+  long last() throws IOException {
     try {
-      last = Long.parseLong(number(text));
+      return Files.exists(path) ? Long.parseLong(number(read())) : 0;
     } catch (NumberFormatException e) {
       throw new IOException(
           path + " does not contain a number; write the last generation number to it", e);
     }
-    long next = HostOptions.nextGeneration(last, wallMillis);
-    write(Long.toString(next), isGuarded(text));
+  }
+
+  long next(long wallMillis) throws IOException {
+    long next = HostOptions.nextGeneration(last(), wallMillis);
+    write(Long.toString(next), Files.exists(path) && isGuarded(read()));
     return next;
   }
 

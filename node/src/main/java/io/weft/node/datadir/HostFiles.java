@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * gossip-keys     the secrets of the gossip keyring
  * ca-key.wrapped  only on the host that founds the cluster, until it has
  * generation      the number of the last start
+ * instance        where this directory was last used (docs/internals/identity.md)
  * peers.json      where the other members were, under a checksum
  * endpoints.json  the endpoints attached here, under a checksum
  * registry        the registry as this host last knew it
@@ -58,6 +59,7 @@ public final class HostFiles {
           "gossip-keys",
           "ca-key.wrapped",
           "generation",
+          InstanceFile.NAME,
           "peers.json",
           "endpoints.json",
           "docker.json",
@@ -152,6 +154,11 @@ public final class HostFiles {
   /** Keeps them. */
   public void saveGossipKeys(GossipKeys keys) throws IOException {
     KeyringFile.save(gossipKeys(), keys);
+  }
+
+  /** The generation of the last start; 0 for none. */
+  public long lastGeneration() throws IOException {
+    return new GenerationFile(generation()).last();
   }
 
   /** Begins a new generation, see {@link HostOptions#nextGeneration}. */

@@ -2,6 +2,7 @@ package io.weft.node.datadir;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
@@ -108,6 +109,7 @@ public final class Staging implements AutoCloseable {
 
   /** Moves what was written to where it belongs; on the disk when this returns. */
   public void keep() throws IOException {
+    new InstanceFile(staged().directory()).save(Instance.unused(Fingerprints.of(dataDir, null)));
     List<Path> files;
     try (Stream<Path> children = Files.list(staged().directory())) {
       files = new ArrayList<>(children.toList());

@@ -31,6 +31,9 @@ public final class AuditTrail implements AutoCloseable {
           "join-refused",
           "certificate-renewed",
           "ca-retired",
+          "identity-check",
+          "identity-superseded",
+          "registry-rolled-back",
           "gossip-keyring-refused");
 
   private static final Set<String> OF_THE_REGISTRY =

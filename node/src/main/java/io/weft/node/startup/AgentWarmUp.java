@@ -30,6 +30,7 @@ import io.weft.security.tunnel.HybridExchange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -145,7 +146,10 @@ final class AgentWarmUp {
             Proxy.newProxyInstance(
                 HostEffects.class.getClassLoader(),
                 new Class<?>[] {HostEffects.class},
-                (proxy, method, arguments) -> null);
+                (proxy, method, arguments) ->
+                    method.isDefault()
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : null);
     core.step(0, new HostInput.Start(), nothing);
     for (int i = 1; i <= STEPS; i++) {
       core.step(i * STEP_NANOS, new HostInput.Timer(), nothing);

@@ -87,13 +87,24 @@ final class AcceptanceLab implements AutoCloseable {
 
   /** The agents first run {@code program}; {@link #lab} restarts them with this build. */
   static AcceptanceLab up(int hosts, Families underlay, AgentProgram program) throws IOException {
+    return up(hosts, underlay, program, false);
+  }
+
+  /** Each agent has a wall clock that can be set. */
+  static AcceptanceLab withClocks(int hosts) throws IOException {
+    Assumptions.assumeTrue(Lab.canHaveClocks(), "needs libfaketime");
+    return up(hosts, Families.DUAL, WeftProcess.PROGRAM, true);
+  }
+
+  private static AcceptanceLab up(
+      int hosts, Families underlay, AgentProgram program, boolean clocks) throws IOException {
     requireNamespaces();
     String name = "acc-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     AcceptanceLab made = new AcceptanceLab(name, hosts);
     made.lab
         .running(program)
         .up(
-            new LabOptions(name, hosts, "auto", MTU, false, false, null, underlay),
+            new LabOptions(name, hosts, "auto", MTU, clocks, false, null, underlay),
             (step, detail) -> {},
             false);
     return made;
@@ -120,6 +131,15 @@ final class AcceptanceLab implements AutoCloseable {
     List<String> all = new ArrayList<>(List.of(args));
     all.addAll(List.of("--socket", lab.socket(host).toString()));
     return WeftProcess.run(null, folder(), all);
+  }
+
+  /** Runs a command on a host whose agent is stopped. */
+  Outcome offline(int host, String... args) throws IOException, InterruptedException {
+    List<String> all = new ArrayList<>(List.of(args));
+    all.addAll(List.of("--config", config(host).toString()));
+    try (NetworkNamespace namespace = hostNamespace(host)) {
+      return WeftProcess.run(namespace, folder(), all);
+    }
   }
 
   /** Where everything of this lab lies. */

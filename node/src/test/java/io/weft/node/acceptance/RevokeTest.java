@@ -42,6 +42,8 @@ final class RevokeTest {
   /** A voter that stays. */
   private static int voter;
 
+  private static String former = "";
+
   @BeforeAll
   static void build() throws Exception {
     lab = AcceptanceLab.up(HOSTS);
@@ -102,9 +104,14 @@ final class RevokeTest {
   @Test
   @Order(2)
   void aRevokedHostIsCutOffEverywhere() throws Exception {
+    former = lab.client(voter).keys().ca().fingerprint();
     Outcome done = revoke(voter, id(out).substring(0, 12));
     assertThat(done.code()).as(done.err()).isZero();
-    assertThat(done.out()).contains("host" + out).contains("revoked").contains("fenced: 1");
+    assertThat(done.out())
+        .contains("host" + out)
+        .contains("revoked")
+        .contains("fenced: 1")
+        .contains("rotated the CA");
     for (int host : others()) {
       lab.untilState(host, out, "left");
       AcceptanceLab.until(
@@ -161,9 +168,7 @@ final class RevokeTest {
   @Test
   @Order(4)
   void theCaWhoseKeyItKnewIsReplaced() throws Exception {
-    String former = lab.client(voter).keys().ca().fingerprint();
-    Outcome done = lab.weft(voter, "ca", "rotate");
-    assertThat(done.out()).as(done.err()).contains("is now the only trusted CA");
+    assertThat(lab.client(voter).keys().gossip().accepted()).doesNotContain(1);
     for (int host : others()) {
       Path identity = lab.data(host).resolve("identity");
       AcceptanceLab.until(

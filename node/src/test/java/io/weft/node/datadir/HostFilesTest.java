@@ -71,7 +71,12 @@ class HostFilesTest {
     assertThat(files.initialised()).isTrue();
     assertThat(names(data()))
         .containsExactly(
-            "ca-key.wrapped", "gossip-keys", "identity", "lock", HostFiles.SAVED_SETTINGS);
+            "ca-key.wrapped",
+            "gossip-keys",
+            "identity",
+            "instance",
+            "lock",
+            HostFiles.SAVED_SETTINGS);
     assertThat(names(directory)).containsExactly("data");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data())))
         .isEqualTo("rwx------");

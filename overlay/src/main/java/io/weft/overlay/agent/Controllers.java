@@ -1,6 +1,7 @@
 package io.weft.overlay.agent;
 
 import io.weft.gossip.core.GossipCore;
+import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.endpoints.LeaseRecovery;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
@@ -10,7 +11,12 @@ import io.weft.overlay.agent.hosts.HostRecordPublisher;
 import io.weft.overlay.agent.hosts.JoinController;
 import io.weft.overlay.agent.hosts.LeaveController;
 import io.weft.overlay.agent.hosts.RejoinController;
+import io.weft.overlay.agent.hosts.RotationScheduler;
+import io.weft.overlay.agent.identity.AllocationGuard;
+import io.weft.overlay.agent.identity.InstanceController;
+import io.weft.overlay.agent.identity.RollbackDetector;
 import io.weft.overlay.agent.keys.CaController;
+import io.weft.overlay.agent.keys.ExpiryController;
 import io.weft.overlay.agent.keys.KeyRotationController;
 import io.weft.overlay.agent.keys.KeyringController;
 import io.weft.overlay.agent.links.LinkController;
@@ -40,7 +46,11 @@ final class Controllers {
 
   /** In the order in which data flows: membership, then the registry, then the plan. */
   static List<Controller> of(
-      Cluster cluster, GossipCore gossip, GossipKeyring keyring, KeyExchange exchange) {
+      Cluster cluster,
+      GossipCore gossip,
+      GossipKeyring keyring,
+      KeyExchange exchange,
+      RecordSigner signer) {
     var nats = new NatDetector(cluster);
     var keys = new KeyringController(cluster, keyring);
     var voters = new VoterController(cluster);
@@ -49,6 +59,11 @@ final class Controllers {
     var local = new LocalEndpoints(cluster);
     var endpoints = local.lifecycle();
     var departure = new LeaveController(cluster, endpoints);
+    var instances = new InstanceController(cluster, gossip, signer);
+    var rollback = new RollbackDetector(cluster, instances);
+    var certificates = new CaController(cluster);
+    var expiry = new ExpiryController(cluster, certificates);
+    var admin = new HostAdminController(cluster);
     return List.of(
         new UpgradeController(cluster),
         new GossipController(cluster, keyring, gossip, nats),
@@ -62,18 +77,23 @@ final class Controllers {
         new EvictionController(cluster),
         keys,
         new KeyRotationController(cluster, keys),
-        new CaController(cluster),
+        certificates,
+        expiry,
         voters,
         new EngineController(cluster, voters),
         cluster.proposer(),
         new ReplicationController(cluster),
         new PeerStore(cluster),
-        new JoinController(cluster, keys),
+        new JoinController(cluster, keys, instances),
+        instances,
+        rollback,
+        new AllocationGuard(cluster, instances, rollback),
         local,
         new LeaseRecovery(cluster, endpoints),
         departure,
         new RejoinController(cluster, endpoints, departure),
-        new HostAdminController(cluster),
+        admin,
+        new RotationScheduler(cluster, admin, expiry),
         takeover,
         new HostRecordPublisher(cluster, nats, keys),
         new PolicyController(cluster),

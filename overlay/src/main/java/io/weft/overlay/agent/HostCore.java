@@ -88,7 +88,7 @@ public final class HostCore {
             signer,
             random);
     cluster = Cluster.of(context, gossip);
-    controllers = Controllers.of(cluster, gossip, keyring, exchange);
+    controllers = Controllers.of(cluster, gossip, keyring, exchange, signer);
     context.bus.on(HostInput.Start.class, _ -> controllers.forEach(Controller::start));
     context.bus.on(HostInput.Timer.class, _ -> {});
     controllers.forEach(controller -> controller.subscribe(context.bus));

@@ -44,6 +44,10 @@ final class Allocator {
   }
 
   void allocate(Allocate request) {
+    host.whenMayAllocate(() -> allocateNow(request), request.reply()::refused);
+  }
+
+  private void allocateNow(Allocate request) {
     Reply<LocalEndpoint> reply = request.reply();
     Network network = admit(request, reply);
     if (network == null) {

@@ -4,8 +4,10 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import java.util.function.Consumer;
 
 /** What the lifecycle needs from the rest of the control plane, within a step. */
 public interface EndpointHost {
@@ -23,6 +25,9 @@ public interface EndpointHost {
 
   /** This host's replica. */
   RegistryView registry();
+
+  /** Proceeds once the replica's leases can be trusted, which is at once except after a start. */
+  void whenMayAllocate(Runnable proceed, Consumer<Refusal> refuse);
 
   /** Responds once the replica holds the result. */
   void submit(RegistryCommand command, Reply<CommandResult.Answer> reply);

@@ -46,15 +46,24 @@ final class CaRules {
     data.caCertificate = c.certificate();
     data.wrappedCaKeys.clear();
     data.wrappedCaKeys.putAll(c.keys());
+    data.revocations.caRotationBegan();
     data.tokens.clear(); // they name the former CA
     return new Done(new Nothing());
   }
 
   static CommandResult follow(RegistryData data, FollowCa c) {
     if (c.number() == data.caRotation.number()) {
-      data.caRotation = data.caRotation.followedBy(c.host(), c.renewed());
+      advance(data, c.host(), c.renewed());
     }
     return new Done(new Nothing());
+  }
+
+  static void advance(RegistryData data, NodeId host, boolean renewed) {
+    boolean underWay = data.caRotation.isUnderWay();
+    data.caRotation = data.caRotation.followedBy(host, renewed);
+    if (underWay && !data.caRotation.isUnderWay()) {
+      data.revocations.caRotationEnded();
+    }
   }
 
   /** Who has the former key can make certificates, and must not get one of the new CA by them. */

@@ -96,6 +96,7 @@ public final class FeatureLevel {
           RefusalCode.CONFLICT, "the feature level or the active hosts changed since the check");
     }
     data.featureLevel = c.level();
+    data.hosts.keySet().forEach(data.revocations::mayHoldCaKey); // level 1 did not record who
     return new Done(new Nothing());
   }
 

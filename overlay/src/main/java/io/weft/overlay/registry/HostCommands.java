@@ -17,8 +17,10 @@ public final class HostCommands {
     @Override
     public boolean permits(Requester from) {
       // A former voter can issue certificates, so only a recovered registry accepts one without a
-      // token.
-      return from.is(host) && (from.registry().host(host).isPresent() || from.registry().era() > 0);
+      // token, and only while no such voter is revoked.
+      RegistryView registry = from.registry();
+      return from.is(host)
+          && (registry.host(host).isPresent() || (registry.era() > 0 && !registry.caExposed()));
     }
 
     @Override

@@ -40,11 +40,15 @@ final class HostRules {
     data.quarantineMillis = c.quarantineMillis();
     data.wrappedCaKeys.put(c.host(), c.wrappedCaKey());
     data.wantedVoters.add(c.host());
+    data.revocations.mayHoldCaKey(c.host());
     return new Done(new HostAnswer(put(data, c.host(), c.hostName(), HostState.ACTIVE)));
   }
 
   static CommandResult register(RegistryData data, RegisterHost c) {
     Refused bad = mayRegister(data, c.host(), c.name());
+    if (bad == null && !data.hosts.containsKey(c.host())) {
+      data.revocations.mayHoldCaKey(c.host()); // a recovery lost its history
+    }
     return bad != null ? bad : new Done(new HostAnswer(activate(data, c.host(), c.name())));
   }
 
@@ -61,8 +65,11 @@ final class HostRules {
       return bad;
     }
     Host known = data.hosts.get(id);
-    if (known != null && known.state() == HostState.REVOKED) {
+    if (data.revocations.pruned(id) || (known != null && known.state() == HostState.REVOKED)) {
       return Refusals.revoked(id);
+    }
+    if (known == null) {
+      data.revocations.prune();
     }
     if (known == null && data.hosts.size() >= RegistryLimits.MAX_HOSTS) {
       return new Refused(
@@ -119,6 +126,9 @@ final class HostRules {
     }
     data.wantedVoters.remove(c.host());
     data.wrappedCaKeys.remove(c.host());
+    if (known.state() != HostState.REVOKED) {
+      data.revocations.revoked(c.host());
+    }
     return retire(data, c.host(), HostState.REVOKED, LeaseState.FENCED);
   }
 
@@ -129,7 +139,7 @@ final class HostRules {
       throw new AssertionError("checked before: " + id);
     }
     put(data, id, known.name(), hostState);
-    data.caRotation = data.caRotation.followedBy(id, true); // it is waited for no more
+    CaRules.advance(data, id, true); // it is waited for no more
     List<Lease> given = new ArrayList<>();
     for (Lease lease : data.heldBy(id, null)) {
       given.add(data.rest(lease, leaseState));

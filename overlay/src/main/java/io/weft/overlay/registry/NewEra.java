@@ -99,6 +99,11 @@ public record NewEra(
     data.voterPolicy = VoterPolicy.AUTOMATIC; // it may name voters that are lost
     data.wantedVoters.clear();
     data.wantedVoters.add(voter);
+    data.gossipEpochs = gossipEpochs;
+    // The lost writes may have given the CA key to any host.
+    data.hosts.values().stream()
+        .filter(host -> host.state() != HostState.REVOKED)
+        .forEach(host -> data.revocations.mayHoldCaKey(host.id()));
     for (NodeId host : revoked) {
       shutOut(data, host);
     }
@@ -106,7 +111,7 @@ public record NewEra(
       data.wrappedCaKeys.clear(); // whoever votes next is given it anew
       data.wrappedCaKeys.put(voter, caKey);
     }
-    data.gossipEpochs = gossipEpochs;
+
     return parts(Blob.of(SnapshotCodec.encode(data)));
   }
 
@@ -115,6 +120,8 @@ public record NewEra(
     Host known = data.hosts.get(host);
     if (known == null) {
       HostRules.put(data, host, host.shortForm(), HostState.REVOKED);
+      data.revocations.mayHoldCaKey(host);
+      data.revocations.revoked(host);
     } else if (known.state() != HostState.REVOKED && !host.equals(voter)) {
       CommandResult result = HostRules.revoke(data, new HostCommands.RevokeHost(host));
       if (result instanceof CommandResult.Refused refused) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,14 @@ public sealed interface RegistryChange {
     @Override
     public String key() {
       return host.id().hex();
+    }
+  }
+
+  /** A departed host was pruned. */
+  record HostGone(NodeId id) implements RegistryChange {
+    @Override
+    public String key() {
+      return id.hex();
     }
   }
 

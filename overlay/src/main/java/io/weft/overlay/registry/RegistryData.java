@@ -5,7 +5,6 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +54,7 @@ final class RegistryData {
   VoterPolicy voterPolicy = VoterPolicy.AUTOMATIC;
   final TreeMap<NodeId, Blob> wrappedCaKeys = new TreeMap<>();
   CaRotation caRotation = CaRotation.NONE;
+  final Revocations revocations = new Revocations(this);
   final TreeMap<String, Service> services = new TreeMap<>();
   GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   long tunnelEpoch;
@@ -71,6 +71,11 @@ final class RegistryData {
   /** Hosts that came or changed with the entry that is applied. */
   private final TreeSet<NodeId> changedHosts = new TreeSet<>();
 
+  void removeHost(NodeId id) {
+    hosts.remove(id);
+    changedHosts.add(id);
+  }
+
   void put(Host host) {
     if (!host.equals(hosts.put(host.id(), host))) {
       changedHosts.add(host.id());
@@ -81,7 +86,8 @@ final class RegistryData {
   List<RegistryChange> changes() {
     List<RegistryChange> changes = new ArrayList<>();
     for (NodeId id : changedHosts) {
-      changes.add(new RegistryChange.HostIs(Objects.requireNonNull(hosts.get(id))));
+      Host host = hosts.get(id);
+      changes.add(host == null ? new RegistryChange.HostGone(id) : new RegistryChange.HostIs(host));
     }
     changes.addAll(networks.changes());
     changes.addAll(leases.changes());

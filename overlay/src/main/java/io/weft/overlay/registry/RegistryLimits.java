@@ -77,6 +77,12 @@ public final class RegistryLimits {
   /** Hosts known at once, departed ones included. */
   public static final int MAX_HOSTS = 16_384;
 
+  /** The most recently departed hosts, which are not pruned while there is room. */
+  public static final int KEPT_DEPARTURES = 1024;
+
+  /** Hosts pruned since the last CA rotation. */
+  public static final int MAX_TOMBSTONES = 262_144;
+
   /** Tokens known at once; expired ones make room. */
   public static final int MAX_TOKENS = 1024;
 

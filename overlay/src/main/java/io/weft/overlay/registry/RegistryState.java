@@ -284,6 +284,23 @@ public final class RegistryState implements RegistryView {
   @Override
   public boolean revoked(NodeId id) {
     Host host = data.hosts.get(id);
-    return host != null && host.state() == HostState.REVOKED;
+    return host == null ? data.revocations.pruned(id) : host.state() == HostState.REVOKED;
+  }
+
+  @Override
+  public RequiredKeys requiredKeys() {
+    return data.revocations.required();
+  }
+
+  @Override
+  public boolean caExposed() {
+    return data.revocations.caExposed();
+  }
+
+  /** An older snapshot, plus the tombstones of the hosts that this state has pruned. */
+  public byte[] addTombstonesTo(byte[] snapshot) throws MalformedRegistryException {
+    RegistryData older = SnapshotCodec.decode(snapshot);
+    older.revocations.inherit(data.revocations);
+    return SnapshotCodec.encode(older);
   }
 }

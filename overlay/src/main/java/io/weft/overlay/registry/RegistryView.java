@@ -104,6 +104,17 @@ public interface RegistryView {
   /** How often all hosts were told to replace their tunnels' keys; the keys are theirs alone. */
   long tunnelEpoch();
 
-  /** Whether the host is shut out. */
+  /** Whether the host is a full member. */
+  default boolean active(NodeId id) {
+    return host(id).filter(host -> host.state() == HostState.ACTIVE).isPresent();
+  }
+
+  /** The rotations that revocations call for; none at feature level 1. */
+  RequiredKeys requiredKeys();
+
+  /** Whether a revoked host may be able to issue certificates. */
+  boolean caExposed();
+
+  /** Whether the host was revoked or pruned. */
   boolean revoked(NodeId id);
 }

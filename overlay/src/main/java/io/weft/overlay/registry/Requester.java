@@ -9,7 +9,7 @@ public record Requester(RegistryView registry, NodeId id) {
   }
 
   boolean isActive() {
-    return registry.host(id).filter(host -> host.state() == HostState.ACTIVE).isPresent();
+    return registry.active(id);
   }
 
   boolean isVoter() {

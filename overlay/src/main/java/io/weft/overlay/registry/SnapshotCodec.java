@@ -76,6 +76,9 @@ final class SnapshotCodec {
     data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
     data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));
     snapshot.addAllWrappedCaKeys(StateCodec.caKeys(data.wrappedCaKeys));
+    if (data.revocations.enabled()) {
+      snapshot.setRevocations(data.revocations.encode());
+    }
     if (data.caRotation.number() > 0) {
       snapshot.setCaRotation(StateCodec.caRotation(data.caRotation));
     }
@@ -171,6 +174,7 @@ final class SnapshotCodec {
     }
     data.wantedVoters.addAll(ProtoValues.nodes(snapshot.getWantedVotersList()));
     data.wrappedCaKeys.putAll(StateCodec.caKeys(snapshot.getWrappedCaKeysList()));
+    data.revocations.decode(snapshot.getRevocations());
     data.caRotation = StateCodec.caRotation(snapshot.getCaRotation());
     for (var proto : snapshot.getServicesList()) {
       data.services.put(proto.getName(), StateCodec.service(proto));

@@ -83,6 +83,7 @@ final class VoterRules {
       return new Refused(RefusalCode.CONFLICT, "that is the key of a CA that was replaced");
     }
     data.wrappedCaKeys.put(c.voter(), c.wrapped());
+    data.revocations.mayHoldCaKey(c.voter());
     withdrawCaKeys(data);
     return new Done(new Nothing());
   }

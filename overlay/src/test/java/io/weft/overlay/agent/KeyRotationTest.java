@@ -300,7 +300,8 @@ class KeyRotationTest {
             .setKeyring(ByteString.copyFrom(KeyringFile.encode(planted)))
             .build()
             .toByteArray());
-    world.until("it is taken", () -> world.get(to).savedKeys.sameAs(planted));
+    world.run(100);
+    assertThat(world.get(to).savedKeys.sameAs(planted)).isFalse();
   }
 
   private void untilThePlantedKeyringIsGone() {
@@ -334,14 +335,26 @@ class KeyRotationTest {
   }
 
   @Test
-  void aPlantedKeyringDoesNotStayByARestart() {
+  void theRealKeySurvivesPlantingOnAllHostsAndARestart() {
     world.grown(4).run(5_000);
-    for (int host : List.of(2, 4)) {
-      plant(1, host, 1L << 60);
-      world.get(host).crash();
-      world.get(host).restart();
+    for (int host = 1; host <= 4; host++) {
+      plant(host % 4 + 1, host, 1L << 60);
     }
-    untilThePlantedKeyringIsGone();
     assertThat(world.get(2).saw("gossip-keyring-refused")).isTrue();
+    world.hosts.values().forEach(SimHost::crash);
+    world.hosts.values().forEach(SimHost::restart);
+    untilThePlantedKeyringIsGone();
+  }
+
+  @Test
+  void aKeyringPlantedWithoutAQuorumIsNotSaved() {
+    world.grown(4).run(5_000);
+    world.network.cut(3, 4);
+    world.run(15_000);
+    plant(3, 4, 1L << 60);
+    world.run(40_000);
+    assertThat(world.get(4).savedKeys.sameAs(Keys.gossip())).isTrue();
+    world.network.heal();
+    untilThePlantedKeyringIsGone();
   }
 }

@@ -7,6 +7,7 @@ import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
@@ -219,6 +220,19 @@ final class ModelEffects implements HostEffects {
       host.identity = identity;
     }
     return !host.diskFull;
+  }
+
+  @Override
+  public void saveInstance(Instance instance) {
+    host.instance = instance;
+    if (instance.halted()) {
+      host.world.clock.afterMillis(0, host::crash);
+    }
+  }
+
+  @Override
+  public long wallMillis() {
+    return host.world.clock.wallMillis() + host.clockAhead.toMillis();
   }
 
   @Override

@@ -6,7 +6,9 @@ import io.weft.gossip.testing.CheapSigner;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
@@ -27,6 +29,7 @@ import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +64,8 @@ final class SimHost {
   GossipKeys savedKeys = Keys.gossip();
   final TreeSet<String> interfaces = new TreeSet<>();
   long generation;
+  Instance instance = Instance.UNKNOWN;
+  Duration clockAhead = Duration.ZERO;
 
   // How the data plane behaves.
   long applyDelayMillis = 5;
@@ -157,7 +162,7 @@ final class SimHost {
     }
     plan = null;
     hasLeft = false;
-    put(new HostInput.Start());
+    put(new HostInput.Start(instance));
   }
 
   HostOptions options() {
@@ -280,6 +285,10 @@ final class SimHost {
     keysPending = Set.of();
     applied = plan;
     put(new HostInput.PlanApplied(planVersion, List.of()));
+  }
+
+  List<String> problems() {
+    return core().problems().stream().map(Problem::code).toList();
   }
 
   boolean saw(String eventType) {

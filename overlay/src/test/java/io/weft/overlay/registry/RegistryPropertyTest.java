@@ -156,6 +156,7 @@ class RegistryPropertyTest {
       case RegistryChange.ServiceIs c -> copy.put("service " + c.key(), c.service());
       case RegistryChange.ServiceGone c ->
           assertThat(copy.remove("service " + c.key())).isNotNull();
+      case RegistryChange.HostGone c -> copy.remove("host " + c.key());
       case RegistryChange.HostIs c -> copy.put("host " + c.key(), c.host());
     }
   }

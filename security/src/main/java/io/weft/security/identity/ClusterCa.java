@@ -77,13 +77,14 @@ public final class ClusterCa {
   }
 
   /**
-   * A CA with a fresh key to replace this one. Its validity includes this one's, so a wrong clock
+   * A CA with a fresh key to replace another. Its validity includes the other's, so a wrong clock
    * cannot lock hosts out.
    */
-  public ClusterCa successor(Instant now) {
+  public static ClusterCa successor(X509Certificate certificate, Instant now) {
     Instant end =
         Collections.max(List.of(now.plus(CA_VALIDITY), certificate.getNotAfter().toInstant()));
-    return generate(cluster, new Validity(certificate.getNotBefore().toInstant(), end));
+    return generate(
+        clusterOf(certificate), new Validity(certificate.getNotBefore().toInstant(), end));
   }
 
   private static ClusterCa generate(String cluster, Validity validity) {
@@ -258,11 +259,10 @@ public final class ClusterCa {
    */
   public byte[] vouch(String statement) {
     try {
-      Signature signer = Signature.getInstance(SIGNATURE_ALGORITHM);
-      signer.initSign(privateKey);
-      signer.update(statement.getBytes(StandardCharsets.US_ASCII));
-      return signer.sign();
-    } catch (GeneralSecurityException e) {
+      ContentSigner signer = new DeterministicSigner(privateKey);
+      signer.getOutputStream().write(statement.getBytes(StandardCharsets.US_ASCII));
+      return signer.getSignature();
+    } catch (IOException e) {
       throw new IllegalStateException("this Java platform cannot sign with P-256", e);
     }
   }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SortedMap;
@@ -73,6 +74,13 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
       throw new IllegalArgumentException("the gossip keyring is empty");
     }
     return new GossipKeys(secrets, secrets.lastKey());
+  }
+
+  /** Generates a secret. */
+  public static byte[] newSecret() {
+    byte[] secret = new byte[SECRET_BYTES];
+    new SecureRandom().nextBytes(secret);
+    return secret;
   }
 
   /** The secrets, a fresh copy. */

@@ -27,6 +27,7 @@ import io.netty.util.concurrent.Future;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.KeyPairs;
+import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
@@ -311,6 +312,29 @@ class TlsHandshakeTest {
   }
 
   /** Whether BOB, who believes that it is this time, lets ALICE's certificate pass. */
+  @Test
+  void onlyARenewableNodeMayPresentAnExpiredCertificate() throws Exception {
+    PeerCheck onlyBob =
+        new PeerCheck() {
+          @Override
+          public boolean revoked(NodeId id) {
+            return false;
+          }
+
+          @Override
+          public boolean renewable(NodeId id) {
+            return id.equals(BOB.id());
+          }
+        };
+    SslContext server =
+        TlsContexts.server(
+            ALICE, onlyBob, InstantSource.fixed(NOW.plus(ClusterCa.CA_VALIDITY.plusDays(1))));
+    assertThat(meet(server, TlsContexts.client(BOB, PeerCheck.NONE)).bothAgree()).isTrue();
+    assertThat(
+            meet(server, TlsContexts.client(node(BLUE, "carol", NOW), PeerCheck.NONE)).bothAgree())
+        .isFalse();
+  }
+
   private static boolean agreeAt(Instant time) throws Exception {
     Meeting meeting =
         meet(

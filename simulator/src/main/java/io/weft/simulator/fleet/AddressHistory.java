@@ -12,6 +12,7 @@ import io.weft.simulator.checker.AddressChecker;
 import io.weft.simulator.checker.SetFullChecker;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.HistoryRecorder;
+import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Work;
@@ -104,6 +105,7 @@ final class AddressHistory {
     return switch (fault) {
       case FaultSpec.Crash crash ->
           crash.forMillis() == 0 || crash.loseUnsynced() || crash.tornWrite();
+      case FaultSpec.DiskCopy f -> f.kind() == FaultKind.RESTORE || f.kind() == FaultKind.MIGRATE;
       case FaultSpec.Wipe _, FaultSpec.Leave _, FaultSpec.CorruptFile _ -> true;
       default -> false;
     };

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
 import io.weft.simulator.scenario.Protocol;
@@ -34,6 +35,7 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
   boolean lasts() {
     return switch (fault.kind()) {
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> false;
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> false;
       default -> true;
     };
   }
@@ -56,6 +58,9 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
       case FaultSpec.SlowDisk _ -> "slow";
       case FaultSpec.FullDisk _ -> "full";
       case FaultSpec.CorruptFile _ -> "bitrot";
+      case FaultSpec.DiskCopy f
+          when f.kind() == FaultKind.RESTORE || f.kind() == FaultKind.MIGRATE ->
+          "powercut";
       case FaultSpec.Upgrade _ -> "roll";
       case FaultSpec.Address _ -> "renumber";
       default -> fault.kind().key();

@@ -252,7 +252,7 @@ final class FleetHost {
     phase = Phase.RUNNING;
     timerNanos = Long.MAX_VALUE;
     fleet.judge().started(this);
-    put(ours, new HostInput.Start());
+    put(ours, new HostInput.Start(disk.instance));
   }
 
   /**

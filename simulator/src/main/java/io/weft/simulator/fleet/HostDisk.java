@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class HostDisk {
   Identities.@Nullable Made identity;
   long generation;
+  Instance instance = Instance.UNKNOWN;
   boolean ranBefore;
 
   /** The peers that the last start has read. */
@@ -75,7 +77,24 @@ final class HostDisk {
     logs.values().forEach(torn ? log -> log.losePower(random) : MemoryDisk::loseUnsynced);
   }
 
+  /** Replaces the data directory with a copy of another. */
+  void copyFrom(HostDisk other) {
+    logs.clear();
+    other.logs.forEach((number, log) -> logs.put(number, log.copy()));
+    logs.values().forEach(log -> log.full(!hasSpace()));
+    era = other.era;
+    identity = other.identity;
+    instance = other.instance;
+    generation = other.generation;
+    local = other.local;
+    registry = other.registry;
+    peers = other.peers;
+    gossipKeys = other.gossipKeys;
+    wrappedCaKey = other.wrappedCaKey;
+  }
+
   void wipe() {
+    instance = Instance.UNKNOWN;
     logs.clear();
     clock = null;
     era = 0;

@@ -8,17 +8,22 @@ import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.registry.Blob;
+import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.DesiredState;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -235,6 +240,34 @@ final class HostShell implements HostEffects {
       host.disk().gossipKeys = keys;
     }
     return written;
+  }
+
+  @Override
+  public boolean saveIdentity(NodeIdentity identity) {
+    host.strike();
+    writeRegistry();
+    boolean written = host.disk().written(false);
+    if (written) {
+      host.disk().identity =
+          new Identities.Made(identity, Objects.requireNonNull(host.disk().identity).request());
+    }
+    return written;
+  }
+
+  @Override
+  public void saveInstance(Instance instance) {
+    writeRegistry();
+    host.disk().instance = instance;
+  }
+
+  @Override
+  public long wallMillis() {
+    return host.wallMillis();
+  }
+
+  @Override
+  public ClusterCa nextCa(ClusterCa current, Instant now) {
+    return Identities.successor(current, now);
   }
 
   @Override

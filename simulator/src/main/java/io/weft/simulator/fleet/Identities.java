@@ -1,10 +1,12 @@
 package io.weft.simulator.fleet;
 
+import io.weft.overlay.agent.keys.CaController;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.InvalidRequestException;
 import io.weft.security.identity.NodeIdentity;
+import io.weft.security.identity.Pem;
 import io.weft.security.keyring.GossipKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -17,6 +19,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Keys and certificates of simulated hosts, made once a JVM and then kept: all runs use the same,
@@ -42,6 +46,24 @@ final class Identities {
     @Override
     public byte[] request() {
       return request.clone();
+    }
+
+    /** With the certificates that a join returned, which may be those of a later CA. */
+    Made certified(byte[] own, byte[] ca) {
+      try {
+        return new Made(
+            new NodeIdentity(
+                identity.id(),
+                identity.name(),
+                CLUSTER,
+                identity.privateKey(),
+                Pem.certificate(own),
+                Pem.certificate(ca),
+                null),
+            request);
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("cannot decode a locally issued certificate", e);
+      }
     }
   }
 
@@ -88,15 +110,26 @@ final class Identities {
   }
 
   private static ClusterCa makeCa() {
-    for (int i = 0; i < MAX_TRIES; i++) {
-      ClusterCa made = ClusterCa.create(CLUSTER, Instant.ofEpochMilli(EPOCH_MILLIS));
-      X509Certificate certificate = made.certificate();
-      if (certificate.getSignature().length == SIGNATURE_BYTES
-          && certificate.getSerialNumber().toByteArray().length == SERIAL_BYTES) {
-        return made;
-      }
-    }
-    throw new IllegalStateException("no certificate of the usual length in " + MAX_TRIES);
+    return ofUsualLength(() -> ClusterCa.create(CLUSTER, Instant.ofEpochMilli(EPOCH_MILLIS)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  static ClusterCa successor(ClusterCa current, Instant now) {
+    return ofUsualLength(() -> ClusterCa.successor(current.certificate(), now))
+        .filter(
+            next ->
+                current.vouch(CaController.endorsement(next.certificate())).length
+                    == SIGNATURE_BYTES)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Stream<ClusterCa> ofUsualLength(Supplier<ClusterCa> generator) {
+    return Stream.generate(generator)
+        .limit(MAX_TRIES)
+        .filter(ca -> ca.certificate().getSignature().length == SIGNATURE_BYTES)
+        .filter(ca -> ca.certificate().getSerialNumber().toByteArray().length == SERIAL_BYTES);
   }
 
   static GossipKeys gossipKeys() {

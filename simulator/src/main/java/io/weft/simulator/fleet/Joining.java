@@ -171,6 +171,10 @@ final class Joining {
               PeerAddress.of(seed.getIp().toByteArray(), seed.getPort()),
               NodeId.ofBytes(seed.getNode().toByteArray())));
     }
-    host.joined(made, peers, KeyringFile.decode(reply.getKeyring().toByteArray()));
+    host.joined(
+        made.certified(
+            reply.getCertificate().toByteArray(), reply.getCaCertificate().toByteArray()),
+        peers,
+        KeyringFile.decode(reply.getKeyring().toByteArray()));
   }
 }

@@ -231,7 +231,10 @@ final class Judge {
         rotations.removed(event.subject());
       }
       case "feature-level-raised" -> mark("feature-level-raised");
-      case "registry-diverged" -> violated("INV-RAFT-1", host, event.cause());
+      case "certificate-renewed" -> mark("certificate-renewed");
+      case "ca-retired" -> mark("ca-rotated");
+      case "registry-diverged", "registry-rolled-back" ->
+          violated("INV-RAFT-1", host, event.cause());
       case "host-returns" -> mark("host-returned");
       case "endpoint-given-up" -> mark("endpoint-given-up");
       case "lease-granted" -> mark("block-leased");

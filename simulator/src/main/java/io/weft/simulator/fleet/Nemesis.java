@@ -28,6 +28,7 @@ final class Nemesis {
 
   private final Fleet fleet;
   private final Fabric fabric;
+  private final DiskCopies copies;
   private final RandomGenerator random;
   private final List<Runnable> undo = new ArrayList<>();
   private final SortedSet<Integer> gone = new TreeSet<>();
@@ -36,6 +37,7 @@ final class Nemesis {
 
   Nemesis(Fleet fleet) {
     this.fleet = fleet;
+    this.copies = new DiskCopies(fleet);
     this.fabric = fleet.fabric();
     this.random = fleet.world().random().stream("nemesis", 0);
   }
@@ -197,6 +199,7 @@ final class Nemesis {
       case FaultSpec.CorruptFile f -> f.hosts().forEach(h -> corrupt(fleet.host(h), f));
       case FaultSpec.Leave f -> f.hosts().forEach(h -> leave(fleet.host(h)));
       case FaultSpec.Join f -> f.hosts().forEach(h -> join(fleet.host(h)));
+      case FaultSpec.DiskCopy f -> f.hosts().forEach(h -> copies.inject(f.kind(), fleet.host(h)));
       case FaultSpec.Wipe f -> f.hosts().forEach(h -> wipe(fleet.host(h)));
       case FaultSpec.Upgrade f -> upgrade(f);
       case FaultSpec.Address f -> readdress(f);

@@ -23,6 +23,10 @@ public enum FaultKind {
   WIPE("wipe"),
   UPGRADE("upgrade"),
   ADDRESS("address"),
+  SNAPSHOT("snapshot"),
+  RESTORE("restore"),
+  CLONE("clone"),
+  MIGRATE("migrate"),
   RANDOM("random");
 
   private final String key;

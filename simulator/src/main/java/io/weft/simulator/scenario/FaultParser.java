@@ -40,6 +40,10 @@ final class FaultParser {
           FaultKind.LEAVE,
           FaultKind.JOIN,
           FaultKind.WIPE,
+          FaultKind.SNAPSHOT,
+          FaultKind.RESTORE,
+          FaultKind.CLONE,
+          FaultKind.MIGRATE,
           FaultKind.UPGRADE,
           FaultKind.ADDRESS,
           FaultKind.RANDOM);
@@ -209,6 +213,7 @@ final class FaultParser {
         Shape<Double> rate = Shape.decimal(PlaceParser.MIN_DRIFT, PlaceParser.MAX_DRIFT);
         yield new FaultSpec.ClockDrift(at, lasting, hosts(f), f.required("rate", rate, 1.0));
       }
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> instant(kind, at, entry, node);
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
           instant(kind, at, entry, node);
     };
@@ -232,6 +237,8 @@ final class FaultParser {
       case LEAVE -> new FaultSpec.Leave(at, hosts(body(node, entry, kind, "hosts")));
       case JOIN ->
           new FaultSpec.Join(at, body(node, entry, kind, "hosts").requiredValues("hosts", host));
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE ->
+          new FaultSpec.DiskCopy(at, kind, hosts(body(node, entry, kind, "hosts")));
       case WIPE -> new FaultSpec.Wipe(at, hosts(body(node, entry, kind, "hosts")));
       case UPGRADE -> {
         Fields f = body(node, entry, kind, "hosts", "config");

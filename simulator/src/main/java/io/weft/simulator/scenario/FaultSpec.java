@@ -402,6 +402,24 @@ public sealed interface FaultSpec {
     }
   }
 
+  /**
+   * An operator copies hosts' data directories, or starts such copies.
+   *
+   * @param kind snapshot, restore, clone or migrate
+   */
+  record DiskCopy(long atMillis, FaultKind kind, List<Integer> hosts) implements FaultSpec {
+
+    /** Copies the list. */
+    public DiskCopy {
+      hosts = List.copyOf(hosts);
+    }
+
+    @Override
+    public long forMillis() {
+      return 0;
+    }
+  }
+
   private static List<List<Integer>> copy(List<List<Integer>> groups) {
     return groups.stream().map(List::copyOf).toList();
   }

@@ -155,6 +155,7 @@ public record Scenario(
         switch (fault.kind()) {
           case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, BLOCK -> true;
           case PAUSE, CLOCK_DRIFT, SLOW_DISK, FULL_DISK -> true;
+          case SNAPSHOT, RESTORE, CLONE, MIGRATE -> false;
           case CRASH, CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
               false;
         };

@@ -196,6 +196,7 @@ final class DrawnScenarios {
       case CORRUPT_FILE -> new FaultSpec.CorruptFile(at, some(), "endpoints", draw.whole(1, 99));
       case LEAVE -> new FaultSpec.Leave(at, some());
       case JOIN -> new FaultSpec.Join(at, some());
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> new FaultSpec.DiskCopy(at, kind, some());
       case WIPE -> new FaultSpec.Wipe(at, some());
       case UPGRADE -> new FaultSpec.Upgrade(at, some(), config());
       case ADDRESS -> new FaultSpec.Address(at, draw.one(hosts), "10.0.0.44");

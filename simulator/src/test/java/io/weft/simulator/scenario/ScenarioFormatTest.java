@@ -9,6 +9,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -215,7 +216,16 @@ class ScenarioFormatTest {
     assertThat(drawn).allSatisfy(s -> assertThat(s.hosts()).hasSizeBetween(3, 9));
     assertThat(drawn.stream().map(s -> s.hosts().size()).distinct()).hasSize(7);
     assertThat(drawn.stream().flatMap(s -> s.faults().stream()).map(FaultSpec::kind).distinct())
-        .hasSize(FaultKind.values().length - 1);
+
+        // Drawing disk copies would change what every recorded seed means.
+        .hasSameElementsAs(
+            EnumSet.complementOf(
+                EnumSet.of(
+                    FaultKind.RANDOM,
+                    FaultKind.SNAPSHOT,
+                    FaultKind.RESTORE,
+                    FaultKind.CLONE,
+                    FaultKind.MIGRATE)));
   }
 
   @Test

@@ -32,6 +32,10 @@ faults:
   - {at: 60s, corruptFile: {hosts: [5], file: registry-log, bytes: 1}}
   - {at: 61s, clockDrift: {hosts: [3], rate: 1.02}}
   - {at: 62s, address: {host: 4, to: 10.0.0.44}}
+  - {at: 63s, snapshot: {hosts: [4]}}
+  - {at: 64s, clone: {hosts: [4]}}
+  - {at: 65s, restore: {hosts: [4]}}
+  - {at: 66s, migrate: {hosts: [4]}}
   - {at: 10s, until: 100s, random: {kinds: [partition, bridge, ring, oneWay, flap, crash, pause, clockJump, loss], every: 5s}}
 expect:
   convergedWithin: 10s

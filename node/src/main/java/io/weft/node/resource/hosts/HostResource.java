@@ -31,7 +31,8 @@ public final class HostResource {
   @Route(
       value = "POST /v1/nodes/{node}/revoke",
       summary = "Permanently revoke a host",
-      description = "Closes its links and fences its leases. Send it to a voter.")
+      description =
+          "Closes its links, fences its leases and starts key rotations. Send it to a voter.")
   public CompletableFuture<RevokedView> revokeNode(
       @Param(name = "node", description = "A host name, ID or ID prefix.") String node) {
     Host host = calls.look(core -> HostLookup.find(core.registry(), node));

@@ -9,20 +9,19 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.TunnelRotation;
+import io.weft.overlay.agent.hosts.RotationScheduler;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.KeyCommands;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.keyring.GossipKeys;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves key status and rotation. */
 public final class KeyResource {
   private final CoreClient calls;
-  private final SecureRandom random = new SecureRandom();
 
   public KeyResource(CoreClient calls) {
     this.calls = calls;
@@ -37,11 +36,26 @@ public final class KeyResource {
   }
 
   @Route(
+      value = "GET /v1/keys/pending",
+      summary = "Get the rotations that revocations still need",
+      description = "The leader performs them automatically.")
+  public PendingRotationsView getPendingRotations() {
+    return calls.look(
+        core -> {
+          RotationScheduler rotations = core.controller(RotationScheduler.class);
+          boolean ca = rotations.caPending();
+          return new PendingRotationsView(
+              ca, rotations.gossipPending(), ca ? rotations.caBlocker() : null);
+        });
+  }
+
+  @Route(
       value = "POST /v1/ca/rotate",
       summary = "Rotate the CA",
       description = "Returns once started; GET /v1/keys shows the progress.")
   public CompletableFuture<CaRotationView> rotateCa() {
-    ClusterCa next = ClusterCa.create(calls.look(HostCore::identity).cluster(), Instant.now());
+    ClusterCa next =
+        ClusterCa.successor(calls.look(HostCore::identity).caCertificate(), Instant.now());
     return calls
         .<CommandResult.Answer>ask(answer -> new HostInput.RotateCa(next, answer))
         .thenApply(answer -> calls.look(core -> core.registry().hosts()))
@@ -60,8 +74,7 @@ public final class KeyResource {
       summary = "Rotate the gossip key",
       description = "Returns once started; GET /v1/keys shows the progress.")
   public CompletableFuture<RotationView> rotateGossipKey() {
-    byte[] secret = new byte[GossipKeys.SECRET_BYTES];
-    random.nextBytes(secret);
+    byte[] secret = GossipKeys.newSecret();
     return calls
         .<Integer>ask(answer -> new HostInput.RotateGossipKey(secret, answer))
         .thenApply(RotationView::new);

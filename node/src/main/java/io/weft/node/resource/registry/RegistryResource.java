@@ -144,6 +144,7 @@ public final class RegistryResource {
               "service", id, null, null, null, null, ServiceResource.view(c.service(), null));
       case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
       case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
+      case RegistryChange.HostGone c -> new RegistryChangeView("host", id, null, null, null);
       case RegistryChange.HostIs c ->
           new RegistryChangeView(
               "host",

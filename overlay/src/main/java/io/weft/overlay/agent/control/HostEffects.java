@@ -4,10 +4,12 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,21 @@ public interface HostEffects {
 
   /** Tells those who watch the registry. Said before any answer that rests on it. */
   default void registryNews(RegistryUpdate news) {}
+
+  /**
+   * Saves the record of this directory's use. If it is {@link Instance#halted}, the process ends.
+   */
+  default void saveInstance(Instance instance) {}
+
+  /** The wall clock, which only certificates depend on; 0 to go by the log's time. */
+  default long wallMillis() {
+    return 0;
+  }
+
+  /** Generates the CA that replaces this one. */
+  default ClusterCa nextCa(ClusterCa current, Instant now) {
+    return ClusterCa.successor(current.certificate(), now);
+  }
 
   /** Tells the operator. */
   void emit(HostEvent event);

@@ -26,7 +26,13 @@ import org.jspecify.annotations.Nullable;
 public interface HostInput {
 
   /** The process begins: take up what is on disk, look for the others. Once, as the first. */
-  record Start() implements HostInput {}
+  record Start(Instance instance) implements HostInput {
+
+    /** For a host that has never been moved or restored. */
+    public Start() {
+      this(Instance.UNKNOWN);
+    }
+  }
 
   /** The deadline that the core named has come. */
   record Timer() implements HostInput {}

@@ -4,7 +4,10 @@ import io.weft.gossip.Member;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.proto.Hello;
+import io.weft.overlay.request.Refusal;
 import io.weft.security.identity.NodeId;
+import java.util.function.Consumer;
 
 /** A notification between controllers. A feature may define its own in its package. */
 public interface Signal {
@@ -17,6 +20,14 @@ public interface Signal {
   /** A message from an authenticated peer, on a channel other than the registry's. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record PeerMessage(NodeId peer, Channel channel, byte[] bytes) implements Signal {}
+
+  /** A link's first message arrived; the hello is empty if the peer's build sends none. */
+  record Greeted(NodeId peer, Hello hello) implements Signal {}
+
+  /**
+   * Asks whether an address may be allocated. One of the callbacks runs, possibly in a later step.
+   */
+  record MayAllocate(Runnable proceed, Consumer<Refusal> refuse) implements Signal {}
 
   /** An input for the gossip core. */
   record ToGossip(GossipInput input) implements Signal {}

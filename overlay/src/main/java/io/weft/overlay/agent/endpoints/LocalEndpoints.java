@@ -4,6 +4,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -16,8 +17,10 @@ import io.weft.overlay.records.EndpointWriter;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import java.util.function.Consumer;
 
 /** Connects the endpoint lifecycle to the other parts of a {@code HostCore}. */
 public final class LocalEndpoints implements Controller, EndpointHost {
@@ -93,6 +96,11 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   @Override
   public void submit(RegistryCommand command, Reply<CommandResult.Answer> reply) {
     proposer.submit(command, reply);
+  }
+
+  @Override
+  public void whenMayAllocate(Runnable proceed, Consumer<Refusal> refuse) {
+    context.bus.publish(new Signal.MayAllocate(proceed, refuse));
   }
 
   @Override

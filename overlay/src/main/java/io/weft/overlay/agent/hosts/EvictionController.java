@@ -14,6 +14,7 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
+import java.util.stream.Stream;
 
 /**
  * Hosts that are in the cluster no more by an operator's word: those that are shut out, and those
@@ -38,6 +39,12 @@ public final class EvictionController implements Controller {
    * counted on any more.
    */
   void registryChanged() {
+    // A replica that was far behind may see only the tombstone.
+    Stream.concat(links.up().stream(), directory.others().stream().map(Member::id))
+        .filter(replica.view()::revoked)
+        .distinct()
+        .toList()
+        .forEach(this::cut);
     for (Host host : replica.view().hosts()) {
       NodeId peer = host.id();
       if (host.state() == HostState.REVOKED && !directory.isExpelled(peer)) {

@@ -7,6 +7,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.keys.CaController;
+import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
@@ -45,6 +46,7 @@ public final class HostAdminController implements Controller {
   private final HostContext context;
   private final Directory directory;
   private final Voters voters;
+  private final Links links;
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final LocalCa localCa;
@@ -54,6 +56,7 @@ public final class HostAdminController implements Controller {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.voters = cluster.voters();
+    this.links = cluster.links();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
     this.localCa = cluster.localCa();
@@ -138,10 +141,10 @@ public final class HostAdminController implements Controller {
         reply);
   }
 
-  private @Nullable String notAllHere() {
+  @Nullable String notAllHere() {
     List<NodeId> away =
         replica.view().hosts().stream()
-            .filter(host -> host.state() == HostState.ACTIVE && !isHere(host.id()))
+            .filter(host -> host.state() == HostState.ACTIVE && !isLinked(host.id()))
             .map(Host::id)
             .toList();
     return away.isEmpty()
@@ -192,6 +195,10 @@ public final class HostAdminController implements Controller {
         : ("the registry would have no quorum because %s cannot be reached; specify hosts that are"
                 + " alive")
             .formatted(names(away));
+  }
+
+  private boolean isLinked(NodeId id) {
+    return id.equals(context.self) || (isHere(id) && links.isUp(id));
   }
 
   private boolean votes(NodeId id) {

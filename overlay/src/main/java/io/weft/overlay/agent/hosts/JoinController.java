@@ -9,6 +9,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.identity.InstanceController;
 import io.weft.overlay.agent.keys.KeyringController;
 import io.weft.overlay.agent.links.LinkLevels;
 import io.weft.overlay.agent.links.Links;
@@ -29,6 +30,7 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.TokenCommands;
 import io.weft.overlay.request.Refusal;
@@ -40,7 +42,6 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.TokenSecrets;
 import java.security.cert.CertificateEncodingException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,10 +91,12 @@ public final class JoinController implements Controller {
   private final TreeMap<Long, Joiner> joiners = new TreeMap<>();
   private final TreeMap<Long, Pending> forwarded = new TreeMap<>();
   private final RefusedJoins refused;
+  private final InstanceController instances;
   private long nextForwardId = 1;
   private int underWay;
 
-  public JoinController(Cluster cluster, KeyringController keyring) {
+  public JoinController(Cluster cluster, KeyringController keyring, InstanceController instances) {
+    this.instances = instances;
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.links = cluster.links();
@@ -150,6 +153,10 @@ public final class JoinController implements Controller {
       JoinRequest request = JoinRequest.parseFrom(bytes);
       if (refused.tooMany(from.ip().getHostAddress())) {
         reply.accept(refusal(TOO_MANY_REFUSALS));
+        return;
+      }
+      if (request.hasSighting()) {
+        sighting(request, from.ip().getHostAddress(), reply);
         return;
       }
       Optional<Network> around = HostAddresses.networkAround(from.ip(), replica.view().networks());
@@ -209,6 +216,15 @@ public final class JoinController implements Controller {
     }
   }
 
+  private void sighting(JoinRequest request, String from, Consumer<JoinReply> reply) {
+    JoinReply answer = instances.answer(request.getSighting(), from);
+    if (answer == null) {
+      refuse("an identity check by a non-member", from, reply);
+    } else {
+      reply.accept(answer);
+    }
+  }
+
   private void decide(JoinRequest request, String from, Consumer<JoinReply> reply) {
     if (request.getTokenId().length() > MAX_TEXT
         || request.getSecret().length() > MAX_TEXT
@@ -235,6 +251,19 @@ public final class JoinController implements Controller {
       hash = TokenSecrets.hash(request.getSecret());
     } catch (InvalidRequestException | IllegalArgumentException e) {
       refuse(String.valueOf(e.getMessage()), from, reply);
+      return;
+    }
+    boolean member =
+        replica
+            .view()
+            .host(csr.nodeId())
+            .map(h -> h.state() != HostState.LEFT)
+            .orElse(replica.view().era() > 0);
+    if (request.getRenewal() && !member) {
+      refuse(
+          "the host is not a member of this cluster; check the address, or remove the data directory and join without --renew",
+          from,
+          reply);
       return;
     }
     underWay++;
@@ -289,11 +318,11 @@ public final class JoinController implements Controller {
   private void sign(
       ClusterCa ca, CertificateRequest csr, String name, String from, Consumer<JoinReply> reply) {
     try {
-      // The log's time stands for the wall clock: the token was counted at this very moment.
-      Instant now = Instant.ofEpochMilli(replica.view().timeMillis());
+
       JoinReply.Builder granted =
           JoinReply.newBuilder()
-              .setCertificate(ByteString.copyFrom(ca.sign(csr, name, now).getEncoded()))
+              .setCertificate(
+                  ByteString.copyFrom(ca.signBackdated(csr, name, localCa.now()).getEncoded()))
               .setCaCertificate(ByteString.copyFrom(ca.certificate().getEncoded()))
               .setCluster(ca.cluster())
               .addAllSeed(seeds())

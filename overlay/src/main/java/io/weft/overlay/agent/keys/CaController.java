@@ -29,7 +29,6 @@ import io.weft.security.identity.Pem;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +50,7 @@ public final class CaController implements Controller {
   private CaRotation seen = CaRotation.NONE;
 
   /** The last rotation that could not be followed; that is told once. */
-  private int refused;
+  private int refused = -1;
 
   private long againNanos = Long.MAX_VALUE;
   private long renewNanos = Long.MIN_VALUE;
@@ -142,7 +141,7 @@ public final class CaController implements Controller {
     }
   }
 
-  private void renew() {
+  void renew() {
     NodeIdentity own = context.identity;
     KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.privateKey());
     byte[] request = CertificateRequest.create(keys, own.name()).encoded();
@@ -155,7 +154,7 @@ public final class CaController implements Controller {
     }
   }
 
-  /** A member asks for a certificate of the new CA. */
+  /** A member asks for a new certificate. */
   void asked(NodeId from, byte[] request) {
     byte[] certificate = sign(from, request);
     if (certificate != null) {
@@ -163,10 +162,11 @@ public final class CaController implements Controller {
     }
   }
 
-  /** Only for a host that was in the cluster when the rotation began, and only for its own key. */
+  /** Only for an active host, and only for its own key. */
   private byte @Nullable [] sign(NodeId host, byte[] request) {
     RegistryView view = replica.view();
-    ClusterCa ca = isDue(host) ? localCa.ca() : null;
+    boolean allowed = view.caRotation().isUnderWay() ? isDue(host) : view.active(host);
+    ClusterCa ca = allowed ? localCa.ca() : null;
     if (ca == null) {
       return null;
     }
@@ -174,7 +174,7 @@ public final class CaController implements Controller {
       CertificateRequest parsed = CertificateRequest.parse(request);
       String name = view.host(host).map(Host::name).orElse(host.shortForm());
       return parsed.nodeId().equals(host)
-          ? Pem.der(ca.sign(parsed, name, Instant.ofEpochMilli(view.timeMillis())))
+          ? Pem.der(ca.signBackdated(parsed, name, localCa.now()))
           : null;
     } catch (InvalidRequestException | IllegalArgumentException e) {
       return null;
@@ -190,12 +190,18 @@ public final class CaController implements Controller {
   void renewed(byte[] certificate) {
     NodeIdentity own = context.identity;
     X509Certificate next = own.otherCa();
-    if (next == null || !isPresentCa(next) || !isDue(context.self)) {
+    boolean rotating = isPresentCa(next) && isDue(context.self);
+    if (!rotating && replica.view().caRotation().isUnderWay()) {
       return;
     }
     try {
-      NodeIdentity made = NodeIdentity.of(own.privateKey(), Pem.certificate(certificate), next);
-      if (take(made.believing(own.caCertificate()))) {
+      NodeIdentity made =
+          NodeIdentity.of(
+              own.privateKey(),
+              Pem.certificate(certificate),
+              rotating && next != null ? next : own.caCertificate());
+      if ((rotating || ExpiryController.outlasts(made.certificate(), own.certificate()))
+          && take(made.believing(rotating ? own.caCertificate() : next))) {
         context.event("certificate-renewed", own.name(), "by CA " + made.caFingerprint());
         againNanos = context.now();
       }

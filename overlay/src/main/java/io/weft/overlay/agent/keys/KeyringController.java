@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this host's gossip keyring in line with the registry, which says which keys are accepted
@@ -42,9 +43,8 @@ import java.util.TreeSet;
  * host says it holds it holds for good. Until a missing key has come, the host stays with what it
  * has.
  *
- * <p>A host whose copy of the registry is older than a peer's keyring takes the keyring as it is
- * told, whole: without it the host might hear of nobody, and so not of the registry either. If the
- * registry, asked later, has not come so far, the keyring was made up, and is given up.
+ * <p>A peer's keyring that is ahead of the replica cannot be verified, so it is never saved. It is
+ * used only while no quorum responds, because the host would otherwise be cut off from gossip.
  */
 public final class KeyringController implements Controller {
   /** A key that is missing is asked for so often, each time of another peer. */
@@ -52,6 +52,9 @@ public final class KeyringController implements Controller {
 
   /** A keyring that is ahead of the registry here for so long is held against a majority's. */
   static final long DOUBT_MILLIS = 30_000;
+
+  /** How long a quorum has to confirm or refute an offered keyring before it is used. */
+  private static final long VERIFY_MILLIS = 2_000;
 
   /** A longer text is no keyring. */
   static final int MAX_KEYRING_BYTES = 1_024;
@@ -77,8 +80,13 @@ public final class KeyringController implements Controller {
   /** It has not: the keyring is in use only until there is another. */
   private boolean disproved;
 
-  /** The keys that were held before a keyring was taken on a peer's word. */
-  private SortedMap<Integer, byte[]> former = Collections.emptySortedMap();
+  private GossipKeys saved;
+
+  /** A peer's keyring that is ahead of the replica. */
+  private @Nullable GossipKeys offered;
+
+  private long useOfferedNanos = Long.MAX_VALUE;
+  private boolean verifying;
 
   /** How many datagrams under unknown keys there were when last looked. */
   private long unknownSeen;
@@ -86,6 +94,7 @@ public final class KeyringController implements Controller {
   public KeyringController(Cluster cluster, GossipKeyring keyring) {
     this.context = cluster.context();
     this.keyring = keyring;
+    this.saved = keyring.keys();
     this.directory = cluster.directory();
     this.links = cluster.links();
     this.replica = cluster.replica();
@@ -117,12 +126,12 @@ public final class KeyringController implements Controller {
   }
 
   private long revision() {
-    return disproved ? -1 : keyring.keys().revision();
+    return disproved ? -1 : saved.revision();
   }
 
   /** What this host tells all others that it holds: not what it only proposes. */
   public HostRecord.HeldKeys held() {
-    GossipKeys keys = keyring.keys();
+    GossipKeys keys = saved;
     TreeSet<Integer> accepted = new TreeSet<>(keys.secrets().keySet());
     if (registryKnows()) {
       accepted.removeIf(epoch -> epoch > epochs().newest());
@@ -132,7 +141,7 @@ public final class KeyringController implements Controller {
 
   /** What a host that joins is given. */
   public GossipKeys forJoiner() {
-    return keyring.keys().only(held().accepted());
+    return saved.only(held().accepted());
   }
 
   /** The registry here has changed: be what it says. */
@@ -151,13 +160,10 @@ public final class KeyringController implements Controller {
     GossipEpochs epochs = epochs();
     TreeMap<Integer, byte[]> secrets = new TreeMap<>();
     if (!disproved) {
-      secrets.putAll(keyring.keys().secrets());
+      secrets.putAll(saved.secrets());
     }
     secrets.entrySet().removeIf(e -> e.getKey() <= epochs.newest() && !accepted(epochs, e));
-    // The founding key has no fingerprint: the one that was held first is the true one.
-    former.entrySet().stream()
-        .filter(key -> accepted(epochs, key))
-        .forEach(key -> secrets.put(key.getKey(), key.getValue()));
+
     for (var key : told.entrySet()) {
       if (accepted(epochs, key)) {
         secrets.putIfAbsent(key.getKey(), key.getValue());
@@ -166,9 +172,8 @@ public final class KeyringController implements Controller {
     boolean whole = secrets.keySet().containsAll(epochs.accepted().keySet());
     againNanos = whole ? Long.MAX_VALUE : Math.max(context.now(), notBeforeNanos);
     long revision = whole ? epochs.revision() : Math.max(0, revision());
-    if (secrets.containsKey(epochs.used())
-        && take(new GossipKeys(secrets, epochs.used(), revision))) {
-      former = Collections.emptySortedMap();
+    if (secrets.containsKey(epochs.used())) {
+      take(new GossipKeys(secrets, epochs.used(), revision));
     }
   }
 
@@ -178,11 +183,12 @@ public final class KeyringController implements Controller {
 
   /** Puts a keyring to disk and then to use; without the disk it is not used. */
   private boolean take(GossipKeys keys) {
-    if (keys.sameAs(keyring.keys())) {
+    if (keys.sameAs(saved)) {
       return true;
     }
-    boolean saved = context.out().saveGossipKeys(keys);
-    if (saved) {
+    boolean written = context.out().saveGossipKeys(keys);
+    if (written) {
+      saved = keys;
       keyring.use(keys);
       disproved = false;
     } else {
@@ -192,8 +198,8 @@ public final class KeyringController implements Controller {
             "gossip-key-not-saved", context.self.shortForm(), "disk write failed; see the log");
       }
     }
-    unsaved = !saved;
-    return saved;
+    unsaved = !written;
+    return written;
   }
 
   // --- between members ---
@@ -216,7 +222,7 @@ public final class KeyringController implements Controller {
 
   /** Gives a peer what it lacks, if this host has all that the registry says, and the peer less. */
   void asked(NodeId from, KeyringAsk message) {
-    GossipKeys own = keyring.keys();
+    GossipKeys own = saved;
     GossipEpochs epochs = epochs();
     if (replica.view().revoked(from)
         || own.revision() != epochs.revision()
@@ -247,14 +253,48 @@ public final class KeyringController implements Controller {
     }
     if (replica.view().created() && replica.index() >= told.revision()) {
       settle(told.secrets());
-    } else if (told.revision() > revision()) {
-      if (former.isEmpty() && !disproved && registryKnows()) {
-        former = keyring.keys().secrets();
-      }
-      take(told);
-      doubtNanos = Math.min(doubtNanos, context.inMillis(DOUBT_MILLIS));
+    } else if (told.revision() > (offered == null ? revision() : offered.revision())) {
+      offered = told;
+      useOfferedNanos = Math.min(useOfferedNanos, context.inMillis(VERIFY_MILLIS));
     }
     return true;
+  }
+
+  private void checkOffer(GossipKeys offer) {
+    if (replica.index() >= offer.revision()) {
+      settle(offer.secrets());
+      dropOffer();
+      return;
+    }
+    if (useOfferedNanos <= context.now()) {
+      useOfferedNanos = Long.MAX_VALUE;
+      keyring.use(offer);
+    }
+    if (!verifying) {
+      verifying = true;
+      proposer.probe(
+          () -> {
+            verifying = false;
+            if (replica.index() < offer.revision()) {
+              refused(offer.revision());
+              dropOffer();
+            }
+          },
+          _ -> verifying = false);
+    }
+  }
+
+  private void dropOffer() {
+    offered = null;
+    useOfferedNanos = Long.MAX_VALUE;
+    keyring.use(saved);
+  }
+
+  private void refused(long revision) {
+    context.event(
+        "gossip-keyring-refused",
+        "revision " + revision,
+        "received from a peer; the local registry replica is only at index " + replica.index());
   }
 
   private void doubt() {
@@ -265,11 +305,7 @@ public final class KeyringController implements Controller {
           againNanos = context.now(); // the question alone may have brought the registry so far
           if (claimed > replica.index() && revision() >= claimed) {
             disproved = true;
-            context.event(
-                "gossip-keyring-refused",
-                "revision " + claimed,
-                "received from a peer; the local registry replica is only at index "
-                    + replica.index());
+            refused(claimed);
           }
         },
         unanswered -> {});
@@ -277,6 +313,9 @@ public final class KeyringController implements Controller {
 
   @Override
   public void runDue() {
+    if (offered != null) {
+      checkOffer(offered);
+    }
     if (doubtNanos <= context.now()) {
       doubt();
     }
@@ -313,7 +352,7 @@ public final class KeyringController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return Math.min(againNanos, doubtNanos);
+    return Math.min(useOfferedNanos, Math.min(againNanos, doubtNanos));
   }
 
   // --- the operator ---
@@ -331,7 +370,7 @@ public final class KeyringController implements Controller {
       reply.refused(new Refusal(Refusal.Kind.REFUSED, epochs.underWay()));
       return;
     }
-    if (!replica.view().created() || keyring.keys().revision() != epochs.revision()) {
+    if (!replica.view().created() || saved.revision() != epochs.revision()) {
       reply.refused(
           new Refusal(
               Refusal.Kind.REFUSED,
@@ -340,8 +379,8 @@ public final class KeyringController implements Controller {
     }
     int epoch = epochs.newest() + 1;
     // One whose outcome was never known may be in the registry yet: the same is asked for again.
-    byte[] proposed = keyring.keys().secrets().getOrDefault(epoch, secret);
-    if (!take(keyring.keys().with(epoch, proposed))) {
+    byte[] proposed = saved.secrets().getOrDefault(epoch, secret);
+    if (!take(saved.with(epoch, proposed))) {
       reply.refused(
           new Refusal(Refusal.Kind.FAILED, "cannot save the new key to this host's disk"));
       return;
@@ -366,7 +405,7 @@ public final class KeyringController implements Controller {
 
   /** The registry wants none of this key. */
   private void withdraw(int epoch) {
-    GossipKeys own = keyring.keys();
+    GossipKeys own = saved;
     if (epoch > epochs().newest() && own.secrets().containsKey(epoch)) {
       TreeSet<Integer> others = new TreeSet<>(own.secrets().keySet());
       others.remove(epoch);

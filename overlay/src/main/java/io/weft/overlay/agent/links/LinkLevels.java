@@ -11,6 +11,7 @@ import io.weft.overlay.registry.Host;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class LinkLevels {
     final NodeId peer;
     final List<Runnable> pending = new ArrayList<>();
     OptionalInt level = OptionalInt.empty();
+    long epoch = Long.MAX_VALUE;
 
     Handshake(NodeId peer) {
       this.peer = peer;
@@ -50,12 +52,13 @@ public final class LinkLevels {
     this.replica = replica;
   }
 
-  void opened(long linkId, NodeId peer) {
+  void opened(long linkId, NodeId peer, Hello.Builder hello) {
     handshakes.put(linkId, new Handshake(peer));
-    Hello.Builder hello =
-        Hello.newBuilder()
-            .setSupportedLevel(context.options.maxFeatureLevel())
-            .setClusterLevel(clusterLevel());
+    hello
+        .setRegistryIndex(replica.index())
+        .setRegistryTimeMillis(replica.view().timeMillis())
+        .setSupportedLevel(context.options.maxFeatureLevel())
+        .setClusterLevel(clusterLevel());
     context
         .out()
         .sendLink(
@@ -83,15 +86,18 @@ public final class LinkLevels {
     }
   }
 
-  /** The first inbound message completes the handshake. */
-  void received(long linkId, Channel channel, byte[] bytes) {
+  /** The first inbound message completes the handshake; returns its hello, and null afterwards. */
+  @Nullable Hello received(long linkId, Channel channel, byte[] bytes) {
     Handshake handshake = handshakes.get(linkId);
     if (handshake == null || handshake.level.isPresent()) {
-      return;
+      return null;
     }
     Hello hello = hello(channel, bytes);
     int level = FeatureLevel.decode(hello.getSupportedLevel());
     handshake.level = OptionalInt.of(level);
+    if (hello.getSupportedLevel() != 0) {
+      handshake.epoch = hello.getSenderMove().getEpoch();
+    }
     if (level >= clusterLevel()) {
       refused.remove(handshake.peer);
     }
@@ -106,6 +112,7 @@ public final class LinkLevels {
           context.identity.name(),
           tooOld(context.options.maxFeatureLevel(), hello.getClusterLevel()));
     }
+    return hello;
   }
 
   private static Hello hello(Channel channel, byte[] bytes) {
@@ -133,6 +140,14 @@ public final class LinkLevels {
           reason);
     }
     return reason;
+  }
+
+  /** The links on which the peer presented a lower instance epoch. */
+  List<Long> below(NodeId peer, long epoch) {
+    return handshakes.entrySet().stream()
+        .filter(e -> e.getValue().peer.equals(peer) && e.getValue().epoch < epoch)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   boolean isRefused(NodeId peer) {

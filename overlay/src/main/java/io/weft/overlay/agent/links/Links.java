@@ -8,6 +8,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.Transport;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.proto.Hello;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayDeque;
@@ -24,6 +25,7 @@ public final class Links {
   private final HostContext context;
   private final LinkCore core;
   private final LinkLevels levels;
+  private final InstanceFence fence;
 
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
 
@@ -79,6 +81,7 @@ public final class Links {
   public Links(HostContext context, RegistryReplica replica) {
     this.levels = new LinkLevels(context, replica);
     this.context = context;
+    this.fence = new InstanceFence(context.self);
 
     this.core = new LinkCore(context.options.gossip(), context.self, context.random);
   }
@@ -87,12 +90,12 @@ public final class Links {
     switch (input) {
       case LinkInput.Dialed d -> {
         peerOf.put(d.linkId(), d.peer());
-        levels.opened(d.linkId(), d.peer());
+        levels.opened(d.linkId(), d.peer(), fence.hello(d.peer()));
         seedDials.values().removeIf(dial -> dial.linkId() == d.linkId());
       }
       case LinkInput.Accepted a -> {
         peerOf.put(a.linkId(), a.peer());
-        levels.opened(a.linkId(), a.peer());
+        levels.opened(a.linkId(), a.peer(), fence.hello(a.peer()));
       }
       case LinkInput.Closed c -> {
         peerOf.remove(c.linkId());
@@ -104,6 +107,13 @@ public final class Links {
       case LinkInput.DialFailed f -> seedFailed(f);
       case LinkInput.Evidence e -> {}
       case LinkInput.Timer t -> {}
+    }
+    feed(fence.filter(input));
+  }
+
+  private void feed(@Nullable LinkInput input) {
+    if (input == null) {
+      return;
     }
     inputs.addLast(input);
     if (stepping) {
@@ -182,8 +192,31 @@ public final class Links {
 
   /** Whether to process an inbound message; closes the link if its peer's level is too low. */
   boolean admit(long linkId, Channel channel, byte[] bytes) {
-    levels.received(linkId, channel, bytes);
-    return !closeIfOutdated(linkId);
+    Hello hello = levels.received(linkId, channel, bytes);
+    NodeId peer = peerOf.get(linkId);
+    if (!closeIfOutdated(linkId) && hello != null && peer != null) {
+      greeted(linkId, peer, hello);
+    }
+    return peerOf.containsKey(linkId);
+  }
+
+  private void greeted(long linkId, NodeId peer, Hello hello) {
+    if (hello.hasSenderMove() && hello.getSenderMove().getEpoch() >= fence.epoch(peer)) {
+      fence.moved(peer, hello.getSenderMove());
+    }
+    for (long superseded : levels.below(peer, fence.epoch(peer))) {
+      context.reject("LINK_OF_SUPERSEDED");
+      context.out().closeLink(superseded);
+      step(new LinkInput.Closed(superseded, "the host has moved to another machine"));
+    }
+    if (peerOf.containsKey(linkId)) {
+      feed(fence.release(linkId));
+      context.bus.publish(new Signal.Greeted(peer, hello));
+    }
+  }
+
+  public InstanceFence fence() {
+    return fence;
   }
 
   /** Closes the links to all peers below the cluster's feature level. */

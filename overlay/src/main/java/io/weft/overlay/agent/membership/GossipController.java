@@ -15,6 +15,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.keyring.Opened;
@@ -35,6 +36,7 @@ public final class GossipController implements Controller {
   private final Links links;
   private final NatDetector nats;
   private final Directory directory;
+  private final RegistryReplica replica;
   private final Deque<GossipInput> inputs = new ArrayDeque<>();
   private final Deque<GossipEvent> news = new ArrayDeque<>();
   private final TreeMap<String, Long> rejected = new TreeMap<>();
@@ -66,6 +68,7 @@ public final class GossipController implements Controller {
     this.links = cluster.links();
     this.nats = nats;
     this.directory = cluster.directory();
+    this.replica = cluster.replica();
   }
 
   @Override
@@ -97,8 +100,10 @@ public final class GossipController implements Controller {
     switch (keyring.open(sealed)) {
       case Opened.Rejected r -> rejected.merge(r.cause().name(), 1L, Long::sum);
       case Opened.Accepted a -> {
-        if (directory.isExpelled(a.sender())) {
+        if (directory.isExpelled(a.sender()) || replica.view().revoked(a.sender())) {
           rejected.merge("SENDER_REVOKED", 1L, Long::sum);
+        } else if (links.fence().hasLeft(a.sender(), from.ip())) {
+          rejected.merge("SENDER_SUPERSEDED", 1L, Long::sum);
         } else if (links.isOutdated(a.sender())) {
           rejected.merge("SENDER_OUTDATED", 1L, Long::sum);
         } else {

@@ -11,6 +11,7 @@ import io.weft.security.identity.NodeId;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.PublicKey;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster's CA, where this host is one of those that hold its key. */
@@ -25,6 +26,13 @@ public final class LocalCa {
     this.context = context;
     this.directory = directory;
     this.replica = replica;
+  }
+
+  /**
+   * The time for certificates. The log's time stands still when idle and lags after a clock jump.
+   */
+  public Instant now() {
+    return Instant.ofEpochMilli(Math.max(context.out().wallMillis(), replica.view().timeMillis()));
   }
 
   /** Null where this host holds no key. */

@@ -1,0 +1,43 @@
+package io.weft.node.agent;
+
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.security.identity.NodeId;
+import io.weft.security.tls.PeerCheck;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** What TLS handshakes need from the registry, readable on their threads. */
+final class KnownHosts implements PeerCheck {
+  private final Set<NodeId> revoked = ConcurrentHashMap.newKeySet();
+  private volatile Set<NodeId> active = Set.of();
+  private long index = -1;
+
+  void revoke(NodeId id) {
+    revoked.add(id);
+  }
+
+  /** Called between steps. */
+  void update(HostCore core) {
+    if (index != core.registryIndex()) {
+      index = core.registryIndex();
+      active =
+          core.registry().hosts().stream()
+              .filter(host -> host.state() == HostState.ACTIVE)
+              .map(Host::id)
+              .collect(Collectors.toSet());
+    }
+  }
+
+  @Override
+  public boolean revoked(NodeId id) {
+    return revoked.contains(id);
+  }
+
+  @Override
+  public boolean renewable(NodeId id) {
+    return active.contains(id);
+  }
+}

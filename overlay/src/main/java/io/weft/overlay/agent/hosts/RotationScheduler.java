@@ -1,0 +1,145 @@
+package io.weft.overlay.agent.hosts;
+
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Ignored;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.keys.ExpiryController;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.RequiredKeys;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.keyring.GossipKeys;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the rotations that a revocation or an expiring CA calls for. */
+public final class RotationScheduler implements Controller {
+  private static final long CHECK_MILLIS = 1_000;
+
+  private final HostContext context;
+  private final Cluster cluster;
+  private final HostAdminController admin;
+  private final ExpiryController expiry;
+
+  /** Stands in for the registry's record at feature level 1. */
+  private RequiredKeys local = RequiredKeys.NONE;
+
+  private long checkNanos = Long.MIN_VALUE;
+  private boolean startingCa;
+  private boolean startingGossip;
+
+  public RotationScheduler(Cluster cluster, HostAdminController admin, ExpiryController expiry) {
+    this.context = cluster.context();
+    this.cluster = cluster;
+    this.admin = admin;
+    this.expiry = expiry;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(RegistryReplica.Applied.class, this::applied);
+  }
+
+  private void applied(RegistryReplica.Applied applied) {
+    RegistryView view = view();
+    if (applied.command() instanceof HostCommands.RevokeHost
+        && applied.changedHosts()
+        && view.featureLevel() == FeatureLevel.BASE) {
+      local = local.replacing(view.caRotation()).replacing(view.gossipEpochs());
+    } else if (local.caRotation() > 0 && !local.pending(view.caRotation())) {
+      local = RequiredKeys.NONE.replacing(view.gossipEpochs());
+    }
+  }
+
+  private RegistryView view() {
+    return cluster.replica().view();
+  }
+
+  /** Whether a CA that a revoked host may know is still trusted. */
+  public boolean caPending() {
+    return view().requiredKeys().pending(view().caRotation()) || local.pending(view().caRotation());
+  }
+
+  /** Whether a gossip key that a revoked host may know is still accepted. */
+  public boolean gossipPending() {
+    return view().requiredKeys().pending(view().gossipEpochs())
+        || local.pending(view().gossipEpochs());
+  }
+
+  /** Why the CA cannot be rotated soon, or null. */
+  public @Nullable String caBlocker() {
+    if (view().hosts().stream()
+        .noneMatch(
+            host -> view().active(host.id()) && view().wrappedCaKey(host.id()).isPresent())) {
+      return "no active host has the CA key; create a new cluster";
+    }
+    return view().isYoung()
+        ? "the registry was just recovered; wait for one quarantine period"
+        : admin.notAllHere();
+  }
+
+  /** Needs no deadline: other controllers wake the core more often. */
+  @Override
+  public void runDue() {
+    if (checkNanos > context.now()) {
+      return;
+    }
+    checkNanos = context.inMillis(CHECK_MILLIS);
+    RegistryView view = view();
+    // The leader may be an older build. Of concurrent rotations, the registry accepts one.
+    boolean standsIn = local.pending(view.caRotation()) || local.pending(view.gossipEpochs());
+    if (!cluster.voters().leads() && !(standsIn && cluster.voters().engineFollows())) {
+      return;
+    }
+    if (gossipPending()
+        && view.gossipEpochs().phase() == GossipEpochs.Phase.STEADY
+        && !startingGossip) {
+      startingGossip = true;
+      context.bus.deliver(
+          new HostInput.RotateGossipKey(
+              GossipKeys.newSecret(), new Ignored<>(() -> startingGossip = false)));
+    }
+    if ((caPending() || expiry.caRotationDue()) && !view.caRotation().isUnderWay() && !startingCa) {
+      rotateCa();
+    }
+  }
+
+  private void rotateCa() {
+    ClusterCa current = cluster.localCa().ca();
+    if (current == null || admin.notAllHere() != null) {
+      return;
+    }
+    startingCa = true;
+    Ignored<CommandResult.Answer> done = new Ignored<>(() -> startingCa = false);
+    if (view().isYoung()) {
+      // The quarantine ends by the log's time, which only entries advance.
+      cluster.proposer().submit(new ClusterCommands.Barrier(), done);
+    } else {
+      admin.rotateCa(context.out().nextCa(current, cluster.localCa().now()), done);
+    }
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    boolean ca = caPending();
+    if (ca || gossipPending()) {
+      report.accept(
+          Problem.warn(
+              "rotation-pending",
+              "a departed host may know the %s, which has not been rotated yet"
+                  .formatted(ca ? "CA key" : "gossip key"),
+              Objects.requireNonNullElse(
+                  ca ? caBlocker() : null, "check progress with 'weft keys'")));
+    }
+  }
+}

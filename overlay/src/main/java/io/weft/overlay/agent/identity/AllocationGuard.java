@@ -1,0 +1,125 @@
+package io.weft.overlay.agent.identity;
+
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.request.Refusal;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+
+/**
+ * Holds allocations after a start, while the replica may list leases that are gone (INV-IPAM-1).
+ */
+public final class AllocationGuard implements Controller {
+
+  /** After this, a host that reaches nobody trusts its own disk. */
+  private static final long CATCH_UP_MILLIS = 5_000;
+
+  /** After this, a restored host that has no quorum refuses instead of waiting. */
+  private static final long CONFIRM_MILLIS = 15_000;
+
+  private static final int MAX_WAITING = 1024;
+  private static final Problem UNCONFIRMED =
+      Problem.fail(
+          "leases-unconfirmed",
+          "this host's data directory was moved or restored, and no quorum has confirmed its leases",
+          "connect it to the voters");
+
+  private final HostContext context;
+  private final Cluster cluster;
+  private final InstanceController instances;
+  private final RollbackDetector rollback;
+  private final Deque<Signal.MayAllocate> waiting = new ArrayDeque<>();
+  private long catchUpNanos;
+  private long confirmNanos;
+  private boolean caughtUp;
+  private boolean probing;
+
+  public AllocationGuard(Cluster cluster, InstanceController instances, RollbackDetector rollback) {
+    this.context = cluster.context();
+    this.cluster = cluster;
+    this.instances = instances;
+    this.rollback = rollback;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.MayAllocate.class, this::request);
+  }
+
+  @Override
+  public void start() {
+    catchUpNanos = context.inMillis(CATCH_UP_MILLIS);
+    confirmNanos = context.inMillis(CONFIRM_MILLIS);
+    caughtUp = !context.options.ranBefore() || context.options.whereOthersMayBe().isEmpty();
+  }
+
+  private boolean holding() {
+    return !caughtUp || (instances.instance().restored() && context.now() < confirmNanos);
+  }
+
+  private void request(Signal.MayAllocate request) {
+    Problem conflict = instances.conflict().orElse(null);
+    if (instances.instance().halted()) {
+      request
+          .refuse()
+          .accept(
+              new Refusal(
+                  Refusal.Kind.REFUSED,
+                  "this host's data directory is outdated; see the agent's log"));
+    } else if (conflict != null) {
+      request.refuse().accept(refusal(Refusal.Kind.REFUSED, conflict));
+    } else if (holding() && waiting.size() < MAX_WAITING) {
+      waiting.addLast(request);
+    } else if (instances.instance().restored()) {
+      request.refuse().accept(refusal(Refusal.Kind.NO_QUORUM, UNCONFIRMED));
+    } else if (holding()) {
+      request
+          .refuse()
+          .accept(
+              new Refusal(Refusal.Kind.NO_QUORUM, "the agent is still starting; retry shortly"));
+    } else {
+      request.proceed().run();
+    }
+  }
+
+  private static Refusal refusal(Refusal.Kind kind, Problem problem) {
+    return new Refusal(kind, problem.message() + "; " + problem.remedy());
+  }
+
+  @Override
+  public void runDue() {
+    caughtUp = caughtUp || rollback.caughtUp() || catchUpNanos <= context.now();
+    if (caughtUp && instances.instance().restored() && !probing) {
+      probing = true;
+      cluster.proposer().probe(this::confirmed, _ -> probing = false);
+    }
+    while (!waiting.isEmpty() && !holding()) {
+      request(waiting.removeFirst());
+    }
+  }
+
+  private void confirmed() {
+    context.saveRegistry();
+    instances.save(instances.instance().confirmed());
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    if (waiting.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    return caughtUp ? confirmNanos : catchUpNanos;
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    if (instances.instance().restored() && !holding()) {
+      report.accept(UNCONFIRMED);
+    }
+  }
+}

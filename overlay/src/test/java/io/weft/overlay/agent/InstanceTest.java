@@ -1,0 +1,95 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.agent.control.Instance;
+import io.weft.overlay.agent.control.Placement;
+import io.weft.overlay.registry.NetworkCommands;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moved and restored hosts, after the start check has let them run (INV-IPAM-1). */
+class InstanceTest {
+  @TempDir Path directory = Path.of("set by JUnit");
+  private HostWorld world = new HostWorld(0, directory);
+
+  @BeforeEach
+  void world() {
+    world = new HostWorld(67, directory);
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  private SimHost startCopyOf(SimHost original, long epoch) {
+    SimHost copy = world.add(9, original.identity);
+    copy.savedRegistry = original.savedRegistry;
+    copy.generation = original.generation + 10;
+    copy.peers.addAll(original.peers);
+    copy.instance =
+        new Instance(Placement.UNKNOWN, Instance.State.RUNNING, epoch, original.address, epoch > 0);
+    copy.start();
+    return copy;
+  }
+
+  private SimHost secondHost() {
+    world.grown(2).submit(1, NetworkCommands.CreateNetwork.named("blue"));
+    world.run(2_000);
+    world.attached(2, "blue");
+    return world.get(2);
+  }
+
+  @Test
+  void aPartitionedOldMachineStopsWithoutDisturbingTheNewOne() {
+    SimHost old = secondHost();
+    world.network.cut(2);
+    world.run(20_000);
+    SimHost moved = startCopyOf(old, 5);
+    world.attached(9, "blue");
+    world.run(5_000);
+    long generation = moved.core().self().generation();
+    world.network.heal();
+    world.until("the old machine stops", () -> !old.isRunning());
+    assertThat(old.instance.state()).isEqualTo(Instance.State.SUPERSEDED);
+    assertThat(moved.core().self().generation()).isEqualTo(generation);
+    world.network.breakLinks(1, 9);
+    world.submit(9, NetworkCommands.CreateNetwork.named("red"));
+  }
+
+  @Test
+  void anIndistinguishableCloneStopsAllocating() {
+    SimHost clone = startCopyOf(secondHost(), 0);
+    world.until("it yields", () -> clone.problems().contains("identity-conflict"));
+    assertThat(world.await(world.attaching(9, world.order("blue"))).refusal().message())
+        .contains("weft join");
+  }
+
+  @Test
+  void aRestoredHostAllocatesOnlyAfterAQuorumResponds() {
+    SimHost host = secondHost();
+    host.crash();
+    host.instance = new Instance(Placement.UNKNOWN, Instance.State.RUNNING, 0, null, true);
+    world.network.cut(2);
+    host.restart();
+    assertThat(world.await(world.attaching(2, world.order("blue"))).refusal().message())
+        .contains("restored");
+    world.network.heal();
+    world.until("it is confirmed", () -> !host.instance.restored());
+    world.attached(2, "blue");
+  }
+
+  @Test
+  void anOutdatedReplicaCatchesUpBeforeItAllocates() {
+    SimHost host = secondHost();
+    host.crash();
+    world.submit(1, new NetworkCommands.RemoveNetwork("blue"));
+    host.restart();
+    assertThat(world.await(world.attaching(2, world.order("blue"))).refusal().message())
+        .contains("no network");
+  }
+}
