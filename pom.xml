@@ -86,6 +86,8 @@
     <excludedGroups>ci,slow</excludedGroups>
     <!-- Modules whose tests start real agents use one fork: the agents need the other CPUs. -->
     <forkCount>2</forkCount>
+    <!-- "./weft package" needs only the SBOM of chaos, which depends on every other module. -->
+    <cyclonedx.skip>true</cyclonedx.skip>
   </properties>
 
   <dependencyManagement>
@@ -317,6 +319,15 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <skipAttach>true</skipAttach>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

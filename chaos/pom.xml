@@ -16,6 +16,7 @@
 
   <properties>
     <forkCount>1</forkCount>
+    <cyclonedx.skip>false</cyclonedx.skip>
   </properties>
 
   <dependencies>
@@ -36,10 +37,6 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
     </dependency>
     <dependency>
       <groupId>commons-io</groupId>

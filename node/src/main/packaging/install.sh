@@ -1,19 +1,20 @@
 # Read by the launcher, whose words (fail, home, dist, train, ensure_built, checkout) it uses:
 # "weft install" and "weft uninstall". What an installation made is written down in
-# PREFIX/lib/weft/installed, so that its removal takes that and nothing else.
+# PREFIX/lib/weft/{installed,files}, so that its removal takes that and nothing else.
 
 install_usage() {
   cat <<EOF
 Usage: ./weft install [--prefix DIR]
        ./weft uninstall [--prefix DIR]
-Install this checkout's build, or remove an installation. Install again to upgrade.
+Install this checkout's build or unpacked tarball, or remove an installation. Install again to upgrade.
 
       --prefix DIR   Installation prefix (default: /usr/local, or an installed weft's own prefix).
 
 Installed files:
-  DIR/bin/weft                       the command; it needs a JDK $needed on the machine
-  DIR/lib/weft                       its libraries
-  DIR/lib/systemd/system/weft.service, DIR/lib/sysusers.d/weft.conf
+  DIR/bin/weft    the command; if installed from a checkout, it needs a JDK $needed
+  DIR/lib/weft    its libraries
+  DIR/lib         the systemd unit, the group, sysctl and network manager settings
+  DIR/share       man pages and shell completions
 Neither command changes /etc/weft or /var/lib/weft.
 
 Example:
@@ -39,39 +40,67 @@ put() { # FILE TARGET MODE: replaces the target in one step
   cp "$1" "$2.new" 2>/dev/null && chmod "$3" "$2.new" && mv "$2.new" "$2" || not_there
 }
 
-# Files of an installation, beside lib/weft, each relative to the prefix.
-installed_files="bin/weft lib/systemd/system/weft.service lib/sysusers.d/weft.conf"
+# The files outside lib/weft, relative to the prefix. 0.1.0 kept no list.
+installed_files() {
+  cat "$prefix/lib/weft/files" 2>/dev/null ||
+    printf '%s\n' bin/weft lib/systemd/system/weft.service lib/sysusers.d/weft.conf
+}
+
+stage() ( # DIR: lays out this checkout's build as a prefix, for installations and packages alike
+  packaging=$home/node/src/main/packaging
+  install -D "$home/weft" "$1/bin/weft" && cd "$1" &&
+    install -Dm 644 "$packaging/install.sh" lib/weft/install.sh &&
+    install -Dm 644 "$packaging/systemd/weft.service" lib/systemd/system/weft.service &&
+    install -Dm 644 "$packaging/systemd/weft.sysusers.conf" lib/sysusers.d/weft.conf &&
+    mkdir -p share/weft && cp -R "$packaging/monitoring" share/weft &&
+    cp -R "$packaging/lib/." lib && cp -R "$dist/lib" lib/weft || exit
+  [ ! -f "$dist/agent-jars" ] || cp "$dist/agent-jars" lib/weft || exit
+  "$jdk/bin/java" $short_flags $common_flags -cp "$dist/lib/*" io.weft.node.cli.ShareFiles share >/dev/null &&
+    find . -path ./lib/weft -prune -o -type f -print | cut -c 3- | sort >lib/weft/files &&
+    chmod -R u=rwX,go=rX .
+)
 
 do_install() {
-  [ "$checkout" = yes ] || fail 2 "this weft is already installed; run 'install' from a source checkout"
-  marker=$prefix/lib/weft/installed
-  if [ ! -f "$marker" ]; then
-    for file in $installed_files lib/weft; do
-      [ ! -e "$prefix/$file" ] || fail 5 "$prefix/$file exists but was not created by 'weft install': remove it, or choose another --prefix"
-    done
+  if [ "$checkout" = yes ]; then
+    ensure_built
+    tree=$(mktemp -d) || fail 5 "cannot create a temporary directory: check TMPDIR"
+    trap 'rm -rf "$tree"' EXIT
+    stage "$tree" || fail 5 "cannot lay out the installation in $tree: check its free space"
+  else
+    tree=$(dirname "$home")
+    [ ! -f "$dist/installed" ] && [ "$tree" != /usr ] && ! [ "$tree" -ef "$prefix" ] ||
+      fail 2 "this weft is already installed; run 'install' from a source checkout or an unpacked tarball"
   fi
-  ensure_built
   umask 022 # whoever uses the command reads the libraries
+  marker=$prefix/lib/weft/installed
+  files=$(cat "$tree/lib/weft/files")
+  former=
+  [ ! -f "$marker" ] || former=$(installed_files)
+  for file in $files lib/weft; do
+    [ ! -e "$prefix/$file" ] || printf '%s\n' $former ${former:+lib/weft} | grep -qxF "$file" ||
+      fail 5 "$prefix/$file exists but was not created by 'weft install': remove it, or choose another --prefix"
+  done
   made=$(cat "$marker" 2>/dev/null; echo .)
   made=${made%.}
-  packaging=$home/node/src/main/packaging
   make_directory "$prefix/lib/weft"
   touch "$marker" 2>/dev/null || not_there
-  rm -rf "$prefix/lib/weft/lib.new" "$prefix/lib/weft/weft.jsa" "$prefix/lib/weft/unsigned"
-  cp -R "$dist/lib" "$prefix/lib/weft/lib.new" 2>/dev/null || not_there
-  rm -rf "$prefix/lib/weft/lib"
-  mv "$prefix/lib/weft/lib.new" "$prefix/lib/weft/lib" || not_there
-  put "$packaging/install.sh" "$prefix/lib/weft/install.sh" 644
-  put "$home/weft" "$prefix/bin/weft" 755
-  put "$packaging/systemd/weft.sysusers.conf" "$prefix/lib/sysusers.d/weft.conf" 644
-  unit=$prefix/lib/weft/weft.service
-  sed "s|/usr/bin/weft|$prefix/bin/weft|" "$packaging/systemd/weft.service" >"$unit" || not_there
-  put "$unit" "$prefix/lib/systemd/system/weft.service" 644
-  rm -f "$unit"
+  rm -rf "$prefix/lib/weft/weft.jsa" "$prefix/lib/weft/unsigned"
+  for part in lib jre agent-jars install.sh files; do
+    target=$prefix/lib/weft/$part
+    rm -rf "$target.new"
+    [ ! -e "$tree/lib/weft/$part" ] || cp -R "$tree/lib/weft/$part" "$target.new" 2>/dev/null || not_there
+    rm -rf "$target"
+    [ ! -e "$target.new" ] || mv "$target.new" "$target" || not_there
+  done
+  for file in $(printf '%s\n' $former | grep -vxFf "$tree/lib/weft/files"); do
+    rm -f "$prefix/$file"
+  done
+  for file in $files; do
+    put "$tree/$file" "$prefix/$file" u=rwX,go=rX
+  done
+  sed -i "s|/usr/bin/weft|$prefix/bin/weft|" "$prefix/lib/systemd/system/weft.service" || not_there
   printf '%s' "$made" >"$marker" || not_there
-  # The archive holds for the very path that the installed launcher will name.
-  dist=$(cd "$prefix/bin" && pwd -P)/../lib/weft
-  train
+  "$prefix/bin/weft" prepare 2>/dev/null || true
   printf 'weft: installed in %s\n' "$prefix"
 }
 
@@ -92,7 +121,7 @@ do_uninstall() {
   made=$(cat "$marker")
   [ -w "$prefix/lib/weft" ] || not_there
   end_port_holders
-  for file in $installed_files; do
+  for file in $(installed_files); do
     rm -f "$prefix/$file" 2>/dev/null || not_there
   done
   rm -rf "$prefix/lib/weft" 2>/dev/null || not_there
@@ -106,7 +135,7 @@ do_uninstall() {
 install_command() { # install|uninstall ARGS...
   what=$1
   shift
-  if [ "$checkout" = yes ]; then prefix=/usr/local; else prefix=$(dirname "$home"); fi
+  if [ -f "$dist/installed" ]; then prefix=$(dirname "$home"); else prefix=/usr/local; fi
   while [ $# -gt 0 ]; do
     case $1 in
       -h | --help) install_usage; exit 0 ;;

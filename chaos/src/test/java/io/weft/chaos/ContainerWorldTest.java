@@ -7,16 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.DockerClient;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.ContainerCluster;
-import io.weft.chaos.image.ImageBuilder;
-import io.weft.chaos.image.ImageContent;
+import io.weft.chaos.image.AgentImage;
 import io.weft.chaos.image.ImageException;
 import io.weft.chaos.nemesis.Partitioner;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,33 +31,33 @@ class ContainerWorldTest {
   }
 
   @Test
-  void an_image_made_here_runs_java_and_is_made_once() throws IOException {
-    ImageBuilder builder = builder();
+  void an_image_made_here_runs_weft() {
+    AgentImage builder = builder();
 
-    String image = builder.ensure(probe());
+    String image = builder.ensure();
 
-    assertThat(builder.ensure(probe())).isEqualTo(image);
     try (ContainerCluster cluster = ContainerCluster.start(image, 1)) {
-      assertThat(cluster.exec("h1", "weft").outputOrThrow("the probe"))
-          .startsWith("class path works on Java 25");
+      assertThat(cluster.exec("h1", "weft", "version").outputOrThrow("weft version"))
+          .startsWith("weft ");
     }
   }
 
   @Test
-  void a_base_that_is_named_is_built_on_and_one_that_cannot_be_had_is_refused() throws IOException {
-    String base = builder().ensure(probe());
+  void a_base_that_is_named_is_built_on_and_one_that_cannot_be_had_is_refused() {
+    String base = builder().ensure();
 
-    String image = builder().ensure(probe(), base);
+    List<String> baseLayers = layers(base);
+    String image = builder().build(base);
 
-    assertThat(layers(image)).containsAll(layers(base)).hasSizeGreaterThan(layers(base).size());
-    assertThatThrownBy(() -> builder().ensure(probe(), "127.0.0.1:9/jre:25"))
+    assertThat(layers(image)).containsAll(baseLayers).hasSizeGreaterThan(baseLayers.size());
+    assertThatThrownBy(() -> builder().build("127.0.0.1:9/jre:25"))
         .isInstanceOf(ImageException.class)
         .hasMessageContainingAll("127.0.0.1:9/jre:25 is not available", "WEFT_CHAOS_BASE");
   }
 
   @Test
-  void a_partition_holds_between_the_groups_only_and_is_lifted() throws IOException {
-    String image = builder().ensure(probe());
+  void a_partition_holds_between_the_groups_only_and_is_lifted() {
+    String image = builder().ensure();
     try (ContainerCluster cluster = ContainerCluster.start(image, 3);
         Partitioner partitioner = new Partitioner(cluster)) {
       assertThat(pings(cluster, "h1", "h2")).isTrue();
@@ -81,8 +76,8 @@ class ContainerWorldTest {
   }
 
   @Test
-  void a_command_on_an_unknown_host_is_refused() throws IOException {
-    try (ContainerCluster cluster = ContainerCluster.start(builder().ensure(probe()), 1)) {
+  void a_command_on_an_unknown_host_is_refused() {
+    try (ContainerCluster cluster = ContainerCluster.start(builder().ensure(), 1)) {
       assertThatThrownBy(() -> cluster.exec("h9", "true"))
           .isInstanceOf(ClusterException.class)
           .hasMessage("there is no host h9");
@@ -99,33 +94,7 @@ class ContainerWorldTest {
     return cluster.exec(from, "ping", "-c1", "-W1", cluster.address(to)).ok();
   }
 
-  private static ImageBuilder builder() {
-    return new ImageBuilder(DockerClientFactory.instance().client(), dir);
-  }
-
-  /** An application of one class in one jar. */
-  private static ImageContent probe() throws IOException {
-    String entry = ImageProbe.class.getName().replace('.', '/') + ".class";
-    Path jar = dir.resolve("probe.jar");
-    if (!Files.exists(jar)) {
-      try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
-          var in = ImageProbe.class.getClassLoader().getResourceAsStream(entry)) {
-        JarEntry zip = new JarEntry(entry);
-        zip.setTime(0);
-        out.putNextEntry(zip);
-        out.write(requireNonNull(in).readAllBytes());
-        out.closeEntry();
-      }
-    }
-    Path launcher = dir.resolve("weft");
-    Files.writeString(
-        launcher,
-        "#!/bin/sh\nexec java -cp '/usr/lib/weft/lib/*' " + ImageProbe.class.getName() + "\n");
-    assertThat(launcher.toFile().setExecutable(true)).isTrue();
-    return new ImageContent(
-        Path.of(System.getProperty("java.home")),
-        ImageContent.DEBIAN_BUSYBOX,
-        List.of(jar),
-        launcher);
+  private static AgentImage builder() {
+    return new AgentImage(DockerClientFactory.instance().client(), dir);
   }
 }

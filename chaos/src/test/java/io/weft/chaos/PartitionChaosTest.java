@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.agents.Agents;
 import io.weft.chaos.cluster.ContainerCluster;
+import io.weft.chaos.image.AgentImage;
 import io.weft.chaos.image.Checkout;
-import io.weft.chaos.image.ImageBuilder;
 import io.weft.chaos.nemesis.Partitioner;
 import io.weft.chaos.workload.MembershipReaders;
 import io.weft.simulator.checker.MembershipChecker;
@@ -53,9 +53,7 @@ class PartitionChaosTest {
   @Test
   void a_host_that_is_cut_off_is_found_and_comes_back_when_healed(@TempDir Path scratch)
       throws Exception {
-    String image =
-        new ImageBuilder(DockerClientFactory.instance().client(), scratch)
-            .ensure(Checkout.around(Path.of("")).content(Path.of(System.getProperty("java.home"))));
+    String image = new AgentImage(DockerClientFactory.instance().client(), scratch).ensure();
     try (ContainerCluster cluster = ContainerCluster.start(image, 3);
         Partitioner partitioner = new Partitioner(cluster)) {
       Agents agents = new Agents(cluster, "chaos");

@@ -216,7 +216,12 @@ public final class Agents {
   private void configure(String host) {
     String config = "cluster: %s\nname: %s\n".formatted(name, host);
     cluster
-        .exec(host, "sh", "-c", "printf '%s' \"$0\" > " + CONFIG, config)
+        .exec(
+            host,
+            "sh",
+            "-c",
+            "mkdir -p /etc/weft /var/log && printf '%s' \"$0\" > " + CONFIG,
+            config)
         .outputOrThrow("writing the configuration");
   }
 

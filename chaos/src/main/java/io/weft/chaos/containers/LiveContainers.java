@@ -11,8 +11,7 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.cluster.Sweeper;
-import io.weft.chaos.image.Checkout;
-import io.weft.chaos.image.ImageBuilder;
+import io.weft.chaos.image.AgentImage;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.io.IOException;
@@ -94,10 +93,9 @@ public final class LiveContainers implements LiveCluster {
     Guard guard = Guard.runs(Sweeper.class, name, files.folder().toString());
     @Nullable ContainerCluster cluster = null;
     try {
-      Checkout checkout = Checkout.ofThisProgram();
+
       String image =
-          new ImageBuilder(DockerClientFactory.instance().client(), files.folder())
-              .ensure(checkout.content(Path.of(System.getProperty("java.home"))));
+          new AgentImage(DockerClientFactory.instance().client(), files.folder()).ensure();
       cluster = ContainerCluster.start(image, hosts, name, files::of);
       LiveContainers live = new LiveContainers(files, guard, cluster, name);
       live.agents.form();

@@ -1,7 +1,4 @@
-/**
- * Makes the image that agents run in: the project's jars and busybox, on a public base or, without
- * a registry, on a linked Java runtime and the few shared libraries that it needs.
- */
+/** Supplies the image that agents run in, which is the one that {@code ./weft package} builds. */
 @NullMarked
 package io.weft.chaos.image;
 

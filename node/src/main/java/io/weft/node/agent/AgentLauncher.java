@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * The agent process as the command line starts it; found through {@link java.util.ServiceLoader}.
  */
 public interface AgentLauncher {
+  /** The name by which an agent claims its network namespace. */
+  String NAMESPACE_CLAIM = "weft-agent";
+
   /**
    * Runs the agent in the foreground until it is told to stop.
    *

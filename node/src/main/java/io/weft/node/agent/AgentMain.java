@@ -50,6 +50,7 @@ public final class AgentMain implements AgentLauncher {
     do {
       process = start(effective, moved);
       running.set(process);
+      SystemdNotify.ready();
       end = process.await();
       moved = end == AgentProcess.End.MOVED;
       if (moved) {

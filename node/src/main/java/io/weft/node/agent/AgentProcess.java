@@ -84,8 +84,6 @@ import org.slf4j.LoggerFactory;
 final class AgentProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  private static final String NAMESPACE_CLAIM = "weft-agent";
-
   /** How the process comes to its end. */
   enum End {
     STOPPED,
@@ -155,7 +153,7 @@ final class AgentProcess implements AutoCloseable {
     opened(DirectoryLock.take(settings.dataDir()));
     files.removeLeftovers();
     opened(
-        NamespaceClaim.take(NAMESPACE_CLAIM)
+        NamespaceClaim.take(AgentLauncher.NAMESPACE_CLAIM)
             .orElseThrow(
                 () ->
                     new ApiException(

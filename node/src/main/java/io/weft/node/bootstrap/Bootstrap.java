@@ -1,6 +1,7 @@
 package io.weft.node.bootstrap;
 
 import io.weft.node.api.view.MembershipView;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,7 +19,8 @@ public interface Bootstrap {
    * @param config the configuration file, null for the default place if there is one
    * @param overrides configuration keys that were given as flags, with their values as text
    */
-  MembershipView init(@Nullable Path config, SortedMap<String, String> overrides) throws Exception;
+  MembershipView init(@Nullable Path config, SortedMap<String, String> overrides)
+      throws IOException;
 
   /**
    * Makes this host a further node of a cluster.
@@ -28,5 +30,5 @@ public interface Bootstrap {
    */
   MembershipView join(
       @Nullable Path config, SortedMap<String, String> overrides, List<String> seeds, String token)
-      throws Exception;
+      throws IOException;
 }

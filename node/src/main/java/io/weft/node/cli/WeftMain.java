@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
       "Launcher commands in a source checkout:",
       "  ./weft test        Build and run all tests.",
       "  ./weft install     Install the build; ./weft uninstall removes it.",
+      "  ./weft package     Build the tarball, .deb, .rpm and container image.",
       "Also available after installation:",
       "  weft prepare       Rebuild the startup cache after a JDK change.",
       "",
@@ -89,6 +90,8 @@ public final class WeftMain extends CommandGroup {
     if (launcher.isPresent() && bootstrap.isPresent()) {
       Collections.addAll(
           all,
+          new UpCommand(launcher.get(), bootstrap.get()),
+          new DownCommand(),
           new AgentCommand(launcher.get()),
           new InitCommand(bootstrap.get()),
           new JoinCommand(bootstrap.get()),

@@ -27,9 +27,27 @@ public final class SavedSettings {
 
   /** Writes the file even if there are no values, so that it replaces a leftover one. */
   public static void write(HostFiles files, SortedMap<String, String> flags) throws IOException {
-    StringBuilder yaml =
+    write(
+        files,
+        flags,
         new StringBuilder(
-            "# --set values of 'weft init' or 'weft join'. The configuration file overrides them.\n");
+            "# --set values of 'weft init' or 'weft join'. The configuration file overrides them.\n"));
+  }
+
+  /** Adds or replaces values, and keeps the others. */
+  public static void update(HostFiles files, SortedMap<String, String> flags) throws IOException {
+    Path file = files.directory().resolve(HostFiles.SAVED_SETTINGS);
+    StringBuilder kept = new StringBuilder();
+    if (Files.exists(file)) {
+      Files.readAllLines(file).stream()
+          .filter(line -> !flags.containsKey(line.split(":", 2)[0]))
+          .forEach(line -> kept.append(line).append('\n'));
+    }
+    write(files, flags, kept);
+  }
+
+  private static void write(HostFiles files, SortedMap<String, String> flags, StringBuilder yaml)
+      throws IOException {
     flags.forEach(
         (key, value) -> {
           if (!key.equals("dataDir")) {

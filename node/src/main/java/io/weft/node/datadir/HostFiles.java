@@ -46,6 +46,15 @@ import org.jspecify.annotations.Nullable;
 public final class HostFiles {
   public static final String SAVED_SETTINGS = "saved-flags.yaml";
 
+  /** The log of an agent that {@code weft up} started without systemd. */
+  public static final String AGENT_LOG = "agent.log";
+
+  /** The token that {@code weft up} last printed. */
+  public static final String JOIN_TOKEN = "join-token";
+
+  /** The CA fingerprint in the token that {@code weft up} was given. */
+  public static final String JOINED_CA = "joined-ca";
+
   private static final int CHECKSUM_BYTES = Integer.BYTES;
 
   /** State grows with the host's endpoints and the cluster's networks, beyond a secret's bound. */
@@ -63,6 +72,10 @@ public final class HostFiles {
           "peers.json",
           "endpoints.json",
           "docker.json",
+          AGENT_LOG,
+          AGENT_LOG + ".1",
+          JOIN_TOKEN,
+          JOINED_CA,
           SAVED_SETTINGS,
           "registry",
           "raft",

@@ -59,9 +59,8 @@ public final class DockerSupport implements AutoCloseable {
   }
 
   public void start(WeftConfig settings, Path stateFile, ControlPlane control, DnsService dns) {
-    String enabled = settings.docker().enabled();
-    boolean auto = enabled.equals("auto");
-    if (auto ? !isTheHostsAgent(settings) : enabled.equals("false")) {
+    boolean auto = settings.docker().enabled().equals("auto");
+    if (!isEnabled(settings)) {
       return;
     }
     try {
@@ -77,6 +76,24 @@ public final class DockerSupport implements AutoCloseable {
               e.line(),
               "fix this and restart the agent, or set docker.enabled: false");
     }
+  }
+
+  /** Whether the local engine runs and should have this network, but does not yet. */
+  public static boolean engineLacks(WeftConfig settings, String network) {
+    Engine engine = new Engine(settings.docker().socket());
+    try {
+      return isEnabled(settings)
+          && engine.mayBeRunning()
+          && engine.networks().stream()
+              .noneMatch(n -> n.name().equals(network) && n.usesWeftIpam());
+    } catch (IOException | ApiException _) {
+      return false;
+    }
+  }
+
+  private static boolean isEnabled(WeftConfig settings) {
+    String enabled = settings.docker().enabled();
+    return enabled.equals("auto") ? isTheHostsAgent(settings) : !enabled.equals("false");
   }
 
   /** A lab's agents see the machine's engine too, and must leave it alone. */

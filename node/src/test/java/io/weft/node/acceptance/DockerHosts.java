@@ -60,6 +60,10 @@ final class DockerHosts implements AutoCloseable {
    * if {@code WEFT_REQUIRE} names {@code docker}.
    */
   static DockerHosts create(String name) throws IOException {
+    return create(name, 2);
+  }
+
+  static DockerHosts create(String name, int count) throws IOException {
     DockerHosts hosts = new DockerHosts(name);
     Outcome check = hosts.script(List.of("check"));
     if (check.code() != 0) {
@@ -70,7 +74,7 @@ final class DockerHosts implements AutoCloseable {
       Assumptions.abort(check.err().strip());
     }
     hosts.writeLauncher();
-    hosts.require(List.of("up"));
+    hosts.require(List.of("up", Integer.toString(count)));
     return hosts;
   }
 

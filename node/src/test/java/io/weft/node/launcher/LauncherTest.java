@@ -123,6 +123,34 @@ final class LauncherTest {
   }
 
   @Test
+  void toolsStayOffTheAgentsClassPath() throws Exception {
+    addJars("a.jar", "b.jar");
+    Files.writeString(home.resolve("agent-jars"), "b.jar\n");
+    String lib = home.toRealPath() + "/lib/";
+    assertThat(weft(jdk, "agent").lines()).contains(lib + "b.jar");
+    assertThat(weft(jdk, "-o", "json", "up").lines()).contains(lib + "b.jar");
+    assertThat(weft(jdk, "sim").lines()).contains(lib + "b.jar:" + lib + "a.jar");
+  }
+
+  @Test
+  void aBundledRuntimeIsPreferredToJavaHome() throws Exception {
+    addJars("a.jar");
+    fakeJdk("opt weft/jre", "25");
+    assertThat(weft(jdk, "members").lines().getFirst()).isEqualTo("opt weft/jre");
+  }
+
+  @Test
+  void aCheckoutWithoutACompilerPrintsTheCommandThatInstallsOne() throws Exception {
+    Files.createFile(home.resolve("pom.xml"));
+    Outcome outcome = weft(jdk, "version");
+    assertThat(outcome.code()).isEqualTo(5);
+    assertThat(outcome.lines())
+        .singleElement()
+        .asString()
+        .containsPattern("or run: .*(install .*25|jdk-openjdk)");
+  }
+
+  @Test
   void anOldJavaIsPassedOver() throws Exception {
     addJars("a.jar");
     Path old = fakeJdk("jdk17", "17.0.9");

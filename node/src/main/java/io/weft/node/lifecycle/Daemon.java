@@ -1,0 +1,56 @@
+package io.weft.node.lifecycle;
+
+import io.weft.node.datadir.HostFiles;
+import io.weft.security.files.SecretFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the agent as a background process. Nothing restarts it after a crash or a reboot. */
+public final class Daemon implements Supervisor {
+  private final List<String> weft;
+  private final Path log;
+  private @Nullable Process process;
+
+  /** {@code weft} is the command line up to the word "agent". */
+  public Daemon(List<String> weft, HostConfig config) {
+    this.weft = weft;
+    log = config.files().directory().resolve(HostFiles.AGENT_LOG);
+  }
+
+  @Override
+  public void start(HostConfig config) throws IOException {
+    if (Files.exists(log)) {
+      Files.move(log, Path.of(log + ".1"), StandardCopyOption.REPLACE_EXISTING);
+    }
+    SecretFiles.write(log, new byte[0]);
+    // Its own session keeps it alive when the terminal closes.
+    List<String> command = new ArrayList<>(List.of("setsid"));
+    command.addAll(weft);
+    command.addAll(config.agentArguments());
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .redirectErrorStream(true);
+    builder.environment().remove("WEFT_TOKEN");
+    process = builder.start();
+  }
+
+  @Override
+  public Optional<String> failure() throws IOException {
+    return process == null || process.isAlive()
+        ? Optional.empty()
+        : Optional.of(new Exec(process.exitValue(), Files.readString(log)).error());
+  }
+
+  @Override
+  public String log() {
+    return log.toString();
+  }
+}

@@ -1,0 +1,111 @@
+package io.weft.node.lifecycle;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.bootstrap.Bootstrap;
+import io.weft.node.config.Settings;
+import io.weft.node.config.Underlay;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.doctor.Check;
+import io.weft.node.doctor.Diagnosis;
+import io.weft.node.doctor.Doctor;
+import io.weft.node.doctor.Level;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.security.files.SecretFiles;
+import io.weft.security.identity.NodeIdentity;
+import io.weft.security.token.InvalidTokenException;
+import io.weft.security.token.JoinToken;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of {@code weft up} that needs no agent: checks the host and makes it a cluster member.
+ */
+public record Enrollment(
+    Bootstrap bootstrap, List<String> seeds, @Nullable String token, boolean skipChecks) {
+
+  /** Returns false if the host already is a member. */
+  boolean ensure(HostConfig config, Consumer<String> notes) throws IOException {
+    JoinToken parsed = token == null ? null : parse(token);
+    if (config.files().initialised()) {
+      if (parsed != null) {
+        requireSameCluster(config, parsed);
+      }
+      return false;
+    }
+    HostDown.claimNamespace().close();
+    if (!skipChecks) {
+      check(config, notes);
+    }
+    if (token == null) {
+      bootstrap.init(config.file(), config.flags());
+    } else {
+      bootstrap.join(config.file(), config.flags(), seeds, token);
+    }
+    return true;
+  }
+
+  private static JoinToken parse(String text) {
+    try {
+      return JoinToken.parse(text);
+    } catch (InvalidTokenException e) {
+      throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * The token may have expired since the first run, and the CA that it pins may have been rotated.
+   */
+  private static void requireSameCluster(HostConfig config, JoinToken token) throws IOException {
+    Path joinedCa = config.files().directory().resolve(HostFiles.JOINED_CA);
+    NodeIdentity identity = config.files().loadIdentity();
+    if (!identity.believes(token.caFingerprint())
+        && !(Files.exists(joinedCa) && Files.readString(joinedCa).equals(token.caFingerprint()))) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "this host already belongs to another cluster than the token's: run 'weft up' to stay in it, or 'weft leave --purge' before joining");
+    }
+  }
+
+  /** Lets the same command line succeed after a CA rotation. */
+  void rememberCa(HostFiles files) throws IOException {
+    if (token != null) {
+      SecretFiles.write(
+          files.directory().resolve(HostFiles.JOINED_CA),
+          parse(token).caFingerprint().getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private void check(HostConfig config, Consumer<String> notes) throws IOException {
+    WeftConfig settings = config.settings();
+    SortedMap<String, String> flags = new TreeMap<>(config.flags());
+    if (!seeds.isEmpty() && settings.advertise().isEmpty()) {
+      // The agent will use the route to its peers, which need not be the default route.
+      List<PeerAddress> peers =
+          seeds.stream()
+              .flatMap(seed -> Underlay.resolve(seed, settings.gossip().port()).stream())
+              .toList();
+      flags.put("advertise", Underlay.of(settings, peers).local().getHostAddress());
+    }
+    Diagnosis diagnosis = Doctor.examine(Settings.load(config.file(), flags), false);
+    if (!diagnosis.ok()) {
+      Check first = diagnosis.at(Level.FAIL).getFirst();
+      throw new ApiException(
+          first.name().equals("capabilities") ? ErrorKind.NOT_PERMITTED : ErrorKind.REFUSED,
+          "this host cannot run Weft: " + describe(first) + " (see 'weft doctor')");
+    }
+    diagnosis.at(Level.WARN).forEach(check -> notes.accept("warning: " + describe(check)));
+  }
+
+  private static String describe(Check check) {
+    return check.name() + ": " + check.detail() + "; " + check.hint();
+  }
+}

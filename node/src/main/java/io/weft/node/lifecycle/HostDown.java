@@ -1,0 +1,118 @@
+package io.weft.node.lifecycle;
+
+import io.weft.gossip.transport.netty.PortTakenException;
+import io.weft.node.agent.AgentLauncher;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.config.Seeds;
+import io.weft.node.config.Settings;
+import io.weft.node.config.Underlay;
+import io.weft.node.datadir.DirectoryLock;
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.driver.DriverUnavailableException;
+import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.netns.NamespaceClaim;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Stops Weft on a host. Its identity and endpoints stay, so that {@code weft up} resumes. */
+public final class HostDown {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+  private HostDown() {}
+
+  /** Stops the agent and removes the tunnels. Returns whether an agent was running. */
+  public static boolean run(HostConfig config) throws IOException, InterruptedException {
+    requireAccess(config);
+    boolean stopped = Systemd.managesThisHost() && Systemd.disable();
+    stopped |= terminate(config.files());
+    try (NamespaceClaim _ = claimNamespace()) {
+      if (stopped || config.files().ranBefore()) {
+        removeTunnels(config);
+      }
+    }
+    return stopped;
+  }
+
+  /** Stops only the agent, as for a restart. */
+  static void stopAgent(HostFiles files) throws IOException, InterruptedException {
+    if (Systemd.managesThisHost()) {
+      Systemd.stop();
+    }
+    terminate(files);
+  }
+
+  static void requireAccess(HostConfig config) {
+    Path dataDir = config.settings().dataDir();
+    if (Files.isDirectory(dataDir) && !Files.isExecutable(dataDir)) {
+      throw new ApiException(ErrorKind.NOT_PERMITTED, "cannot read " + dataDir + ": run as root");
+    }
+  }
+
+  static NamespaceClaim claimNamespace() {
+    return NamespaceClaim.take(AgentLauncher.NAMESPACE_CLAIM)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.REFUSED,
+                    "an agent with another data directory, or in a container, is running on this host: pass its --config, or stop it"));
+  }
+
+  private static boolean terminate(HostFiles files) throws IOException, InterruptedException {
+    Optional<ProcessHandle> agent = DirectoryLock.holder(files.directory());
+    if (agent.isEmpty()) {
+      return false;
+    }
+    agent.get().destroy();
+    if (!awaitExit(agent.get())) {
+      agent.get().destroyForcibly();
+      if (!awaitExit(agent.get())) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "the agent (process %d) does not exit: check the kernel log for a hung disk"
+                .formatted(agent.get().pid()));
+      }
+    }
+    return true;
+  }
+
+  private static boolean awaitExit(ProcessHandle process) throws InterruptedException {
+    Deadline deadline = Deadline.after(STOP_TIMEOUT);
+    // A zombie counts as alive, but has no executable.
+    while (Files.exists(Path.of("/proc/" + process.pid() + "/exe"))) {
+      if (!deadline.pause()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Devices, keys and the drivers' helper processes outlive the agent (INV-NET-4). */
+  private static void removeTunnels(HostConfig config) {
+    WeftConfig settings = config.settings();
+    try {
+      Underlay underlay = Underlay.of(settings, Seeds.of(settings, config.files()).addresses());
+      try (DataPlane plane = DataPlane.open(Settings.dataPlane(settings, underlay.local()))) {
+        ApplyReport report = plane.apply(DesiredState.empty(underlay.local()));
+        if (!report.failures().isEmpty()) {
+          throw new ApiException(ErrorKind.REFUSED, report.failures().getFirst().text());
+        }
+      }
+    } catch (ApiException
+        | PortTakenException
+        | DriverUnavailableException
+        | MissingCapabilityException e) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the agent is stopped, but its tunnels may remain: " + e.getMessage(),
+          e);
+    }
+  }
+}

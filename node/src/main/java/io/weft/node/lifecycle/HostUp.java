@@ -1,0 +1,219 @@
+package io.weft.node.lifecycle;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.StatusView;
+import io.weft.node.api.view.TokenRequest;
+import io.weft.node.api.view.TokenStatusView;
+import io.weft.node.api.view.TokenView;
+import io.weft.node.config.SavedSettings;
+import io.weft.node.datadir.DirectoryLock;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.docker.DockerSupport;
+import io.weft.security.files.SecretFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a host up. Each step is skipped if it is already done, so a failed run can be repeated.
+ */
+public final class HostUp {
+  private static final String DEFAULT_NETWORK = "weft";
+  private static final String DEFAULT_PORT = ":7940";
+  private static final TokenRequest TOKEN = new TokenRequest(Duration.ofHours(1).toMillis(), 100);
+  private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
+
+  /** For what is worth a short wait, but not a failure. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  private final HostConfig config;
+  private final Supervisor supervisor;
+  private final Consumer<String> notes;
+  private final ApiClient agent;
+  private final Path tokenFile;
+
+  /** {@code notes} receives warnings. */
+  public HostUp(HostConfig config, Supervisor supervisor, Consumer<String> notes) {
+    this.config = config;
+    this.supervisor = supervisor;
+    this.notes = notes;
+    agent = new ApiClient(config.settings().socket());
+    tokenFile = config.files().directory().resolve(HostFiles.JOIN_TOKEN);
+  }
+
+  /** Returns once containers can use the network. A null name or subnet selects the default. */
+  public UpView run(
+      Enrollment enrollment, @Nullable String network, @Nullable String subnet, Duration timeout)
+      throws IOException, InterruptedException {
+    HostDown.requireAccess(config);
+    HostFiles files = config.files();
+    boolean reconfigured = config.changesSavedSettings();
+    boolean enrolled = enrollment.ensure(config, notes);
+    if (reconfigured && !enrolled) {
+      HostDown.stopAgent(files);
+      SavedSettings.update(files, config.flags());
+    }
+    boolean started = DirectoryLock.holder(files.directory()).isEmpty();
+    if (started) {
+      HostDown.claimNamespace().close();
+      supervisor.start(config);
+    } else if (supervisor instanceof Foreground) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the agent is already running: run 'weft down' first, or omit --foreground");
+    }
+    StatusView status = awaitReady(enrolled, timeout);
+    enrollment.rememberCa(files);
+
+    String name = network == null ? DEFAULT_NETWORK : network;
+    boolean quorum = !status.stale();
+    boolean firstHost =
+        enrollment.seeds().isEmpty() && (Files.exists(tokenFile) || !files.metOthers());
+    boolean firstRun = firstHost && !Files.exists(tokenFile);
+    boolean created =
+        (firstRun || network != null || subnet != null) && ensureNetwork(name, subnet);
+    boolean exists = findNetwork(name).isPresent();
+    if (exists) {
+      awaitDocker(name);
+    }
+    TokenView token = firstHost && quorum ? joinToken() : null;
+    return new UpView(
+        status.node(),
+        status.name(),
+        status.cluster(),
+        status.address(),
+        started || created,
+        quorum,
+        exists ? name : null,
+        token == null ? null : token.token(),
+        token == null ? null : token.expires(),
+        token == null ? null : joinCommand(status.address(), token.token()),
+        started ? supervisor.log() : null);
+  }
+
+  /**
+   * A new member needs a quorum. A returning one does not: after all hosts were down, the first to
+   * come up would wait for hosts that a script starts only afterwards.
+   */
+  private StatusView awaitReady(boolean enrolled, Duration timeout)
+      throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(timeout);
+    while (!responds()) {
+      pause(deadline, "it does not respond or has not reached its peers");
+    }
+    Deadline grace = Deadline.after(GRACE);
+    while (agent.networks().stale()) {
+      if (enrolled) {
+        pause(deadline, "it cannot reach the registry");
+      } else if (!grace.pause()) {
+        notes.accept("warning: no quorum; networks cannot be changed until more voters are up");
+        return agent.status();
+      }
+    }
+    grace = Deadline.after(GRACE);
+    while (!tunnelsAreUp()) {
+      if (!grace.pause()) {
+        notes.accept("warning: not all tunnels are up; run 'weft doctor'");
+        break;
+      }
+    }
+    return agent.status();
+  }
+
+  private boolean responds() {
+    try {
+      return agent.local().status().state().equals("alive");
+    } catch (ApiException e) {
+      if (e.kind() != ErrorKind.UNREACHABLE) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private boolean tunnelsAreUp() {
+    return agent.tunnels().tunnels().stream().allMatch(tunnel -> tunnel.state().equals("up"));
+  }
+
+  private void pause(Deadline deadline, String waitingFor)
+      throws IOException, InterruptedException {
+    Optional<String> failure = supervisor.failure();
+    if (failure.isPresent()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the agent did not start: %s (log: %s)".formatted(failure.get(), supervisor.log()));
+    }
+    if (!deadline.pause()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the agent is not ready, because %s: check 'weft doctor' and run 'weft up' again (log: %s)"
+              .formatted(waitingFor, supervisor.log()));
+    }
+  }
+
+  private Optional<NetworkView> findNetwork(String name) {
+    return agent.local().networks().networks().stream()
+        .filter(n -> n.name().equals(name))
+        .findFirst();
+  }
+
+  private boolean ensureNetwork(String name, @Nullable String subnet) {
+    Optional<NetworkView> existing = findNetwork(name);
+    if (existing.isEmpty()) {
+      agent.createNetwork(new CreateNetworkRequest(name, subnet, null, null, null, null, null));
+    } else if (subnet != null && !subnet.equals(existing.get().subnet())) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "network '%s' already has the subnet %s: omit --subnet, or choose another --network"
+              .formatted(name, existing.get().subnet()));
+    }
+    return existing.isEmpty();
+  }
+
+  private void awaitDocker(String network) throws InterruptedException {
+    Deadline grace = Deadline.after(GRACE);
+    while (DockerSupport.engineLacks(config.settings(), network)) {
+      if (!grace.pause()) {
+        notes.accept(
+            "warning: Docker does not have the network '" + network + "'; see 'weft events'");
+        return;
+      }
+    }
+  }
+
+  /** Reuses the last token while it is valid: the registry stores only a hash of it. */
+  private TokenView joinToken() throws IOException {
+    String saved = Files.exists(tokenFile) ? Files.readString(tokenFile).strip() : "";
+    boolean pinsCurrentCa = saved.endsWith(config.files().loadIdentity().caFingerprint());
+    for (TokenStatusView known : agent.tokens().tokens()) {
+      if (pinsCurrentCa
+          && saved.startsWith(known.id() + ".")
+          && known.state().equals("valid")
+          && Instant.parse(known.expires()).isAfter(Instant.now().plus(MIN_TOKEN_LIFE))) {
+        return new TokenView(saved, known.expires(), known.uses());
+      }
+    }
+    TokenView token = agent.createToken(TOKEN);
+    SecretFiles.write(tokenFile, (token.token() + "\n").getBytes(StandardCharsets.UTF_8));
+    return token;
+  }
+
+  private static String joinCommand(String address, String token) {
+    // Brackets are a pattern to the shell.
+    String seed =
+        address.startsWith("[")
+            ? "'" + address + "'"
+            : address.replaceFirst(DEFAULT_PORT + "$", "");
+    return "weft up " + seed + " --token " + token;
+  }
+}

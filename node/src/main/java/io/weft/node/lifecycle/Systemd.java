@@ -1,0 +1,174 @@
+package io.weft.node.lifecycle;
+
+import io.weft.overlay.config.EffectiveConfig;
+import io.weft.overlay.config.Origin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the agent as {@code weft.service}, enabled at boot. */
+public final class Systemd implements Supervisor {
+  private static final String UNIT = "weft.service";
+  private static final Path DROP_IN = Path.of("/etc/systemd/system", UNIT + ".d/10-weft-up.conf");
+  private static final Path RUN = Path.of("/run");
+
+  private final Consumer<String> notes;
+  private @Nullable String failure;
+
+  /** {@code notes} receives what the user should know of. */
+  public Systemd(Consumer<String> notes) {
+    this.notes = notes;
+  }
+
+  /** False in another network namespace, such as a lab's: the unit would run outside it. */
+  public static boolean managesThisHost() {
+    try {
+      return Files.isDirectory(Path.of("/run/systemd/system"))
+          && Files.isDirectory(Path.of("/etc/systemd")) // a container may share only /run
+          && Files.isSameFile(Path.of("/proc/1/ns/net"), Path.of("/proc/self/ns/net"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @Override
+  public void start(HostConfig config) throws IOException, InterruptedException {
+    Exec.checked("systemctl", "daemon-reload");
+    if (property("LoadState").equals("not-found")) {
+      installUnit();
+    }
+    Path sysusers =
+        Path.of(property("FragmentPath")).toRealPath().resolveSibling("../../sysusers.d/weft.conf");
+    if (Files.exists(sysusers)) {
+      Exec.checked("systemd-sysusers", sysusers.normalize().toString());
+    }
+    writeDropIn(config);
+    boolean wasEnabled = property("UnitFileState").equals("enabled");
+    Exec.checked("systemctl", "enable", UNIT); // also reloads
+    Exec _ = Exec.run("systemctl", "reset-failed", UNIT);
+    String since = "--since=@" + Instant.now().getEpochSecond();
+    if (Exec.run("systemctl", "start", UNIT).code() != 0) {
+      Exec _ = Exec.run("journalctl", "--sync");
+      failure = Exec.run("journalctl", "-u", UNIT, "-o", "cat", since).error();
+      if (!wasEnabled) {
+        disable(); // or it would restart forever
+      }
+    }
+  }
+
+  /**
+   * A root service must not run from a checkout or a download directory, so those are installed.
+   */
+  private void installUnit() throws IOException, InterruptedException {
+    Path home = Path.of(System.getProperty("weft.home", "/usr/bin"));
+    if (Files.exists(home.resolveSibling("lib/weft/installed"))
+        || home.equals(Path.of("/usr/bin"))) {
+      Exec.checked(
+          "systemctl", "link", home.resolveSibling("lib/systemd/system/" + UNIT).toString());
+    } else {
+      notes.accept("installing Weft in /usr/local for systemd; 'weft uninstall' removes it");
+      Exec.checked(home.resolve("weft").toString(), "install");
+      Exec.checked("systemctl", "daemon-reload");
+    }
+  }
+
+  /** Passes on what the unit would not see: another file, other paths and environment variables. */
+  private static void writeDropIn(HostConfig config) throws IOException, InterruptedException {
+    List<String> lines = new ArrayList<>();
+    List<String> arguments = config.agentArguments();
+    if (arguments.size() > 1) {
+      String program = property("ExecStart").replaceFirst("(?s)^\\{ path=(.*?) ;.*", "$1");
+      lines.add("ExecStart=");
+      lines.add(
+          "ExecStart="
+              + quote(program)
+              + arguments.stream()
+                  .map(a -> " " + quote(a.replace("$", "$$")))
+                  .collect(Collectors.joining()));
+      Path file = config.file();
+      if (file != null) {
+        lines.add("BindReadOnlyPaths=" + quote(file.toAbsolutePath()));
+      }
+    }
+    for (EffectiveConfig.Entry entry : config.effective().entries()) {
+      if (entry.origin() instanceof Origin.Variable(String name)) {
+        lines.add("Environment=" + quote(name + "=" + System.getenv(name)));
+      }
+    }
+    Path socketDirectory = config.settings().socket().toAbsolutePath().resolve("..").normalize();
+    if (!socketDirectory.startsWith(RUN) || socketDirectory.equals(RUN)) {
+      lines.add("BindPaths=" + quote(Files.createDirectories(socketDirectory)));
+    } else if (!socketDirectory.equals(RUN.resolve("weft"))) {
+      lines.add("RuntimeDirectory=" + quote(RUN.relativize(socketDirectory)));
+    }
+    Path dataDir = config.settings().dataDir().toAbsolutePath().normalize();
+    if (!dataDir.equals(Path.of("/var/lib/weft"))) {
+      Collections.addAll(
+          lines, "BindPaths=" + quote(dataDir), "[Unit]", "ConditionDirectoryNotEmpty=");
+    }
+    if (lines.isEmpty()) {
+      Files.deleteIfExists(DROP_IN);
+      return;
+    }
+    lines.addAll(
+        0,
+        List.of(
+            "# Written by 'weft up', which overwrites edits.", "[Service]", "ProtectHome=tmpfs"));
+    Files.createDirectories(DROP_IN.resolve("..").normalize());
+    Files.write(DROP_IN, lines);
+  }
+
+  /** See "Quoting" in systemd.syntax(7). */
+  private static String quote(Object value) {
+    return '"'
+        + value
+            .toString()
+            .replace("\\", "\\\\")
+            .replace("\"", "\\\"")
+            .replace("%", "%%")
+            .replace("\n", "\\n")
+            .replace("\r", "\\r")
+        + '"';
+  }
+
+  @Override
+  public Optional<String> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  @Override
+  public String log() {
+    return "journalctl -u weft";
+  }
+
+  /** Stops the unit, and returns whether it was running. */
+  static boolean stop() throws IOException, InterruptedException {
+    if (Set.of("inactive", "failed").contains(property("ActiveState"))) {
+      return false;
+    }
+    Exec.checked("systemctl", "stop", UNIT);
+    return true;
+  }
+
+  /** Also keeps the unit from starting at boot. Returns whether it was running. */
+  static boolean disable() throws IOException, InterruptedException {
+    boolean running = stop();
+    if (property("UnitFileState").equals("enabled")) {
+      Exec.checked("systemctl", "disable", UNIT);
+    }
+    return running;
+  }
+
+  private static String property(String name) throws IOException, InterruptedException {
+    return Exec.checked("systemctl", "show", "--value", "-p", name, UNIT);
+  }
+}

@@ -1,0 +1,27 @@
+package io.weft.node.lifecycle;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of {@code weft up}.
+ *
+ * @param changed whether the command joined, created, reconfigured or started anything; a new join
+ *     token does not count
+ * @param quorum whether the registry is reachable
+ * @param network the default network, if it exists
+ * @param token a join token, on the first host only
+ * @param joinCommand the command to run on the other hosts
+ * @param log where to read the agent's log, if this command started it
+ */
+public record UpView(
+    String node,
+    String name,
+    String cluster,
+    String address,
+    boolean changed,
+    boolean quorum,
+    @Nullable String network,
+    @Nullable String token,
+    @Nullable String tokenExpires,
+    @Nullable String joinCommand,
+    @Nullable String log) {}

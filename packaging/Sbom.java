@@ -1,0 +1,60 @@
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * Prints a package's CycloneDX SBOM. Maven's lists a module's dependencies; this one lists exactly
+ * the jars that are shipped, with their hashes, and adds what Maven cannot see.
+ *
+ * <p>Arguments: MAVEN_SBOM PACKAGE PREFIX [PURL...]
+ */
+void main(String[] args) throws Exception {
+  ObjectNode bom = (ObjectNode) new ObjectMapper().readTree(new File(args[0]));
+  ObjectNode metadata = bom.withObject("/metadata");
+  JsonNode module = metadata.get("component");
+  Map<String, ObjectNode> byFile = new HashMap<>();
+  for (JsonNode known : bom.withArray("/components").add(module)) {
+    String file = known.get("name").asText() + "-" + known.get("version").asText() + ".jar";
+    byFile.put(file, (ObjectNode) known);
+  }
+
+  ArrayNode components = bom.putArray("components");
+  try (Stream<Path> jars = Files.list(Path.of(args[2], "lib/weft/lib"))) {
+    for (Path jar : jars.sorted().toList()) {
+      ObjectNode component = byFile.get(jar.getFileName().toString());
+      if (component == null) {
+        throw new IOException("ERROR: no POM declares " + jar + ": remove target/dist and retry");
+      }
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+      ObjectNode entry = component.putArray("hashes").addObject();
+      entry.put("alg", "SHA-256").put("content", HexFormat.of().formatHex(hash));
+      components.add(component);
+    }
+  }
+  if (Files.isDirectory(Path.of(args[2], "lib/weft/jre"))) {
+    String purl = "pkg:generic/openjdk@" + System.getProperty("java.version");
+    describe(components.addObject(), "platform", purl)
+        .put("publisher", System.getProperty("java.vendor"));
+  }
+  Stream.of(args).skip(3).forEach(purl -> describe(components.addObject(), "library", purl));
+
+  String self = "pkg:generic/" + args[1] + "@" + module.get("version").asText();
+  describe(metadata.putObject("component"), "application", self);
+  ArrayNode contents =
+      bom.putArray("dependencies").addObject().put("ref", self).putArray("dependsOn");
+  components.forEach(component -> contents.add(component.get("bom-ref")));
+  byte[] identity = components.toString().getBytes(StandardCharsets.UTF_8);
+  bom.put("serialNumber", "urn:uuid:" + UUID.nameUUIDFromBytes(identity));
+  new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(System.out, bom);
+}
+
+ObjectNode describe(ObjectNode component, String type, String purl) {
+  int at = purl.lastIndexOf('@');
+  return component
+      .put("type", type)
+      .put("bom-ref", purl)
+      .put("name", purl.substring(purl.lastIndexOf('/') + 1, at))
+      .put("version", purl.substring(at + 1))
+      .put("purl", purl.replace("+", "%2B"));
+}

@@ -1,0 +1,115 @@
+# shellcheck shell=sh disable=SC2154
+# The "image" format of package.sh. Jib adds Weft to a base image, which by default is assembled
+# from this machine's files, so that the build needs neither a registry nor a Docker engine.
+
+check_image_tools() {
+  PATH=$PATH:/usr/sbin:/sbin
+  busybox=busybox
+  [ ! -f /etc/debian_version ] || busybox='busybox-static'
+  { command -v busybox && command -v iptables; } >/dev/null ||
+    fail 5 "the image needs BusyBox and iptables; skip it with './weft package tar deb rpm', or run: $(package_install_command $busybox iptables)"
+  [ -z "$base" ] || base_digest >/dev/null 2>&1 ||
+    fail 5 "the base image $base is not available: run 'docker pull $base'"
+}
+
+base_programs() {
+  command -v busybox
+  # The agent uses whichever backend the host's Docker does.
+  for program in iptables ip6tables; do
+    for backend in '' -nft -legacy; do command -v "$program$backend" || true; done
+  done
+  find /usr/lib/xtables /usr/lib64/xtables /usr/lib/*/xtables -name 'lib[xi]*.so' 2>/dev/null || true
+}
+
+base_files() {
+  base_programs
+  { base_programs && find "$work/runtime/jre" -name '*.so'; } | xargs -d '\n' ldd 2>/dev/null |
+    grep -vF "$work" | sed -n 's|^[^/]*\(/[^ ]*\) (0x.*|\1|p' | sort -u
+}
+
+base_digest() {
+  if [ -n "$base" ]; then
+    docker image inspect --format '{{.Id}}' -- "$base"
+  else
+    base_files | xargs cat | sha256sum
+  fi
+}
+
+base_packages() { # as package URLs
+  [ -z "$base" ] || { echo "pkg:docker/${base%:*}@$(base_digest)" && return; }
+  # shellcheck source=/dev/null
+  vendor=$(. /etc/os-release && echo "$ID")
+  if [ -f /etc/debian_version ]; then
+    # dpkg may know a file by its path from before the /usr merge.
+    # shellcheck disable=SC2016
+    base_files | xargs realpath | sed 'p; s|^/usr||' | xargs dpkg -S 2>/dev/null | grep -v '^diversion' |
+      sed 's/: .*//' | sort -u | xargs dpkg-query -Wf "pkg:deb/$vendor/"'${Package}@${Version}\n'
+  elif command -v rpm >/dev/null; then
+    base_files | xargs realpath | xargs rpm -qf --qf "pkg:rpm/$vendor/%{NAME}@%{VERSION}-%{RELEASE}\n" |
+      grep '^pkg:' | sort -u
+  fi
+}
+
+assemble_base() ( # writes base.tar, in the format of "docker save"
+  mkdir base && cd base || exit
+  mkdir -p etc/weft root run tmp usr/bin usr/lib usr/lib64 usr/sbin var/lib
+  chmod 1777 tmp
+  ln -s usr/bin usr/lib usr/lib64 usr/sbin .
+  ln -s ../run var/run
+  for file in $(base_files); do
+    real=$(realpath "$file")
+    install -D "$real" ".$real"
+    [ -e ".$file" ] || { mkdir -p ".${file%/*}" && ln -sr ".$real" ".$file"; }
+  done
+  for applet in $(busybox --list); do
+    [ "$applet" = busybox ] || ln -s "$(command -v busybox)" "usr/bin/$applet"
+  done
+  [ ! -d /usr/lib/locale/C.utf8 ] || cp -RL --parents /usr/lib/locale/C.utf8 .
+  echo 'root:x:0:0:root:/root:/bin/sh' >etc/passwd
+  echo 'root:x:0:' >etc/group
+  echo 'hosts: files dns' >etc/nsswitch.conf
+  tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@1 -cf ../layer.tar -- *
+  cd .. || exit
+  printf '{"architecture":"%s","os":"linux","config":{},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
+    "$deb_arch" "$(sha256sum layer.tar | cut -c 1-64)" >config.json
+  echo '[{"Config":"config.json","Layers":["layer.tar"]}]' >manifest.json
+  tar -cf base.tar manifest.json config.json layer.tar
+)
+
+# Supplies the commands that another base lacks. Jib cannot write symbolic links.
+add_busybox() {
+  install -D "$(command -v busybox)" root/opt/busybox/busybox
+  for applet in $(busybox --list); do
+    [ "$applet" = busybox ] || echo '#!/opt/busybox/busybox' >"root/opt/busybox/$applet"
+  done
+}
+
+# Docker before 25 loads an OCI archive only if it also has Docker's own manifest.
+add_docker_manifest() { # ARCHIVE
+  blobs() { tar -xOf "$1" "$2" | grep -o 'sha256:[0-9a-f]*' | sed 's|sha256:|blobs/sha256/|'; }
+  parts=$(blobs "$1" "$(blobs "$1" index.json)" | sed 's/.*/"&"/' | paste -sd ,)
+  echo "[{\"Config\":${parts%%,*},\"RepoTags\":[\"weft:$version\"],\"Layers\":[${parts#*,}]}]" >manifest.json
+  tar --owner=0 --group=0 --numeric-owner --mtime=@1 -rf "$1" manifest.json
+}
+
+build_image() {
+  cd "$1" || return
+  mkdir -p root "$work/maven/classes"
+  cp -R "$work/tree/weft" root/usr
+  cp "$home/packaging/image/entrypoint" root/usr/bin/weft-entrypoint
+  # shellcheck disable=SC2046
+  sbom weft root/usr $(embedded_libraries) $(base_packages)
+  cp root/usr/share/doc/weft/sbom.cdx.json "weft-$version-image.cdx.json"
+  if [ -n "$base" ]; then
+    add_busybox
+    from=docker://$base
+  else
+    assemble_base
+    from=tar://$1/base.tar
+  fi
+  archive=$1/weft-$version-linux-$deb_arch.oci.tar
+  plugin jib:buildTar -Djib.from.image="$from" -Djib.outputPaths.tar="$archive" \
+    -Djib.baseImageCache="$1/cache" -Djib.applicationCache="$1/cache" -Djib.disableUpdateChecks=true
+  add_docker_manifest "$archive"
+  rm -rf root base cache base.tar layer.tar
+}
