@@ -10,6 +10,14 @@ public final class DurationConverter implements ITypeConverter<Duration> {
   /** Leaves room to add a timestamp without overflow. */
   private static final long MAX_MILLIS = Duration.ofDays(999_999_999).toMillis();
 
+  /** Also takes a bare number as seconds, as ping(8) and top(1) do. */
+  static final class OrSeconds implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return new DurationConverter().convert(text.matches("[\\d.]+") ? text + "s" : text);
+    }
+  }
+
   @Override
   public Duration convert(String text) {
     return Durations.millis(text)

@@ -45,14 +45,14 @@ final class PingCommand implements Callable<Integer> {
   @Option(
       names = {"-i", "--interval"},
       paramLabel = "DURATION",
-      converter = DurationConverter.class,
+      converter = DurationConverter.OrSeconds.class,
       description = "Pause between probes (default: 1s).")
   private Duration interval = Duration.ofSeconds(1);
 
   @Option(
       names = {"-W", "--timeout"},
       paramLabel = "DURATION",
-      converter = DurationConverter.class,
+      converter = DurationConverter.OrSeconds.class,
       description = "Wait for each response, at most 1m (default: 2s).")
   private Duration timeout = Duration.ofSeconds(2);
 

@@ -29,7 +29,7 @@ final class TopCommand implements Callable<Integer> {
   @Option(
       names = {"-i", "--interval"},
       paramLabel = "DURATION",
-      converter = DurationConverter.class,
+      converter = DurationConverter.OrSeconds.class,
       description = "Refresh interval (default: 1s).")
   private Duration interval = Duration.ofSeconds(1);
 

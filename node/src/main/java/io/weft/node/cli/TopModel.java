@@ -37,6 +37,7 @@ final class TopModel {
 
   record Sample(StatusView status, List<Row> hosts) {}
 
+  private static final int MAX_WARNINGS = 3;
   private static final List<String> UNITS = List.of("bit/s", "kbit/s", "Mbit/s", "Gbit/s");
 
   private final ApiClient client;
@@ -102,6 +103,12 @@ final class TopModel {
                 tunnels.size(),
                 rate(sample.hosts().stream().mapToLong(Row::txBytesPerSecond).sum()),
                 rate(sample.hosts().stream().mapToLong(Row::rxBytesPerSecond).sum())));
+    status.warnings().stream()
+        .limit(MAX_WARNINGS)
+        .forEach(warning -> lines.add(warning.level() + ": " + warning.message()));
+    if (status.warnings().size() > MAX_WARNINGS) {
+      lines.add("more warnings: see 'weft status'");
+    }
     return lines.stream().map(Table::printable).toList();
   }
 

@@ -126,6 +126,20 @@ final class DiagnosticsTest {
   }
 
   @Test
+  void aPolicyDenies() throws Exception {
+    api.call(
+        "applyPolicy",
+        "{'name':'lockdown','network':'blue','select':{'app':'db'},'allow':[{'ports':['icmp']}]}");
+    try {
+      api.call("listPolicies", "");
+      assertBroken(QUERY, "policy", "lockdown");
+      untilOk("web db");
+    } finally {
+      api.call("removePolicy", "lockdown");
+    }
+  }
+
+  @Test
   void aPortIsBlockedInsideTheEndpoint() throws Exception {
     try (var _ = new Echo(db.netns(), 5432);
         var _ =
@@ -198,7 +212,7 @@ final class DiagnosticsTest {
 
   @Test
   void pingMeasuresTheTunnel() {
-    assertThat(weft(0, "ping host2 -c 2 -i 10ms -s 1200"))
+    assertThat(weft(0, "ping host2 -c 2 -i 0.01 -s 1200"))
         .contains("reply from host2", "1200 bytes", "2 received");
     assertThat(weft(0, "ping 10.99.0.1 -c 1 -o json")).hasLineCount(1).contains("\"ok\":true");
     assertThat(weft(1, "ping nobody")).contains("no member");

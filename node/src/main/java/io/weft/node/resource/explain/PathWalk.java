@@ -5,9 +5,13 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.resource.explain.CheckRequest.Kind;
 import io.weft.overlay.config.Nearest;
+import io.weft.overlay.policy.Party;
+import io.weft.overlay.policy.PolicyEvaluator;
+import io.weft.overlay.policy.Verdict;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.ArrayList;
@@ -155,6 +159,7 @@ final class PathWalk {
         && (sameHost(a, b) || (check(a, Kind.ENTRIES, to) && check(b, Kind.ENTRIES, from)))
         && check(a, Kind.ROUTE, to)
         && check(b, Kind.ROUTE, from)
+        && add(policy(a, new Party(to, b.endpoint())))
         && check(b, Kind.LISTENER, to)
         && probe(List.of(a, b), to);
   }
@@ -172,6 +177,7 @@ final class PathWalk {
     return check(a, Kind.INTERFACE, a.address(to.isIpv6()))
         && check(a, Kind.ROUTE, to)
         && check(a, Kind.FORWARDING, to)
+        && add(policy(a, new Party(to, null)))
         && probe(List.of(a), to);
   }
 
@@ -211,6 +217,26 @@ final class PathWalk {
                 lease.block() + " is fenced or leased to another host",
                 "run 'weft ipam check', and attach " + target.name() + " again"))
         .on(host);
+  }
+
+  private StepView policy(Target source, Party to) {
+    String network = topology.networkName(source);
+    List<Policy> policies =
+        topology.policies().stream().filter(p -> p.network().equals(network)).toList();
+    Party from = new Party(source.address(to.address().isIpv6()), source.endpoint());
+    Verdict verdict = PolicyEvaluator.evaluate(policies, from, to, port);
+    var step =
+        new Expectation(
+            "policy", "policy allows %s from %s to %s".formatted(port, from.name(), to.name()));
+    if (verdict.allowed()) {
+      return step.met(verdict.text());
+    }
+    String hint = "add a rule for it with 'weft policy apply'";
+    return step.failed(
+        verdict.text(),
+        port.protocol() == PortRange.Protocol.ICMP
+            ? "specify the port to test, such as tcp/80; to allow ICMP, " + hint
+            : hint);
   }
 
   private boolean tunnels(Target a, Target b) {

@@ -164,9 +164,12 @@ record SocketChecks(String place, IpAddress address, PortRange port) {
     InetSocketAddress target = new InetSocketAddress(address.toInetAddress(), port.first());
     try {
       return step.met(
-          port.protocol() == PortRange.Protocol.ICMP
-              ? echo()
-              : port.protocol() == PortRange.Protocol.TCP ? connect(target) : datagram(target));
+          switch (port.protocol()) {
+            case ICMP -> echo();
+            case TCP -> connect(target);
+            case UDP -> datagram(target);
+            case SCTP -> "skipped: SCTP cannot be probed";
+          });
     } catch (IOException e) {
       return step.failed(
           String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT),
