@@ -29,6 +29,7 @@ import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -182,6 +183,11 @@ final class AgentEffects implements HostEffects {
   @Override
   public void unwire(String endpointId) {
     dataPlane.unwire(endpointId);
+  }
+
+  @Override
+  public void forgetNeighbour(InetAddress ip, List<String> namespaces) {
+    dataPlane.forgetNeighbour(ip, namespaces);
   }
 
   @Override

@@ -37,9 +37,7 @@ final class AttachCommand extends AgentCall<EndpointView> {
   @Option(
       names = "--ip",
       paramLabel = "ADDRESS",
-      description =
-          "Address to assign, from this host's block or the network's reserved range (default: the"
-              + " next free address).")
+      description = "Address to assign (default: the next free address).")
   private @Nullable String ip;
 
   @Option(

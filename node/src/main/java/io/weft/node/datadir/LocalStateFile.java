@@ -11,6 +11,8 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.LeaseCommands.ReturnRange;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -49,6 +51,15 @@ final class LocalStateFile {
           .addObject()
           .put("networkId", last.networkId())
           .put("ip", last.address().getHostAddress());
+    }
+    ArrayNode returns = content.putArray("returns");
+    for (ReturnRange r : state.returns()) {
+      returns
+          .addObject()
+          .put("host", r.host().hex())
+          .put("networkId", r.networkId())
+          .put("range", r.range().toString())
+          .put("fence", r.fence());
     }
     return content;
   }
@@ -110,10 +121,20 @@ final class LocalStateFile {
         InetAddress ip = InetAddress.ofLiteral(node.path("ip").asText());
         given.add(new LastGiven(node.path("networkId").asText(), ip));
       }
-      return new LocalState(endpoints, given, content.path("releaseAsked").asBoolean());
+      return new LocalState(endpoints, given, content.path("releaseAsked").asBoolean())
+          .returning(
+              content.path("returns").valueStream().map(LocalStateFile::pendingReturn).toList());
     } catch (IllegalArgumentException e) {
       throw new IOException("invalid field value", e);
     }
+  }
+
+  private static ReturnRange pendingReturn(JsonNode node) {
+    return new ReturnRange(
+        new NodeId(node.path("host").asText()),
+        node.path("networkId").asText(),
+        IpPrefix.parseSubnet(node.path("range").asText()),
+        node.path("fence").asLong());
   }
 
   private static LocalEndpoint endpoint(JsonNode node) {

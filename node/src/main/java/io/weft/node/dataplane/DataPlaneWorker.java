@@ -7,15 +7,19 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.input.InputText;
+import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.TunnelStats;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -150,6 +154,19 @@ public final class DataPlaneWorker implements AutoCloseable {
           }
           inputs.accept(new HostInput.Unwired(endpointId, error));
         });
+  }
+
+  public void forgetNeighbour(InetAddress ip, List<String> namespaces) {
+    for (String netns : namespaces) {
+      work.add(
+          () -> {
+            try {
+              EndpointInterface.forgetNeighbour(Path.of(netns), ip);
+            } catch (LibcException | KernelException e) {
+              LOG.debug("event=neighbour-not-removed netns={} cause=\"{}\"", netns, line(e));
+            }
+          });
+    }
   }
 
   private static String line(RuntimeException e) {

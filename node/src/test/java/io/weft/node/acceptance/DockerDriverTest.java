@@ -111,7 +111,7 @@ class DockerDriverTest {
 
     String run = "docker run --rm --network fixed ";
     assertRefused(two, run + "--ip 10.70.9.9 busybox true", "in use");
-    assertRefused(one, run + "--ip 10.70.9.9 busybox true", "h2", "--reserve");
+    assertRefused(one, run + "--ip 10.70.9.9 busybox true", "in use on host h2");
     assertRefused(one, run + "--mac-address 02:00:00:00:09:09 busybox true", "in use by 'pinned'");
 
     one.sh("docker rm -f floating");

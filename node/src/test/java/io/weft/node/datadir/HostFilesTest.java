@@ -15,8 +15,10 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.LeaseCommands;
 import io.weft.security.files.SecretFiles;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -187,7 +189,12 @@ class HostFilesTest {
     List<LocalEndpoint> all = List.of(endpoint("ab", true), endpoint("cd", false));
     List<LastGiven> given = List.of(new LastGiven("n1", InetAddress.ofLiteral("10.42.0.7")));
     for (boolean asked : new boolean[] {false, true}) {
-      LocalState state = new LocalState(all, given, asked);
+      LocalState state =
+          new LocalState(all, given, asked)
+              .returning(
+                  List.of(
+                      new LeaseCommands.ReturnRange(
+                          NodeId.ofBytes(new byte[32]), "n1", IpPrefix.parse("10.32.1.0/25"), 7)));
       files.saveLocal(state);
       assertThat(files.loadLocal()).isEqualTo(state);
     }

@@ -5,6 +5,7 @@ import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.endpoints.LeaseRecovery;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.endpoints.RangeExchange;
 import io.weft.overlay.agent.hosts.EvictionController;
 import io.weft.overlay.agent.hosts.HostAdminController;
 import io.weft.overlay.agent.hosts.HostRecordPublisher;
@@ -56,7 +57,8 @@ final class Controllers {
     var voters = new VoterController(cluster);
     var tunnels = new TunnelController(cluster, exchange);
     var takeover = new TakeoverController(cluster, tunnels);
-    var local = new LocalEndpoints(cluster);
+    var ranges = new RangeExchange(cluster);
+    var local = new LocalEndpoints(cluster, ranges);
     var endpoints = local.lifecycle();
     var departure = new LeaveController(cluster, endpoints);
     var instances = new InstanceController(cluster, gossip, signer);
@@ -89,7 +91,8 @@ final class Controllers {
         rollback,
         new AllocationGuard(cluster, instances, rollback),
         local,
-        new LeaseRecovery(cluster, endpoints),
+        ranges,
+        new LeaseRecovery(cluster, endpoints, ranges),
         departure,
         new RejoinController(cluster, endpoints, departure),
         admin,

@@ -211,8 +211,7 @@ public final class HostCore {
 
   /** Whether the registry can be written from here, as far as this host knows. */
   public boolean registryInReach() {
-    return cluster.voters().engineFollows()
-        || (!cluster.voters().engineServes() && cluster.voters().linkedVoter(1) != null);
+    return cluster.voters().quorumInReach();
   }
 
   /** The voters as this host knows them, by id, with their part. */

@@ -56,7 +56,7 @@ public final class AddressCheck {
     addLeases();
     EndpointRules endpointRules = new EndpointRules(input.registry(), hosts, findings);
     input.endpoints().forEach((host, records) -> addEndpoints(host, records, endpointRules));
-    BlockRules blockRules = new BlockRules(hosts, input.registry().quarantineMillis(), findings);
+    BlockRules blockRules = new BlockRules(hosts, input.registry(), findings);
     for (Subnet subnet : subnets) {
       endpointRules.addresses(subnet, this::mayBeJudged);
       blockRules.blocks(subnet, nowMillis());

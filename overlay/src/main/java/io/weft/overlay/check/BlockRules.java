@@ -2,6 +2,8 @@ package io.weft.overlay.check;
 
 import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,11 +19,13 @@ final class BlockRules {
 
   private final Hosts hosts;
   private final long quarantineMillis;
+  private final boolean returnsRanges;
   private final List<AddressFinding> findings;
 
-  BlockRules(Hosts hosts, long quarantineMillis, List<AddressFinding> findings) {
+  BlockRules(Hosts hosts, RegistryView registry, List<AddressFinding> findings) {
     this.hosts = hosts;
-    this.quarantineMillis = quarantineMillis;
+    this.quarantineMillis = registry.quarantineMillis();
+    this.returnsRanges = registry.featureLevel() >= LeaseCommands.ReturnRange.LEVEL;
     this.findings = findings;
   }
 
@@ -49,7 +53,7 @@ final class BlockRules {
             "%s releases it automatically within a minute; check again");
       }
     }
-    if (subnet.free() == 0) {
+    if (subnet.free() == 0 && !(returnsRanges && subnet.hasSpare(hosts::present))) {
       full(subnet, byHolder, nowMillis);
     }
   }
@@ -76,13 +80,15 @@ final class BlockRules {
     boolean room =
         leases.stream().anyMatch(l -> subnet.isUsed(l.block()) && subnet.hasRoom(l.block()));
     for (Lease lease : leases) {
-      if (!subnet.isUsed(lease.block())) {
+      if (!subnet.isUsed(lease.block()) && subnet.network().mayLease(lease.block())) {
         if (room) {
           leak(
               lease,
               "%s holds it but has no endpoint in it, and has room in another block",
-              "no action is needed while other blocks are free: %s will use it when its other block is"
-                  + " full");
+              returnsRanges && !lease.block().isIpv6()
+                  ? "%s releases it automatically within a minute; check again"
+                  : "no action is needed while other blocks are free: %s will use it when its other block is"
+                      + " full");
         }
         room = true;
       }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One subnet of a network, with the leases and the endpoints in it. */
 final class Subnet {
@@ -115,11 +117,36 @@ final class Subnet {
   }
 
   long free() {
-    return blocks() - leases.size();
+    return blocks() - blocksOf(leases.stream());
   }
 
   private long count(LeaseState state) {
-    return leases.stream().filter(l -> l.state() == state).count();
+    return blocksOf(leases.stream().filter(l -> l.state() == state));
+  }
+
+  /** A split block counts once. */
+  private long blocksOf(Stream<Lease> some) {
+    return some.map(l -> network.leasedWith(l.block().base()))
+        .filter(network::mayLease)
+        .distinct()
+        .count();
+  }
+
+  /** Whether an address is unleased, or unused at a holder that can return it. */
+  boolean hasSpare(Predicate<NodeId> present) {
+    BigInteger unavailable =
+        Stream.concat(
+                Stream.ofNullable(network.reserved()),
+                leases.stream()
+                    .filter(
+                        l ->
+                            l.state() != LeaseState.LEASED
+                                || !present.test(l.holder())
+                                || !hasRoom(l.block()))
+                    .map(Lease::block))
+            .map(block -> LocalAddresses.capacity(range, block))
+            .reduce(BigInteger.ZERO, BigInteger::add);
+    return !range.isIpv6() && unavailable.compareTo(LocalAddresses.capacity(range, range)) < 0;
   }
 
   SubnetUse use() {

@@ -45,7 +45,7 @@ final class AddressRing {
   List<InetAddress> give(
       Network network,
       List<IpPrefix> subnets,
-      List<Lease> leases,
+      List<IpPrefix> leases,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress wanted)
       throws LocalAddresses.UnavailableException {
@@ -65,13 +65,12 @@ final class AddressRing {
   private IpAddress pick(
       Network network,
       IpPrefix subnet,
-      List<Lease> leases,
+      List<IpPrefix> leases,
       SortedSet<IpAddress> taken,
       @Nullable IpAddress wanted)
       throws LocalAddresses.UnavailableException {
     List<IpPrefix> blocks =
         leases.stream()
-            .map(Lease::block)
             .filter(subnet::contains)
             .filter(block -> wanted != null || !network.reserves(block))
             .toList();
@@ -89,7 +88,8 @@ final class AddressRing {
 
   /** An address that is free again and would be the very next to be given is passed over once. */
   void givenBack(Network network, List<InetAddress> ips, SortedSet<IpAddress> taken) {
-    List<Lease> leases = host.registry().leasesOf(network.id(), host.self());
+    List<IpPrefix> leases =
+        host.registry().leasesOf(network.id(), host.self()).stream().map(Lease::block).toList();
     for (InetAddress ip : ips) {
       IpAddress address = IpAddress.of(ip);
       IpPrefix subnet = address.isIpv6() ? network.subnet6() : network.subnet();

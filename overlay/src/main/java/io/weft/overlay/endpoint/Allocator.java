@@ -15,6 +15,9 @@ import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +32,16 @@ final class Allocator {
   private final AddressRing ring;
   private final ReservedAddresses reserved;
   private final BlockRequests blocks;
+  private final RangeReturns returns;
   private boolean closed;
 
-  Allocator(EndpointHost host, EndpointTable table, AddressRing ring, ReservedAddresses reserved) {
+  Allocator(
+      EndpointHost host,
+      EndpointTable table,
+      AddressRing ring,
+      ReservedAddresses reserved,
+      RangeReturns returns) {
+    this.returns = returns;
     this.host = host;
     this.table = table;
     this.ring = ring;
@@ -63,9 +73,10 @@ final class Allocator {
           new LeaseCommands.LeaseAddress(network.name(), host.self(), wanted),
           afterLease(request, true, reserved.during(request.id(), network, wanted, reply)));
     } else if (wanted != null
-        && request.owner().isEngine()
-        && leases(network).stream().noneMatch(lease -> lease.block().contains(wanted))) {
-      host.submit(
+        && (request.owner().isEngine() || isLeasable(network, wanted))
+        && returns.usable(network).stream().noneMatch(block -> block.contains(wanted))) {
+      host.lease(
+          network,
           new LeaseCommands.LeaseBlockAt(network.name(), host.self(), wanted),
           afterLease(request, true, reply));
     } else if (holdsBlocks(network, request.families())) {
@@ -73,6 +84,24 @@ final class Allocator {
     } else {
       leaseBlock(request, network, reply);
     }
+  }
+
+  /** Otherwise {@link #choose} explains why the address cannot be assigned. */
+  private boolean isLeasable(Network network, IpAddress wanted) {
+    return host.registry().featureLevel() >= LeaseCommands.ReturnRange.LEVEL
+        && Stream.of(network.subnet(), network.subnet6())
+            .anyMatch(
+                s -> s != null && s.contains(wanted) && !LocalAddresses.isNeverGiven(s, wanted));
+  }
+
+  /** A restored registry may list a range here that has since gone to another host. */
+  private SortedSet<IpAddress> unavailable(Network network) {
+    if (!host.registry().isYoung()) {
+      return table.taken(network);
+    }
+    TreeSet<IpAddress> taken = new TreeSet<>(table.taken(network));
+    host.remoteAddresses(network).stream().filter(ip -> !network.reserves(ip)).forEach(taken::add);
+    return taken;
   }
 
   /** The network to allocate in, or null if the request has had its response. */
@@ -145,8 +174,7 @@ final class Allocator {
   private void leaseBlock(Allocate request, Network network, Reply<LocalEndpoint> reply) {
     // A request that waits for another's block may find it full again.
     boolean more = blocks.isUnderWay(network.name());
-    blocks.ask(
-        network.name(), holdsBlocks(network, request.families()), afterLease(request, more, reply));
+    blocks.ask(network, holdsBlocks(network, request.families()), afterLease(request, more, reply));
   }
 
   private Reply<CommandResult.Answer> afterLease(
@@ -170,8 +198,8 @@ final class Allocator {
           ring.give(
               network,
               subnets(network, request.families()),
-              leases(network),
-              table.taken(network),
+              returns.usable(network),
+              unavailable(network),
               request.wanted());
     } catch (LocalAddresses.UnavailableException e) {
       if (mayLease && e.exhausted()) {
@@ -189,7 +217,7 @@ final class Allocator {
             network.id(),
             network.vni(),
             ips,
-            EndpointMac.of(macKey(request, network, ips)),
+            EndpointMac.of(network.id() + " " + IpAddress.of(ips.getFirst())),
             metadata.labels(),
             fence(network, ips),
             metadata.aliases(),
@@ -214,15 +242,5 @@ final class Allocator {
         .mapToLong(Lease::fence)
         .max()
         .orElse(0);
-  }
-
-  /** Reserved and container addresses keep their MAC across owners, so ARP caches stay valid. */
-  private static String macKey(Allocate request, Network network, List<InetAddress> ips) {
-    return ips.stream()
-        .map(IpAddress::of)
-        .filter(ip -> request.owner().isEngine() || network.reserves(ip))
-        .map(ip -> network.id() + " " + ip)
-        .findFirst()
-        .orElse(request.id());
   }
 }

@@ -2,6 +2,7 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.util.ArrayList;
@@ -9,8 +10,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Asks the registry for blocks, one at a time for each network: a block is kept until its host
- * leaves, so many attachments that find the present ones full must not get one each.
+ * Asks the registry for blocks, one at a time for each network: many attachments that find the
+ * present ones full must not get one each.
  */
 final class BlockRequests {
   private final EndpointHost host;
@@ -27,25 +28,26 @@ final class BlockRequests {
   }
 
   /** Asks, or waits for the answer that is under way. */
-  void ask(String network, boolean additional, Reply<CommandResult.Answer> reply) {
+  void ask(Network network, boolean additional, Reply<CommandResult.Answer> reply) {
     List<Reply<CommandResult.Answer>> all =
-        waiting.computeIfAbsent(network, _ -> new ArrayList<>());
+        waiting.computeIfAbsent(network.name(), _ -> new ArrayList<>());
     all.add(reply);
     if (all.size() > 1) {
       return;
     }
-    host.submit(
-        new LeaseCommands.LeaseBlock(network, host.self(), List.of(), additional),
+    host.lease(
+        network,
+        new LeaseCommands.LeaseBlock(network.name(), host.self(), List.of(), additional),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {
-            waiting.remove(network);
+            waiting.remove(network.name());
             all.forEach(one -> one.done(answer));
           }
 
           @Override
           public void refused(Refusal refusal) {
-            waiting.remove(network);
+            waiting.remove(network.name());
             all.forEach(one -> one.refused(refusal));
           }
         });

@@ -16,6 +16,7 @@ public final class EndpointController {
   private final EndpointTable table;
   private final ReservedAddresses reserved;
   private final Allocator allocator;
+  private final RangeReturns returns;
   private final PlanWait plans;
   private final Lifecycle lifecycle;
   private final Attachments attachments;
@@ -27,7 +28,8 @@ public final class EndpointController {
     detachments = new Detachments(host, this::freed);
     table = new EndpointTable(host, stored, ring, detachments);
     reserved = new ReservedAddresses(host, table::inUse);
-    allocator = new Allocator(host, table, ring, reserved);
+    returns = new RangeReturns(host, table);
+    allocator = new Allocator(host, table, ring, reserved, returns);
     plans = new PlanWait(host);
     lifecycle = new Lifecycle(host, table, detachments, plans);
     attachments = new Attachments(host, table, allocator, lifecycle);
@@ -221,6 +223,11 @@ public final class EndpointController {
     return reserved.isClear();
   }
 
+  /** Gives up unused addresses. */
+  public RangeReturns returns() {
+    return returns;
+  }
+
   /** Whether no endpoint or interface is left. */
   public boolean nothingLeft() {
     return table.inUse().isEmpty();
@@ -248,12 +255,13 @@ public final class EndpointController {
     plans.runDue();
     attachments.runDue();
     reserved.runDue();
+    returns.runDue();
   }
 
   /** When {@link #runDue} next has work. */
   public long nextDeadlineNanos() {
     long next = Math.min(detachments.nextDeadlineNanos(), plans.nextDeadlineNanos());
     next = Math.min(next, Math.min(lifecycle.nextDeadlineNanos(), attachments.nextDeadlineNanos()));
-    return Math.min(next, reserved.nextDeadlineNanos());
+    return Math.min(next, Math.min(reserved.nextDeadlineNanos(), returns.nextDeadlineNanos()));
   }
 }

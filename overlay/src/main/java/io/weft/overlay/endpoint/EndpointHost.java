@@ -2,11 +2,14 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** What the lifecycle needs from the rest of the control plane, within a step. */
@@ -31,6 +34,15 @@ public interface EndpointHost {
 
   /** Responds once the replica holds the result. */
   void submit(RegistryCommand command, Reply<CommandResult.Answer> reply);
+
+  /** Like {@link #submit} for a lease, but asks other hosts for addresses if the pool has none. */
+  void lease(Network network, RegistryCommand command, Reply<CommandResult.Answer> reply);
+
+  /** Whether this host is in contact with a quorum. */
+  boolean hasQuorum();
+
+  /** The addresses that other hosts' endpoints have in this network, according to gossip. */
+  List<IpAddress> remoteAddresses(Network network);
 
   /** Stores the state durably, after the replica that it depends on. */
   void save(LocalState state);

@@ -1,6 +1,7 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
@@ -33,6 +34,7 @@ final class EndpointTable {
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
   private boolean releaseAsked;
+  private List<ReturnRange> returns;
 
   EndpointTable(EndpointHost host, LocalState stored, AddressRing ring, Detachments detachments) {
     this.host = host;
@@ -40,6 +42,7 @@ final class EndpointTable {
     this.quota = new EndpointQuota(host);
     this.detachments = detachments;
     this.releaseAsked = stored.releaseAsked();
+    this.returns = stored.returns();
     stored.endpoints().forEach(this::put);
   }
 
@@ -161,11 +164,22 @@ final class EndpointTable {
     }
   }
 
+  List<ReturnRange> returns() {
+    return returns;
+  }
+
+  void returns(List<ReturnRange> pending) {
+    if (!pending.equals(returns)) {
+      returns = pending;
+      save();
+    }
+  }
+
   void save() {
     host.save(state());
   }
 
   LocalState state() {
-    return new LocalState(byId, ring.lastGiven(), releaseAsked);
+    return new LocalState(byId, ring.lastGiven(), releaseAsked, returns);
   }
 }

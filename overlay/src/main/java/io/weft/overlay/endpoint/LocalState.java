@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.vxlan.collect.PersistentMap;
 import java.util.Collection;
 import java.util.List;
@@ -11,9 +12,13 @@ import java.util.List;
  * @param lastGiven where the choice of addresses stands
  * @param releaseAsked whether the registry was asked to take this host's blocks back, and it is not
  *     known whether it did: they may be others' soon (INV-IPAM-2)
+ * @param returns ranges that are being returned and must not be used
  */
 public record LocalState(
-    PersistentMap<String, LocalEndpoint> byId, List<LastGiven> lastGiven, boolean releaseAsked) {
+    PersistentMap<String, LocalEndpoint> byId,
+    List<LastGiven> lastGiven,
+    boolean releaseAsked,
+    List<ReturnRange> returns) {
 
   /** A new host's. */
   public static final LocalState NONE = new LocalState(List.of(), List.of(), false);
@@ -21,12 +26,13 @@ public record LocalState(
   /** Copies the list. */
   public LocalState {
     lastGiven = List.copyOf(lastGiven);
+    returns = List.copyOf(returns);
   }
 
   /** From a list of endpoints. */
   public LocalState(
       List<LocalEndpoint> endpoints, List<LastGiven> lastGiven, boolean releaseAsked) {
-    this(PersistentMap.index(endpoints, e -> e.record().id()), lastGiven, releaseAsked);
+    this(PersistentMap.index(endpoints, e -> e.record().id()), lastGiven, releaseAsked, List.of());
   }
 
   /** The endpoints, ordered by ID. */
@@ -49,6 +55,11 @@ public record LocalState(
 
   /** The same with other endpoints. */
   public LocalState with(List<LocalEndpoint> others) {
-    return new LocalState(others, lastGiven, releaseAsked);
+    return new LocalState(others, lastGiven, releaseAsked).returning(returns);
+  }
+
+  /** The same with other pending returns. */
+  public LocalState returning(List<ReturnRange> ranges) {
+    return new LocalState(byId, lastGiven, releaseAsked, ranges);
   }
 }

@@ -7,8 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The MAC address of an endpoint, made from its id, or from its address if that is a reserved one:
- * no table, and the same after a restart.
+ * The MAC address of an endpoint. It derives from the IP address, so ARP caches stay valid when the
+ * address changes owner.
  */
 public final class EndpointMac {
   private static final int LOCALLY_ADMINISTERED = 0x02;

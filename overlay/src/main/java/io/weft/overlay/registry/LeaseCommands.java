@@ -223,6 +223,54 @@ public final class LeaseCommands {
     }
   }
 
+  /**
+   * Returns an unused IPv4 lease, or a part of one, to the pool.
+   *
+   * @param fence of that lease, so that a delayed copy cannot affect a later one
+   */
+  public record ReturnRange(NodeId host, String networkId, IpPrefix range, long fence)
+      implements RegistryCommand {
+    public static final int LEVEL = 2;
+
+    public boolean appliesTo(Lease lease) {
+      return lease.state() == LeaseState.LEASED
+          && lease.holder().equals(host)
+          && lease.fence() == fence
+          && lease.block().contains(range)
+          && !range.isIpv6();
+    }
+
+    @Override
+    public FeatureLevel.Requirement requirement() {
+      return new FeatureLevel.Requirement(LEVEL, "returning unused addresses");
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.is(host);
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return RangeRules.giveBack(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getReturnRangeBuilder()
+          .setHost(ProtoValues.node(host))
+          .setNetworkId(networkId)
+          .setRange(ProtoValues.block(range))
+          .setFence(fence);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("lease-released", range.toString(), "not used by " + host.shortForm());
+    }
+  }
+
   static @Nullable RegistryCommand decode(Command envelope) throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
       case LEASE_BLOCK -> leaseBlock(envelope.getLeaseBlock());
@@ -250,6 +298,14 @@ public final class LeaseCommands {
             ProtoValues.node(c.getHost()),
             c.getNetworkId(),
             ProtoValues.blocks(c.getBlocksList()),
+            c.getFence());
+      }
+      case RETURN_RANGE -> {
+        var c = envelope.getReturnRange();
+        yield new ReturnRange(
+            ProtoValues.node(c.getHost()),
+            c.getNetworkId(),
+            ProtoValues.block(c.getRange()),
             c.getFence());
       }
       default -> null;

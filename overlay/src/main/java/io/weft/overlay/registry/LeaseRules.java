@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
@@ -7,6 +8,7 @@ import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
 import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
 import io.weft.overlay.registry.LeaseCommands.ReclaimBlocks;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,11 +67,10 @@ final class LeaseRules {
           "%s is outside network '%s'; 'weft network ls' shows its subnets"
               .formatted(c.address(), network.name()));
     }
-    IpPrefix block = network.leasedWith(c.address());
-    if (network.reserves(block) || !network.mayLease(block)) {
+    if (network.reserves(c.address()) || LocalAddresses.isNeverGiven(subnet, c.address())) {
       return Refusals.invalid(
-          "%s is in a host block that overlaps the reserved range %s; use a reserved address or another block"
-              .formatted(c.address(), network.reserved()));
+          "%s is reserved, or the first or last address of %s; choose another"
+              .formatted(c.address(), subnet));
     }
     Lease known = data.leases.at(network.id(), c.address()).orElse(null);
     if (known == null) {
@@ -79,7 +80,8 @@ final class LeaseRules {
       if (data.leases.size() >= RegistryLimits.MAX_LEASES) {
         return Refusals.leaseLimit();
       }
-      data.leases.put(newLease(data, network, block, c.host()));
+      data.leases.put(
+          newLease(data, network, RangeRules.freeAround(data, network, c.address()), c.host()));
     } else if (known.state() != LeaseState.LEASED || !known.holder().equals(c.host())) {
       return unavailable(data, c, known);
     }
@@ -127,12 +129,7 @@ final class LeaseRules {
     if (data.isYoung()) {
       return Refusals.young(data, BLOCKS_ON_HOLD);
     }
-    List<IpPrefix> avoid = new ArrayList<>(c.avoid());
-    IpPrefix reserved = network.reserved();
-    if (reserved != null) {
-      avoid.add(reserved);
-    }
-    Optional<IpPrefix> block = data.leases.lowestFree(network.id(), subnet, blockLength, avoid);
+    Optional<IpPrefix> block = RangeRules.largestFree(data, network, subnet, c.avoid());
     if (block.isEmpty()) {
       return new Refused(
           RefusalCode.EXHAUSTED,
@@ -224,17 +221,27 @@ final class LeaseRules {
       return Refusals.invalid("at most %d blocks at once".formatted(RegistryLimits.MAX_RECLAIMED));
     }
     for (IpPrefix block : c.blocks()) {
-      if (!network.mayLease(block)) {
+      boolean single =
+          RangeRules.splits(data, block)
+              && block.length() == IpAddress.IPV4_BITS
+              && network.subnet().contains(block);
+      if (!network.mayLease(block) && !single) {
         return Refusals.invalid("%s is not a host block of %s".formatted(block, network.name()));
       }
-      Lease known = data.leases.at(network.id(), block.base()).orElse(null);
-      if (known != null && !known.holder().equals(c.host()) && !wasOver(data, known, c.fence())) {
+      List<Lease> known = data.leases.overlapping(network.id(), block);
+      if (known.stream()
+          .anyMatch(
+              l ->
+                  !block.contains(l.block())
+                      || (!l.holder().equals(c.host()) && !wasOver(data, l, c.fence())))) {
         continue;
       }
-      if (known == null && data.leases.size() >= RegistryLimits.MAX_LEASES) {
+      if (known.isEmpty() && data.leases.size() >= RegistryLimits.MAX_LEASES) {
         return Refusals.leaseLimit();
       }
-      if (known == null || !known.holder().equals(c.host()) || known.state() != LeaseState.LEASED) {
+      if (known.stream()
+          .noneMatch(l -> l.block().equals(block) && l.state() == LeaseState.LEASED)) {
+        known.forEach(data.leases::release);
         data.leases.put(newLease(data, network, block, c.host()));
       }
     }

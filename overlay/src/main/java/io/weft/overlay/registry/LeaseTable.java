@@ -173,6 +173,13 @@ final class LeaseTable {
         : Optional.empty();
   }
 
+  /** The leases that share an address with this range, in any state. */
+  List<Lease> overlapping(String networkId, IpPrefix range) {
+    Key from = new Key(networkId, at(networkId, range.base()).map(Lease::block).orElse(range));
+    Key to = new Key(networkId, new IpPrefix(range.last(), range.ip().bits()));
+    return List.copyOf(leases.subMap(from, true, to, true).values());
+  }
+
   /** The lowest block of the subnet that nobody has and that overlaps none of those to avoid. */
   Optional<IpPrefix> lowestFree(
       String networkId, IpPrefix subnet, int blockLength, List<IpPrefix> avoid) {

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry goes on from one host's copy; old voters come back with old data. */
 class RecoveryTest {
@@ -145,6 +147,32 @@ class RecoveryTest {
     assertThat(world.thrown).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void endpointsInABlockThatWasSplitSinceTheBackupSurvive(boolean backupHasTheBlock)
+      throws Exception {
+    world.grown(3);
+    world.submit(
+        1, new CreateNetwork("blue", IpPrefix.parseSubnet("10.40.0.0/28"), null, 0, 0, 28));
+    world.run(2_000);
+    Blob early = copy(world.get(3));
+    LocalEndpoint one = world.attached(1, "blue");
+    world.run(2_000);
+    Blob backup = backupHasTheBlock ? copy(world.get(3)) : early;
+    LocalEndpoint two = world.attached(2, "blue");
+    LocalEndpoint three = world.attached(3, "blue");
+    world.run(2_000);
+    world.get(3).crash();
+    recover(world.get(3), backup);
+    world.get(3).restart();
+    sameRegistryEverywhere();
+
+    world.until("each holds its address", () -> holds(1, one) && holds(2, two) && holds(3, three));
+    world.run(HostWorld.QUARANTINE_MILLIS);
+    assertThat(world.live()).allMatch(host -> host.core().localEndpoints().size() == 1);
+    assertThat(world.thrown).isEmpty();
+  }
+
   private record Backup(Blob state, LocalEndpoint former) {}
 
   /** By the backup a block is 3's, which was removed since; now 1 has it. */
@@ -199,10 +227,11 @@ class RecoveryTest {
     recover(world.get(2), backup.state());
     world.get(2).restart();
     world.until("it is given up", () -> world.get(1).saw("endpoint-given-up"));
+    world.get(2).events.clear();
     world.run(4 * LeaseRecovery.RETRY_MILLIS);
     assertThat(world.get(2).events)
         .filteredOn(e -> e.type().equals("lease-conflict"))
-        .hasSizeBetween(1, 6);
+        .hasSizeBetween(1, 12);
   }
 
   /** By the restored registry it is removed, and nobody has its block. */

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.HostCommands.ReleaseHost;
 import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,10 +63,31 @@ class LeaseBlockAtTest {
 
   @Test
   void addressesOutsideHostBlocksAreRefused() {
-    for (String address : List.of("10.33.0.1", "fd01::1", "10.32.255.3", "10.32.255.99")) {
+    for (String address : List.of("10.33.0.1", "fd01::1", "10.32.255.3", "10.32.0.0")) {
       assertThat(commands.refused(at(1, address)).code()).isEqualTo(RefusalCode.INVALID);
     }
     assertThat(commands.state.leases()).isEmpty();
+  }
+
+  @Test
+  void theUnreservedPartOfABlockCanBeLeased() {
+    assertThat(commands.lease(at(1, "10.32.255.99")).getFirst().block())
+        .hasToString("10.32.255.64/26");
+  }
+
+  @Test
+  void aReturnSplitsItsLeaseAndCannotAffectALaterOne() {
+    Lease lease = commands.lease(at(1, "10.32.7.9")).getFirst();
+    var giveBack =
+        new LeaseCommands.ReturnRange(
+            host(1), lease.networkId(), IpPrefix.parse("10.32.7.64/26"), lease.fence());
+    commands.done(giveBack);
+    assertThat(commands.state.leases())
+        .extracting(l -> l.block().toString())
+        .containsExactly("10.32.7.0/26", "10.32.7.128/25");
+    commands.done(at(1, "10.32.7.70"));
+    commands.done(giveBack);
+    assertThat(commands.state.leases()).hasSize(3);
   }
 
   @Test

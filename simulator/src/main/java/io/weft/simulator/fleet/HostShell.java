@@ -107,8 +107,7 @@ final class HostShell implements HostEffects {
         try {
           yield switch (RegistryMessage.parseFrom(bytes).getBodyCase()) {
             case FORWARDED_JOIN, FORWARDED_JOIN_REPLY, RENEWAL_REQUEST, RENEWAL -> JOIN_WEIGHT;
-            case SUBMIT, SUBMIT_REPLY, WATCH, ENTRIES, SNAPSHOT -> bytes.length;
-            case KEYRING_ASK, KEYRING, HELLO, STATE_HASHES, RPC, BODY_NOT_SET -> bytes.length;
+            default -> bytes.length;
           };
         } catch (InvalidProtocolBufferException e) {
           throw new IllegalStateException("cannot decode a locally encoded message", e);

@@ -1,13 +1,16 @@
 package io.weft.vxlan.attach;
 
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -49,6 +52,18 @@ public final class EndpointInterface {
         enableDiscovery(namespace, inside, link);
       }
       return true;
+    }
+  }
+
+  /** Makes the namespace resolve an address of one of its subnets again. */
+  public static void forgetNeighbour(Path netns, InetAddress ip) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(netns);
+        Kernel inside = LinuxKernel.open(namespace)) {
+      for (InterfaceAddress address : inside.addresses()) {
+        if (address.prefix().contains(IpAddress.of(ip))) {
+          inside.change(new KernelChange.RemoveNeighbour(address.device(), ip));
+        }
+      }
     }
   }
 

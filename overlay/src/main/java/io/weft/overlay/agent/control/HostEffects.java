@@ -9,6 +9,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.vxlan.desired.DesiredState;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,9 @@ public interface HostEffects {
 
   /** Removes an endpoint's interfaces; {@link HostInput.Unwired} follows. */
   void unwire(String endpointId);
+
+  /** Removes an address from the ARP or ND caches of these network namespaces. */
+  default void forgetNeighbour(InetAddress ip, List<String> namespaces) {}
 
   /** Keeps what only this host knows of its endpoints. */
   void saveLocal(LocalState state);

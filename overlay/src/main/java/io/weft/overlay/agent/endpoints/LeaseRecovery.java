@@ -10,8 +10,8 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostCommands;
-import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
@@ -21,8 +21,10 @@ import io.weft.overlay.request.Reply;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +40,16 @@ public final class LeaseRecovery implements Controller {
   /** Looked at again after this time when it did. */
   public static final long LOOK_MILLIS = 30_000;
 
+  /** A listed holder that stays silent for this long may be using the address. */
+  private static final long HOLDER_TIMEOUT_MILLIS = 20_000;
+
   private final HostContext context;
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final EndpointController endpoints;
+  private final RangeExchange exchange;
   private boolean asked;
+  private long holderDeadlineNanos;
   private long lookNanos = Long.MIN_VALUE;
 
   /** What the registry did not give: not asked for again before the next look. */
@@ -51,7 +58,8 @@ public final class LeaseRecovery implements Controller {
   /** The era in which this was last looked at. */
   private long era;
 
-  public LeaseRecovery(Cluster cluster, EndpointController endpoints) {
+  public LeaseRecovery(Cluster cluster, EndpointController endpoints, RangeExchange exchange) {
+    this.exchange = exchange;
     this.context = cluster.context();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
@@ -63,6 +71,7 @@ public final class LeaseRecovery implements Controller {
     RegistryView view = replica.view();
     if (view.era() > era) {
       era = view.era();
+      holderDeadlineNanos = context.inMillis(HOLDER_TIMEOUT_MILLIS);
       lookNanos = context.now();
     }
     if (era == 0 || asked || lookNanos > context.now()) {
@@ -86,8 +95,10 @@ public final class LeaseRecovery implements Controller {
             if (command instanceof LeaseCommands.ReclaimBlocks claim) {
               List<IpPrefix> others = claim.refused(answer);
               others.forEach(block -> refused.add(key(claim.networkId(), block)));
-              others.removeIf(block -> mayComeFree(claim.networkId(), block));
-              giveUp(claim, others);
+              replica
+                  .view()
+                  .networkById(claim.networkId())
+                  .ifPresent(network -> others.forEach(block -> notGranted(network, block)));
             }
           }
 
@@ -115,15 +126,49 @@ public final class LeaseRecovery implements Controller {
         && view.leaseAt(networkId, block.base()).filter(l -> l.fence() < view.era()).isPresent();
   }
 
-  /** The holder gives the same addresses to others (INV-IPAM-1). */
-  private void giveUp(LeaseCommands.ReclaimBlocks claim, List<IpPrefix> lost) {
-    Network network = replica.view().networkById(claim.networkId()).orElse(null);
-    if (network == null || lost.isEmpty()) {
-      return;
+  /**
+   * The block may have been split since the backup. So its addresses are claimed one by one next,
+   * and the listed holder is asked to return those that it does not use.
+   */
+  private void notGranted(Network network, IpPrefix range) {
+    if (!maySplit(network, range)) {
+      if (!mayComeFree(network.id(), range)) {
+        giveUp(network, range);
+      }
+    } else if (range.length() == IpAddress.IPV4_BITS) {
+      replica
+          .view()
+          .leaseAt(network.id(), range.base())
+          .ifPresent(
+              lease ->
+                  exchange.ask(
+                      lease.holder(),
+                      network,
+                      range.base(),
+                      outcome -> {
+                        if (outcome == RangeExchange.Outcome.NONE_FREE
+                            || (outcome == RangeExchange.Outcome.NO_RESPONSE
+                                && context.now() >= holderDeadlineNanos)) {
+                          giveUp(network, range);
+                        }
+                      }));
     }
+  }
+
+  /** While the registry is young, no host assigns an address that gossip shows in use. */
+  private boolean maySplit(Network network, IpPrefix range) {
+    RegistryView view = replica.view();
+    return view.isYoung()
+        && view.featureLevel() >= LeaseCommands.ReturnRange.LEVEL
+        && !range.isIpv6()
+        && !network.reserves(range);
+  }
+
+  /** The holder gives the same addresses to others (INV-IPAM-1). */
+  private void giveUp(Network network, IpPrefix lost) {
     for (LocalEndpoint endpoint : endpoints.known()) {
       if (endpoint.record().networkId().equals(network.id())
-          && blocks(network, endpoint.record()).stream().anyMatch(lost::contains)) {
+          && unleased(network, endpoint.record()).anyMatch(lost::contains)) {
         String why = "the recovered registry assigns its block to another host";
         endpoints.giveUp(endpoint, why);
         context.event("endpoint-given-up", endpoint.record().name(), why);
@@ -137,15 +182,16 @@ public final class LeaseRecovery implements Controller {
       return new HostCommands.RegisterHost(context.self, context.options.identity().name());
     }
     for (Network network : view.networks()) {
-      List<IpPrefix> own =
-          view.leasesOf(network.id(), context.self).stream().map(Lease::block).toList();
+
       TreeSet<IpPrefix> lost = new TreeSet<>();
       long fence = Long.MAX_VALUE;
       for (EndpointRecord endpoint : endpoints.inUse()) {
         if (endpoint.networkId().equals(network.id())) {
           int before = lost.size();
-          blocks(network, endpoint).stream()
-              .filter(b -> !own.contains(b) && !refused.contains(key(network.id(), b)))
+          unleased(network, endpoint)
+              .map(ip -> claimFor(network, ip))
+              .flatMap(Optional::stream)
+              .filter(b -> !refused.contains(key(network.id(), b)))
               .forEach(lost::add);
           fence = lost.size() > before ? Math.min(fence, endpoint.fence()) : fence;
         }
@@ -161,13 +207,29 @@ public final class LeaseRecovery implements Controller {
     return null;
   }
 
-  /** What the host leased to have the endpoint's addresses. */
-  private static List<IpPrefix> blocks(Network network, EndpointRecord endpoint) {
+  private Stream<IpAddress> unleased(Network network, EndpointRecord endpoint) {
     return endpoint.ips().stream()
         .map(IpAddress::of)
-        .map(network::leasedWith)
-        .filter(network::mayLease)
-        .toList();
+        .filter(
+            ip ->
+                replica
+                    .view()
+                    .leaseAt(network.id(), ip)
+                    .filter(l -> l.state() == LeaseState.LEASED && l.holder().equals(context.self))
+                    .isEmpty());
+  }
+
+  /** The address's host block or, failing that, the address alone. */
+  private Optional<IpPrefix> claimFor(Network network, IpAddress ip) {
+    IpPrefix block = network.leasedWith(ip);
+    if (network.mayLease(block) && !refused.contains(key(network.id(), block))) {
+      return Optional.of(block);
+    }
+    return Optional.of(new IpPrefix(ip, ip.bits()))
+        .filter(
+            one ->
+                network.subnet().contains(one)
+                    && replica.view().featureLevel() >= LeaseCommands.ReturnRange.LEVEL);
   }
 
   @Override

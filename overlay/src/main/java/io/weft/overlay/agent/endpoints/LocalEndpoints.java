@@ -15,22 +15,29 @@ import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.EndpointWriter;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Connects the endpoint lifecycle to the other parts of a {@code HostCore}. */
 public final class LocalEndpoints implements Controller, EndpointHost {
   private final HostContext context;
+  private final Cluster cluster;
+  private final RangeExchange exchange;
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final EndpointController lifecycle;
   private final EndpointWriter writer;
 
-  public LocalEndpoints(Cluster cluster) {
+  public LocalEndpoints(Cluster cluster, RangeExchange exchange) {
+    this.cluster = cluster;
+    this.exchange = exchange;
     this.context = cluster.context();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
@@ -40,6 +47,12 @@ public final class LocalEndpoints implements Controller, EndpointHost {
 
   @Override
   public void subscribe(Bus bus) {
+    bus.on(
+        RangeExchange.Requested.class,
+        r ->
+            whenMayAllocate(
+                () -> lifecycle.returns().spare(r.network(), r.wanted(), r.reply()),
+                r.reply()::refused));
     bus.on(HostInput.EndpointStep.class, s -> lifecycle.handle(s.request()));
     bus.on(HostInput.Attach.class, a -> lifecycle.attach(a.order(), a.reply()));
     bus.on(HostInput.Detach.class, d -> lifecycle.detach(d.idOrName(), d.reply()));
@@ -101,6 +114,27 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   @Override
   public void whenMayAllocate(Runnable proceed, Consumer<Refusal> refuse) {
     context.bus.publish(new Signal.MayAllocate(proceed, refuse));
+  }
+
+  @Override
+  public void lease(Network network, RegistryCommand command, Reply<CommandResult.Answer> reply) {
+    new LeaseAttempt(cluster, exchange, network, command, reply).propose();
+  }
+
+  @Override
+  public boolean hasQuorum() {
+    return cluster.voters().quorumInReach();
+  }
+
+  @Override
+  public List<IpAddress> remoteAddresses(Network network) {
+    return cluster.directory().endpoints().known().byHost().entrySet().stream()
+        .filter(host -> !host.getKey().equals(context.self))
+        .flatMap(host -> host.getValue().values().stream())
+        .filter(e -> e.networkId().equals(network.id()))
+        .flatMap(e -> e.ips().stream())
+        .map(IpAddress::of)
+        .toList();
   }
 
   @Override

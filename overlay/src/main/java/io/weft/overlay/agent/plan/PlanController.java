@@ -45,6 +45,7 @@ public final class PlanController implements Controller {
   private final PlanLog log;
   private final PolicyPlanner policies = new PolicyPlanner();
   private List<NetworkEndpoints> networks = List.of();
+  private final AddressMoves moves;
   private @Nullable Planner planner;
   private @Nullable DesiredState last;
   private @Nullable DesiredState applied;
@@ -64,6 +65,7 @@ public final class PlanController implements Controller {
     this.directory = cluster.directory();
     this.replica = cluster.replica();
     this.tunnels = tunnels;
+    this.moves = new AddressMoves(context, local);
     this.log = new PlanLog(directory::nameOf);
   }
 
@@ -144,6 +146,7 @@ public final class PlanController implements Controller {
       log.planned(context.planVersion(), hostsChanged, last, desired);
       last = desired;
     }
+    moves.planned(plan.networks());
   }
 
   /**
@@ -190,6 +193,7 @@ public final class PlanController implements Controller {
 
   /** The data plane has applied a plan. */
   void applied(long appliedVersion) {
+    moves.applied(appliedVersion);
     if (appliedVersion == context.planVersion()) {
       applied = last;
     }

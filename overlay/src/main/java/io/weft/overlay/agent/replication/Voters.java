@@ -192,4 +192,9 @@ public final class Voters {
     names.sort(null);
     return String.join(", ", names);
   }
+
+  /** Whether the registry can be written from here, as far as this host knows. */
+  public boolean quorumInReach() {
+    return engineFollows() || (!engineServes() && linkedVoter(1) != null);
+  }
 }

@@ -1,0 +1,183 @@
+package io.weft.overlay.agent.endpoints;
+
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.ipam.LocalAddresses;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.LeaseCommands.ReturnRange;
+import io.weft.overlay.registry.LeaseState;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Proposes a lease. While the pool is empty, asks one holder after another for spare addresses. */
+final class LeaseAttempt {
+  private static final long TIMEOUT_MILLIS = 10_000;
+  private static final int MAX_NAMED = 4;
+
+  private final Cluster cluster;
+  private final RangeExchange exchange;
+  private final Network network;
+  private final RegistryCommand command;
+  private final @Nullable IpAddress wanted;
+  private final Reply<CommandResult.Answer> reply;
+  private final long deadlineNanos;
+
+  /** By lease, because a holder that has gained one since is worth asking again. */
+  private final Set<Lease> tried = new LinkedHashSet<>();
+
+  private final Set<String> silent = new TreeSet<>();
+
+  LeaseAttempt(
+      Cluster cluster,
+      RangeExchange exchange,
+      Network network,
+      RegistryCommand command,
+      Reply<CommandResult.Answer> reply) {
+    this.cluster = cluster;
+    this.exchange = exchange;
+    this.network = network;
+    this.command = command;
+    this.reply = reply;
+    this.wanted = command instanceof LeaseCommands.LeaseBlockAt at ? at.address() : null;
+    this.deadlineNanos = cluster.context().inMillis(TIMEOUT_MILLIS);
+  }
+
+  void propose() {
+    cluster.proposer().submit(command, Reply.of(reply::done, this::refused));
+  }
+
+  private void refused(Refusal refusal) {
+    RegistryView view = cluster.replica().view();
+    if (refusal.kind() != Refusal.Kind.REFUSED
+        || view.featureLevel() < ReturnRange.LEVEL
+        || view.isYoung()) {
+      reply.refused(refusal);
+      return;
+    }
+    List<Lease> leases = view.leases().stream().filter(this::isInTheWay).toList();
+    if (wanted == null ? !coverSubnet(leases) : leases.stream().noneMatch(this::isHeldByPeer)) {
+      reply.refused(refusal);
+      return;
+    }
+    List<Lease> untried =
+        leases.stream().filter(this::isHeldByPeer).filter(l -> !tried.contains(l)).toList();
+    if (untried.isEmpty()) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, explain(leases)));
+    } else if (cluster.context().now() >= deadlineNanos) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              "network '%s' is nearly full, and no host gave up an address in time; try again"
+                  .formatted(network.name())));
+    } else {
+      ask(roomiest(untried), untried);
+    }
+  }
+
+  private void ask(NodeId holder, List<Lease> untried) {
+    exchange.ask(
+        holder,
+        network,
+        wanted,
+        outcome -> {
+          if (outcome != RangeExchange.Outcome.RETURNED) {
+            untried.stream().filter(l -> l.holder().equals(holder)).forEach(tried::add);
+          }
+          if (outcome == RangeExchange.Outcome.NO_RESPONSE) {
+            silent.add(nameOf(holder));
+          }
+          propose();
+        });
+  }
+
+  private boolean isInTheWay(Lease lease) {
+    return lease.networkId().equals(network.id())
+        && !lease.block().isIpv6()
+        && !network.reserves(lease.block())
+        && (wanted == null || lease.block().contains(wanted));
+  }
+
+  private boolean isHeldByPeer(Lease lease) {
+    return lease.state() == LeaseState.LEASED && !lease.holder().equals(cluster.context().self);
+  }
+
+  private boolean coverSubnet(List<Lease> leases) {
+    return Stream.concat(leases.stream().map(Lease::block), Stream.ofNullable(network.reserved()))
+            .mapToLong(this::capacity)
+            .sum()
+        == capacity(network.subnet());
+  }
+
+  private long capacity(IpPrefix range) {
+    return LocalAddresses.capacity(network.subnet(), range).longValueExact();
+  }
+
+  /** An estimate from gossip; only the holder knows what it has allocated. */
+  private NodeId roomiest(List<Lease> leases) {
+    Map<NodeId, Long> room = new TreeMap<>();
+    leases.forEach(lease -> room.merge(lease.holder(), capacity(lease.block()), Long::sum));
+    cluster
+        .directory()
+        .endpoints()
+        .known()
+        .byHost()
+        .forEach(
+            (host, endpoints) ->
+                room.computeIfPresent(
+                    host,
+                    (_, size) ->
+                        size
+                            - endpoints.values().stream()
+                                .filter(e -> e.networkId().equals(network.id()))
+                                .count()));
+    return Collections.max(room.entrySet(), Map.Entry.comparingByValue()).getKey();
+  }
+
+  private String explain(List<Lease> leases) {
+    String subject =
+        wanted == null
+            ? "network '%s' has no free address in %s".formatted(network.name(), network.subnet())
+            : wanted + " is not available";
+    if (!silent.isEmpty()) {
+      return "%s: %s is leased to %s, which did not respond; retry, or run 'weft node remove' for a permanently lost host"
+          .formatted(
+              subject,
+              wanted == null ? "the rest" : "it",
+              String.join(", ", silent.stream().limit(MAX_NAMED).toList()));
+    }
+    if (wanted != null) {
+      return "%s is in use on host %s; see 'weft endpoints'"
+          .formatted(wanted, nameOf(leases.getFirst().holder()));
+    }
+    long now = cluster.replica().view().timeMillis();
+    return subject
+        + leases.stream()
+            .filter(l -> l.state() != LeaseState.LEASED)
+            .map(l -> Math.ceilDiv(l.reusableAtMillis() - now, 1000))
+            .min(Comparator.naturalOrder())
+            .map("; retry in %d s, when a departed host's block leaves quarantine"::formatted)
+            .orElse("; detach an endpoint, or create a network with a larger --subnet");
+  }
+
+  private String nameOf(NodeId host) {
+    return cluster.replica().view().host(host).map(Host::name).orElse(host.shortForm());
+  }
+}

@@ -1,0 +1,112 @@
+package io.weft.overlay.agent.endpoints;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.proto.RangeRequest;
+import io.weft.overlay.agent.proto.RangeResponse;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Asks other hosts to return unused addresses, and receives their requests. */
+public final class RangeExchange implements Controller {
+  private static final long TIMEOUT_MILLIS = 4_000;
+
+  enum Outcome {
+    RETURNED,
+    NONE_FREE,
+    NO_RESPONSE
+  }
+
+  /** A peer wants this address, or with null any. */
+  record Requested(Network network, @Nullable IpAddress wanted, Reply<Boolean> reply)
+      implements Signal {}
+
+  private record Pending(NodeId holder, long deadlineNanos, Consumer<Outcome> then) {}
+
+  private final Cluster cluster;
+  private final TreeMap<Long, Pending> pending = new TreeMap<>();
+  private long lastId;
+
+  public RangeExchange(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.onMessage(BodyCase.RANGE_REQUEST, (peer, m) -> requested(peer, m.getRangeRequest()));
+    bus.onMessage(BodyCase.RANGE_RESPONSE, (peer, m) -> responded(peer, m.getRangeResponse()));
+  }
+
+  void ask(NodeId holder, Network network, @Nullable IpAddress wanted, Consumer<Outcome> then) {
+    var request = RangeRequest.newBuilder().setId(++lastId).setNetworkId(network.id());
+    if (wanted != null) {
+      request.setIp(ByteString.copyFrom(wanted.toBytes()));
+    }
+    if (send(holder, RegistryMessage.newBuilder().setRangeRequest(request))) {
+      pending.put(lastId, new Pending(holder, cluster.context().inMillis(TIMEOUT_MILLIS), then));
+    } else {
+      then.accept(Outcome.NO_RESPONSE);
+    }
+  }
+
+  private void requested(NodeId peer, RangeRequest request) {
+    RegistryView view = cluster.replica().view();
+    Network network = view.networkById(request.getNetworkId()).orElse(null);
+    byte[] ip = request.getIp().toByteArray();
+    if (network == null
+        || (ip.length != 0 && ip.length != IpAddress.IPV4_BITS / Byte.SIZE)
+        || view.host(peer).filter(host -> host.state() == HostState.ACTIVE).isEmpty()) {
+      cluster.context().reject("INVALID_RANGE_REQUEST");
+      return;
+    }
+    var response = RangeResponse.newBuilder().setId(request.getId());
+    Reply<Boolean> reply =
+        Reply.of(
+            returned ->
+                send(
+                    peer,
+                    RegistryMessage.newBuilder().setRangeResponse(response.setReturned(returned))),
+            _ -> {});
+    cluster
+        .context()
+        .bus
+        .publish(new Requested(network, ip.length == 0 ? null : IpAddress.ofBytes(ip), reply));
+  }
+
+  private void responded(NodeId peer, RangeResponse response) {
+    Pending request = pending.get(response.getId());
+    if (request != null && request.holder().equals(peer)) {
+      pending.remove(response.getId());
+      request.then().accept(response.getReturned() ? Outcome.RETURNED : Outcome.NONE_FREE);
+    }
+  }
+
+  private boolean send(NodeId peer, RegistryMessage.Builder message) {
+    return cluster.links().send(peer, Channel.REGISTRY, message.build().toByteArray());
+  }
+
+  @Override
+  public void runDue() {
+    while (nextDeadlineNanos() <= cluster.context().now()) {
+      pending.pollFirstEntry().getValue().then().accept(Outcome.NO_RESPONSE);
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return pending.isEmpty() ? Long.MAX_VALUE : pending.firstEntry().getValue().deadlineNanos();
+  }
+}

@@ -1,0 +1,165 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.ipam.SpareRanges;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands.ReturnRange;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Returns unused IPv4 addresses to the pool: idle blocks, and parts that other hosts ask for.
+ *
+ * <p>A return may commit at any later time. So it is stored before it is proposed, and its range
+ * stays unused until the replica shows that the lease has ended (INV-IPAM-2).
+ */
+public final class RangeReturns {
+  /** A block is idle once it was empty at two consecutive scans. */
+  public static final long SCAN_MILLIS = 20_000;
+
+  private static final long RETRY_MILLIS = 2_000;
+
+  private final EndpointHost host;
+  private final EndpointTable table;
+  private final Set<ReturnRange> inFlight = new LinkedHashSet<>();
+  private Set<Lease> wasEmpty = Set.of();
+  private long scanNanos = Long.MIN_VALUE;
+  private long retryNanos = Long.MIN_VALUE;
+
+  RangeReturns(EndpointHost host, EndpointTable table) {
+    this.host = host;
+    this.table = table;
+  }
+
+  /** This host's leased ranges, less those being returned. */
+  List<IpPrefix> usable(Network network) {
+    Stream<IpPrefix> blocks =
+        host.registry().leasesOf(network.id(), host.self()).stream().map(Lease::block);
+    for (ReturnRange pending : table.returns()) {
+      if (pending.networkId().equals(network.id())) {
+        blocks = blocks.flatMap(block -> SpareRanges.without(block, pending.range()).stream());
+      }
+    }
+    return blocks.toList();
+  }
+
+  private List<IpPrefix> returnable(Network network) {
+    return host.registry().featureLevel() < ReturnRange.LEVEL
+        ? List.of()
+        : usable(network).stream().filter(b -> !b.isIpv6() && !network.reserves(b)).toList();
+  }
+
+  /**
+   * Returns this address, or with null any spare range. Responds false if it is, or all are, in
+   * use.
+   */
+  public void spare(Network network, @Nullable IpAddress wanted, Reply<Boolean> reply) {
+    List<IpPrefix> blocks = returnable(network);
+    SortedSet<IpAddress> taken = table.taken(network);
+    Optional<IpPrefix> range =
+        wanted == null
+            ? SpareRanges.choose(network.subnet(), blocks, taken)
+            : Optional.of(new IpPrefix(wanted, wanted.bits()))
+                .filter(
+                    one ->
+                        !taken.contains(wanted) && blocks.stream().anyMatch(b -> b.contains(one)));
+    if (range.isPresent()) {
+      begin(network, range.get(), reply);
+    } else if (wanted == null || taken.contains(wanted)) {
+      reply.done(false);
+    } else {
+      reply.refused(new Refusal(Refusal.Kind.NOT_FOUND, wanted + " is not leased to this host"));
+    }
+  }
+
+  private void begin(Network network, IpPrefix range, Reply<Boolean> reply) {
+    long fence = host.registry().leaseAt(network.id(), range.base()).orElseThrow().fence();
+    ReturnRange command = new ReturnRange(host.self(), network.id(), range, fence);
+    table.returns(Stream.concat(table.returns().stream(), Stream.of(command)).toList());
+    propose(command, reply);
+  }
+
+  private void propose(ReturnRange command, Reply<Boolean> reply) {
+    inFlight.add(command);
+    host.submit(
+        command,
+        Reply.of(
+            _ -> {
+              inFlight.remove(command);
+              dropFinished();
+              reply.done(true);
+            },
+            refusal -> {
+              inFlight.remove(command);
+              reply.refused(refusal);
+            }));
+  }
+
+  private void dropFinished() {
+    table.returns(table.returns().stream().filter(this::mayTakeEffect).toList());
+  }
+
+  private boolean mayTakeEffect(ReturnRange command) {
+    RegistryView view = host.registry();
+    return !view.created()
+        || view.leaseAt(command.networkId(), command.range().base())
+            .filter(command::appliesTo)
+            .isPresent();
+  }
+
+  void runDue() {
+    if (scanNanos <= host.now()) {
+      scanNanos = host.inMillis(SCAN_MILLIS);
+      Set<Lease> empty = new LinkedHashSet<>();
+      host.registry().networks().forEach(network -> returnIdle(network, empty));
+      wasEmpty = empty;
+    }
+    if (!table.returns().isEmpty() && retryNanos <= host.now()) {
+      retryNanos = host.inMillis(RETRY_MILLIS);
+      dropFinished();
+      table.returns().stream()
+          .filter(c -> !inFlight.contains(c))
+          .forEach(c -> propose(c, ignored()));
+    }
+  }
+
+  /** Keeps enough free addresses to allocate without a quorum. */
+  private void returnIdle(Network network, Set<Lease> empty) {
+    List<IpPrefix> kept = returnable(network);
+    if (kept.size() < 2 || !host.hasQuorum()) {
+      return;
+    }
+    SortedSet<IpAddress> taken = table.taken(network);
+    long free = SpareRanges.free(network.subnet(), kept, taken);
+    long blockSize = 1L << (IpAddress.IPV4_BITS - network.hostBlockLength());
+    for (Lease lease : host.registry().leasesOf(network.id(), host.self()).reversed()) {
+      IpPrefix block = lease.block();
+      if (kept.contains(block) && SpareRanges.isUnused(block, taken)) {
+        empty.add(lease);
+        long left = free - SpareRanges.free(network.subnet(), List.of(block), taken);
+        if (wasEmpty.contains(lease) && left >= (network.mayLease(block) ? 1 : blockSize)) {
+          free = left;
+          begin(network, block, ignored());
+        }
+      }
+    }
+  }
+
+  private static Reply<Boolean> ignored() {
+    return Reply.of(_ -> {}, _ -> {});
+  }
+
+  long nextDeadlineNanos() {
+    return table.returns().isEmpty() ? scanNanos : Math.min(scanNanos, retryNanos);
+  }
+}
