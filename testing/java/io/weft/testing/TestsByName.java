@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -30,7 +29,6 @@ final class TestsByName {
     LauncherDiscoveryRequest request =
         LauncherDiscoveryRequestBuilder.request()
             .selectors(Arrays.stream(args).map(TestsByName::selector).toList())
-            .filters(EngineFilter.includeEngines("junit-jupiter"))
             .build();
     SummaryGeneratingListener summing = new SummaryGeneratingListener();
     LauncherFactory.create().execute(request, summing, new Progress());

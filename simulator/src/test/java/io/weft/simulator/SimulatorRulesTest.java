@@ -6,10 +6,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,6 +25,26 @@ import java.util.concurrent.CompletionException;
     packages = "io.weft.simulator",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class SimulatorRulesTest {
+  @ArchTest
+  static final ArchRule the_fleet_has_no_class_cycle =
+      slices()
+          .assignedFrom(
+              new SliceAssignment() {
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                  return type.getPackageName().endsWith(".fleet")
+                      ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
+                      : SliceIdentifier.ignore();
+                }
+
+                @Override
+                public String getDescription() {
+                  return "the top-level classes of the fleet";
+                }
+              })
+          .should()
+          .beFreeOfCycles();
+
   @ArchTest
   static final ArchRule sees_no_real_network =
       noClasses()

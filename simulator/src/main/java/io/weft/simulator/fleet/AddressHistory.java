@@ -85,7 +85,9 @@ final class AddressHistory {
         read(host.spec.name(), core);
       }
     }
-    fleet.judge().judgeHistory(new AddressChecker(), new SetFullChecker());
+    fleet
+        .findings()
+        .checkHistory(fleet.history().history(), new AddressChecker(), new SetFullChecker());
   }
 
   /** Whether endpoints end only when their users say so, and have addresses of IPv4. */

@@ -44,6 +44,7 @@ final class Convergence {
   private static final long FORMER_KEYS_NANOS = 300_000_000_000L;
 
   private final Fleet fleet;
+  private final InvariantMonitor monitor;
   private final SortedSet<Integer> gone;
   private final PacketWalk walk;
   private final DnsChecker dns = new DnsChecker();
@@ -52,15 +53,16 @@ final class Convergence {
   /** The registry's last entry at the latest looks, the oldest first. */
   private final ArrayDeque<Long> lastEntries = new ArrayDeque<>();
 
-  Convergence(Fleet fleet, SortedSet<Integer> gone) {
+  Convergence(Fleet fleet, InvariantMonitor monitor, SortedSet<Integer> gone) {
     this.fleet = fleet;
+    this.monitor = monitor;
     this.gone = gone;
     this.walk = new PacketWalk(fleet);
   }
 
   /** What is not so yet, at most a few; empty when all is. */
   List<Violation> missing(Extent extent) {
-    lastEntries.addLast(fleet.judge().truth().lastIndex());
+    lastEntries.addLast(monitor.truth().lastIndex());
     if (lastEntries.size() > LOOKS_TO_FOLLOW) {
       lastEntries.removeFirst();
     }
@@ -123,9 +125,7 @@ final class Convergence {
       }
     }
     List<NodeId> voters =
-        newest == null
-            ? List.copyOf(fleet.judge().truth().view().wantedVoters())
-            : newest.voterIds();
+        newest == null ? List.copyOf(monitor.truth().view().wantedVoters()) : newest.voterIds();
     int there = 0;
     for (NodeId voter : voters) {
       FleetHost host = fleet.byId(voter);
@@ -168,7 +168,7 @@ final class Convergence {
   }
 
   private void registry(List<FleetHost> core, long needed, Findings missing) {
-    RaftTruth truth = fleet.judge().truth();
+    RaftTruth truth = monitor.truth();
     boolean led = false;
     for (FleetHost host : core) {
       HostCore running = host.core();
@@ -207,7 +207,7 @@ final class Convergence {
   /** One that was taken out while it was away may still take itself for a voter. */
   private void counted(
       FleetHost leader, List<NodeId> voters, List<FleetHost> core, Findings missing) {
-    List<NodeId> wanted = fleet.judge().truth().view().wantedVoters();
+    List<NodeId> wanted = monitor.truth().view().wantedVoters();
     for (FleetHost host : core) {
       if (wanted.contains(host.identity()) && !voters.contains(host.identity())) {
         missing.add(
@@ -325,7 +325,7 @@ final class Convergence {
    * (docs/internals/data-plane.md).
    */
   private SortedSet<InetAddress> silent(FleetHost at, HostCore core) {
-    boolean takingOver = fleet.judge().restartedWithin(at, FORMER_KEYS_NANOS);
+    boolean takingOver = monitor.restartedWithin(at, FORMER_KEYS_NANOS);
     SortedSet<InetAddress> silent = new TreeSet<>(AddressOrder.BY_OCTETS);
     for (Member member : core.members()) {
       HostRecord host = core.host(member.id());
@@ -353,7 +353,7 @@ final class Convergence {
     Findings missing = new Findings();
     for (FleetHost host : fleet.running()) {
       for (FleetHost peer : fleet.running()) {
-        int keys = fleet.judge().acceptedKeys(host, peer.address().ip());
+        int keys = monitor.acceptedKeys(host, peer.address().ip());
         if (keys > 1) {
           missing.add(
               "INV-SEC-3", host, "still accepts %d keys of host %d".formatted(keys, peer.number));

@@ -18,13 +18,13 @@ final class DataPlaneModel {
 
   private record Plan(long version, DesiredState desired) {}
 
-  private final FleetHost host;
+  private final Machine host;
   private final long life;
   private final RandomGenerator random;
   private @Nullable Plan next;
   private long busyUntilNanos;
 
-  DataPlaneModel(FleetHost host, long life, RandomGenerator random) {
+  DataPlaneModel(Machine host, long life, RandomGenerator random) {
     this.host = host;
     this.life = life;
     this.random = random;
@@ -37,7 +37,7 @@ final class DataPlaneModel {
   }
 
   void plan(long version, DesiredState desired) {
-    host.fleet.judge().planned(host, desired);
+    host.environment().monitor().planned(host.number(), desired);
     next = new Plan(version, desired);
     later(this::applyNext);
   }
@@ -50,7 +50,7 @@ final class DataPlaneModel {
     next = null;
     List<PlanFailure> failures = host.kernel().apply(plan.desired());
     host.world().trace().add(plan.version());
-    host.fleet.judge().applied(host, plan.desired());
+    host.environment().monitor().applied(host.number(), plan.desired());
     host.put(life, new HostInput.PlanApplied(plan.version(), failures));
   }
 
@@ -58,7 +58,7 @@ final class DataPlaneModel {
     later(
         () -> {
           String error = host.kernel().attach(order);
-          host.fleet.judge().kernelChanged(host);
+          host.environment().monitor().kernelChanged(host.number());
           host.put(life, new HostInput.Wired(order.endpointId(), error));
         });
   }
@@ -67,7 +67,7 @@ final class DataPlaneModel {
     later(
         () -> {
           host.kernel().detach(endpointId);
-          host.fleet.judge().kernelChanged(host);
+          host.environment().monitor().kernelChanged(host.number());
           host.put(life, new HostInput.Unwired(endpointId, null));
         });
   }

@@ -80,10 +80,10 @@ final class DiskCopies {
         0,
         verdict -> {
           if (verdict instanceof StartCheck.Refuse) {
-            fleet.judge().mark("copy-refused");
+            fleet.findings().mark("copy-refused");
           } else if (host.running()) {
             fleet
-                .judge()
+                .findings()
                 .violated("INV-IPAM-1", host, "a copy of its directory was allowed to start");
           }
         });
@@ -105,7 +105,7 @@ final class DiskCopies {
             host.disk().copyFrom(image);
             host.disk().instance = start.instance();
             host.readdress(address);
-            fleet.judge().mark(mark);
+            fleet.findings().mark(mark);
           } else if (verdict instanceof StartCheck.Refuse refuse) {
             fleet.note(
                 "host %d starts from its own disk again: %s"

@@ -7,10 +7,10 @@ import io.weft.security.identity.NodeId;
 
 /** Hands what one life's engine says to the host's core, and what it has committed to the judge. */
 final class EngineListener implements ConsensusListener {
-  private final FleetHost host;
+  private final Machine host;
   private final long life;
 
-  EngineListener(FleetHost host, long life) {
+  EngineListener(Machine host, long life) {
     this.host = host;
     this.life = life;
   }
@@ -22,7 +22,7 @@ final class EngineListener implements ConsensusListener {
   @Override
   public void send(NodeId to, byte[] message) {
     if (lives()) {
-      VoteJudge.sends(host, to, message);
+      VoteMonitor.sends(host, to, message);
     }
     host.put(life, new HostInput.EngineSends(to, message));
   }
@@ -30,7 +30,7 @@ final class EngineListener implements ConsensusListener {
   @Override
   public void committed(long index, long timeMillis, byte[] command, byte[] result) {
     if (lives()) {
-      host.fleet.judge().committed(host, index, timeMillis, command);
+      host.environment().monitor().committed(host.number(), index, timeMillis, command);
     }
     host.put(life, new HostInput.Committed(index, timeMillis, command));
   }
@@ -38,7 +38,7 @@ final class EngineListener implements ConsensusListener {
   @Override
   public void restored(long index, byte[] snapshot) {
     if (lives()) {
-      host.fleet.judge().restored(host, index, snapshot);
+      host.environment().monitor().restored(host.number(), index, snapshot);
     }
     host.put(life, new HostInput.Restored(index, snapshot));
   }
@@ -50,7 +50,7 @@ final class EngineListener implements ConsensusListener {
         case FOLLOWER, CANDIDATE, LEADER -> host.disk().lostLog = false;
         case STOPPED, JOINING -> {}
       }
-      host.fleet.judge().engineChanged(host, status);
+      host.environment().monitor().engineChanged(host.number(), status);
     }
     host.put(life, new HostInput.EngineChanged(status));
   }

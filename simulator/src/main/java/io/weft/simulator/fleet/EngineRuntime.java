@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * in a task breaks only that task, as in the engine's own thread.
  */
 final class EngineRuntime implements RaftRuntime {
-  private final FleetHost host;
+  private final Machine host;
   private final long life;
   private final RandomGenerator random;
   private final LogClock logClock;
@@ -19,7 +19,7 @@ final class EngineRuntime implements RaftRuntime {
   /** Its thread waits for a slow disk until then. */
   private long waitsUntilNanos;
 
-  EngineRuntime(FleetHost host, long life, RandomGenerator random) {
+  EngineRuntime(Machine host, long life, RandomGenerator random) {
     this.host = host;
     this.life = life;
     this.random = random;
@@ -39,7 +39,7 @@ final class EngineRuntime implements RaftRuntime {
   @Override
   public long wallMillis() {
     long millis = logClock.millis(host.wallMillis(), host.monotonicNanos());
-    host.fleet.judge().clockShown(host, millis);
+    host.environment().monitor().clockShown(host.number(), millis);
     return millis;
   }
 

@@ -12,6 +12,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.world.World;
+import java.util.Collection;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * One host: its process, which can crash, stand still and start again, and what outlives it: disk,
  * kernel, clocks.
  */
-final class FleetHost {
+final class FleetHost implements Machine {
   /** How far a host has come. */
   enum Phase {
     /** It has no identity: it never ran, or its disk was wiped, or it has left. */
@@ -40,7 +41,8 @@ final class FleetHost {
   /** How long the supervisor waits before it starts a process again that failed. */
   private static final long SUPERVISOR_NANOS = 5_000_000_000L;
 
-  final Fleet fleet;
+  private final Environment environment;
+  private final Collection<FleetHost> peers;
   final int number;
   final ScenarioHost spec;
   private final HostClock clock;
@@ -58,42 +60,74 @@ final class FleetHost {
   private long life;
   private @Nullable HostCore core;
   private @Nullable EraEngine engine;
-  private @Nullable HostShell shell;
-  private @Nullable DataPlaneModel dataPlane;
+  private @Nullable SimulatedEffects shell;
   private @Nullable Joining joining;
   private long timerNanos = Long.MAX_VALUE;
   private long lastStepNanos = -1;
   private int stepsAtOneTime;
 
   // What is wrong with it now.
-  private final Turns turns = new Turns(this);
+  private final ProcessScheduler turns;
   private int strikeIn = -1;
   private boolean strikeSilently;
 
-  FleetHost(Fleet fleet, ScenarioHost spec, PeerAddress address, WeftConfig config) {
-    this.fleet = fleet;
+  FleetHost(
+      Environment environment,
+      Collection<FleetHost> peers,
+      ScenarioHost spec,
+      PeerAddress address,
+      WeftConfig config) {
+    this.environment = environment;
+    this.peers = peers;
     this.number = spec.number();
     this.spec = spec;
+    this.turns =
+        new ProcessScheduler(
+            environment.world(), () -> life, frozen -> environment.fabric().freeze(number, frozen));
     this.address = address;
     this.config = config;
-    RandomGenerator clocks = fleet.world().random().stream("clock", number);
+    RandomGenerator clocks = environment.world().random().stream("clock", number);
     this.clock = new HostClock(-clocks.nextLong(1L << 50), spec.clockDrift());
     clock.jump(clocks.nextLong(100) - 50);
-    this.faultRandom = fleet.world().random().stream("host-faults", number);
+    this.faultRandom = environment.world().random().stream("host-faults", number);
     this.kernel =
         new HostKernel(
-            address.ip(), (invariant, detail) -> fleet.judge().violated(invariant, this, detail));
+            address.ip(),
+            (invariant, detail) -> environment.monitor().violated(invariant, number, detail));
   }
 
-  World world() {
-    return fleet.world();
+  @Override
+  public Environment environment() {
+    return environment;
   }
 
-  HostDisk disk() {
+  @Override
+  public Collection<? extends Machine> peers() {
+    return peers;
+  }
+
+  @Override
+  public int number() {
+    return number;
+  }
+
+  @Override
+  public ScenarioHost spec() {
+    return spec;
+  }
+
+  @Override
+  public World world() {
+    return environment.world();
+  }
+
+  @Override
+  public HostDisk disk() {
     return disk;
   }
 
-  HostKernel kernel() {
+  @Override
+  public HostKernel kernel() {
     return kernel;
   }
 
@@ -105,15 +139,18 @@ final class FleetHost {
     return phase;
   }
 
-  long life() {
+  @Override
+  public long life() {
     return life;
   }
 
-  PeerAddress address() {
+  @Override
+  public PeerAddress address() {
     return address;
   }
 
-  WeftConfig config() {
+  @Override
+  public WeftConfig config() {
     return config;
   }
 
@@ -129,15 +166,18 @@ final class FleetHost {
     return turns.paused();
   }
 
-  Turns turns() {
+  @Override
+  public ProcessScheduler turns() {
     return turns;
   }
 
-  boolean running() {
+  @Override
+  public boolean running() {
     return phase == Phase.RUNNING;
   }
 
-  @Nullable HostCore core() {
+  @Override
+  public @Nullable HostCore core() {
     return core;
   }
 
@@ -146,23 +186,18 @@ final class FleetHost {
     return joining;
   }
 
-  DataPlaneModel dataPlane() {
-    DataPlaneModel worker = dataPlane;
-    if (worker == null) {
-      throw new IllegalStateException("host " + number + " is not running");
-    }
-    return worker;
-  }
-
-  long monotonicNanos() {
+  @Override
+  public long monotonicNanos() {
     return clock.monotonic(world().nowNanos());
   }
 
-  long wallMillis() {
+  @Override
+  public long wallMillis() {
     return clock.wallMillis(world().nowNanos());
   }
 
-  long worldTime(long localNanos) {
+  @Override
+  public long worldTime(long localNanos) {
     return clock.worldTime(localNanos);
   }
 
@@ -189,14 +224,14 @@ final class FleetHost {
     machineOff = false;
     phase = Phase.JOINING;
     life++;
-    fleet.fabric().started(number);
+    environment.fabric().started(number);
     Joining begun = new Joining(this, life, Identities.of(spec.name(), number, wipes));
     joining = begun;
     begun.attempt();
   }
 
-  /** The join command has brought an identity, where others are, and the gossip keyring. */
-  void joined(Identities.Made made, List<KnownPeer> peers, GossipKeys keys) {
+  @Override
+  public void joined(Identities.Made made, List<KnownPeer> peers, GossipKeys keys) {
     joining = null;
     disk.identity = made;
     disk.gossipKeys = keys;
@@ -221,19 +256,19 @@ final class FleetHost {
     if (start.hasLeft(made)) {
       phase = Phase.DOWN;
       hasLeft = true;
-      fleet.note("host " + number + " cannot start: it has left its cluster");
+      environment.note("host " + number + " cannot start: it has left its cluster");
       return;
     }
     if (start.movesDamagedEndpoints()) {
       phase = Phase.DOWN;
-      fleet.note("host " + number + " cannot start: its endpoint file is damaged");
+      environment.note("host " + number + " cannot start: its endpoint file is damaged");
       supervise();
       return;
     }
     start.rot(faultRandom);
     life++;
     long ours = life;
-    fleet.fabric().started(number);
+    environment.fabric().started(number);
     kernel.opened(address.ip());
     start.clearStrays();
     start.countGeneration();
@@ -242,16 +277,20 @@ final class FleetHost {
       core = start.core(made, madeEngine, ours);
     } catch (IllegalStateException e) {
       phase = Phase.DOWN;
-      fleet.note("host " + number + " cannot start: " + e.getMessage());
+      environment.note("host " + number + " cannot start: " + e.getMessage());
       return;
     }
     engine = madeEngine;
-    shell = new HostShell(this, ours, madeEngine);
-    dataPlane =
-        new DataPlaneModel(this, ours, fleet.world().random().stream("plane-" + ours, number));
+    shell =
+        new SimulatedEffects(
+            this,
+            ours,
+            madeEngine,
+            new DataPlaneModel(
+                this, ours, environment.world().random().stream("plane-" + ours, number)));
     phase = Phase.RUNNING;
     timerNanos = Long.MAX_VALUE;
-    fleet.judge().started(this);
+    environment.monitor().started(number);
     put(ours, new HostInput.Start(disk.instance));
   }
 
@@ -273,7 +312,6 @@ final class FleetHost {
     core = null;
     engine = null;
     shell = null;
-    dataPlane = null;
     joining = null;
     timerNanos = Long.MAX_VALUE;
     turns.clear();
@@ -281,26 +319,26 @@ final class FleetHost {
     if (stopping != null) {
       stopping.close();
     }
-    fleet.fabric().stopped(number, silently);
+    environment.fabric().stopped(number, silently);
     if (silently) {
       losePower();
     }
-    fleet.judge().stopped(this, silently);
+    environment.monitor().stopped(number, silently);
   }
 
   private void losePower() {
     machineOff = true;
     kernel.powerLost();
-    disk.losePower(fleet.world().random().stream("power-" + life, number));
+    disk.losePower(environment.world().random().stream("power-" + life, number));
   }
 
-  /** The engine cannot go on with its disk; the agent ends then. */
-  void engineEnded(long ofLife, String cause) {
+  @Override
+  public void engineEnded(long ofLife, String cause) {
     turns.at(
         ofLife,
         world().nowNanos(),
         () -> {
-          fleet.note("host " + number + " exited: " + cause);
+          environment.note("host " + number + " exited: " + cause);
           crash(false);
           supervise();
         });
@@ -334,11 +372,12 @@ final class FleetHost {
     wipes++;
     phase = Phase.NEW;
     hasLeft = false;
-    fleet.judge().wiped(this);
-    fleet.judge().endpointsChanged();
+    environment.monitor().wiped(number);
+    environment.monitor().endpointsChanged();
   }
 
-  void leftCluster() {
+  @Override
+  public void leftCluster() {
     hasLeft = true;
     turns.at(life, world().nowNanos(), () -> crash(false));
   }
@@ -361,7 +400,7 @@ final class FleetHost {
 
   void readdress(PeerAddress to) {
     address = to;
-    fleet.fabric().readdress(number, to);
+    environment.fabric().readdress(number, to);
   }
 
   // --- faults of the process and the disk ---
@@ -372,10 +411,10 @@ final class FleetHost {
     strikeSilently = silently;
   }
 
-  /** Called at each effect of a step: here the crash strikes. */
-  void strike() {
+  @Override
+  public void strike() {
     if (strikeIn >= 0 && strikeIn-- == 0) {
-      throw new HostShell.Crashed();
+      throw new SimulatedEffects.Crashed();
     }
   }
 
@@ -385,23 +424,24 @@ final class FleetHost {
 
   // --- turns ---
 
-  void engineTaskFailed(RuntimeException e) {
-    fleet.judge().engineFailed(this, e);
+  @Override
+  public void engineTaskFailed(RuntimeException e) {
+    environment.monitor().engineFailed(number, e);
   }
 
-  /** Takes an input after what waits already; lost when the process is gone by then. */
-  void put(long ofLife, HostInput input) {
+  @Override
+  public void put(long ofLife, HostInput input) {
     turns.at(ofLife, world().nowNanos(), () -> step(input));
   }
 
-  /** An operator's request. */
-  void ask(HostInput input) {
+  @Override
+  public void ask(HostInput input) {
     put(life, input);
   }
 
   private void step(HostInput input) {
     HostCore running = core;
-    HostShell effects = shell;
+    SimulatedEffects effects = shell;
     if (running == null || effects == null) {
       return;
     }
@@ -412,24 +452,24 @@ final class FleetHost {
     world().trace().add(number);
     try {
       running.step(now, input, effects);
-    } catch (HostShell.Crashed e) {
-      fleet.note("host " + number + " crashed during a step");
+    } catch (SimulatedEffects.Crashed e) {
+      environment.note("host " + number + " crashed during a step");
       crash(strikeSilently);
       return;
     } catch (HostDisk.DiskFull e) {
-      fleet.note("host " + number + " exited: " + e.getMessage());
+      environment.note("host " + number + " exited: " + e.getMessage());
       crash(false);
       supervise();
       return;
     } catch (RuntimeException | AssertionError e) {
-      fleet.judge().thrown(this, e);
+      environment.monitor().thrown(number, e);
       return;
     }
     if (disk.waitedNanos() > 0) {
       turns.busyFor(disk.waitedNanos());
     }
     if (stepsAtOneTime > MAX_STEPS_AT_ONE_TIME) {
-      fleet.judge().thrown(this, new IllegalStateException("the core is in a busy loop"));
+      environment.monitor().thrown(number, new IllegalStateException("the core is in a busy loop"));
       return;
     }
     arm(running.nextDeadlineNanos());

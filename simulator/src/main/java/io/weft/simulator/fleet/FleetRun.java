@@ -30,6 +30,7 @@ public final class FleetRun {
   private final Scenario scenario;
   private final long seed;
   private final Fleet fleet;
+  private final InvariantMonitor monitor;
   private final Rivals rivals;
   private final AddressHistory addresses;
   private final Traffic traffic;
@@ -41,12 +42,14 @@ public final class FleetRun {
     this.scenario = scenario;
     this.seed = seed;
     this.fleet = new Fleet(scenario, seed, observer);
-    this.rivals = new Rivals(fleet);
+    this.monitor = new InvariantMonitor(fleet);
+    fleet.monitor(monitor);
+    this.rivals = new Rivals(fleet, monitor);
     this.addresses = new AddressHistory(fleet);
-    this.nemesis = new Nemesis(fleet);
-    this.traffic = new Traffic(fleet, nemesis);
-    this.workload = new Workload(fleet, rivals, addresses, traffic);
-    this.convergence = new Convergence(fleet, nemesis.gone());
+    this.nemesis = new Nemesis(fleet, monitor);
+    this.traffic = new Traffic(fleet, monitor, nemesis);
+    this.workload = new Workload(fleet, monitor, rivals, addresses, traffic);
+    this.convergence = new Convergence(fleet, monitor, nemesis.gone());
   }
 
   /**
@@ -90,7 +93,7 @@ public final class FleetRun {
       rivals.judge();
       traffic.judge();
     }
-    fleet.judge().over();
+    monitor.over();
     fleet.hosts().forEach(host -> host.crash(false));
   }
 
@@ -132,7 +135,7 @@ public final class FleetRun {
   private void looking(long untilNanos) {
     while (!fleet.world().halted() && fleet.world().nowNanos() < untilNanos) {
       fleet.world().runUntil(Math.min(untilNanos, fleet.world().nowNanos() + LOOK_NANOS));
-      fleet.judge().look();
+      monitor.look();
       workload.look();
     }
   }
@@ -151,7 +154,7 @@ public final class FleetRun {
         wellSince = now;
       } else if (now - wellSince >= STAY_NANOS) {
         if (measured) {
-          fleet.judge().measures().converged((wellSince - begun) / 1e9);
+          monitor.measures().converged((wellSince - begun) / 1e9);
         }
         return;
       }
@@ -160,7 +163,7 @@ public final class FleetRun {
       }
     }
     if (!fleet.world().halted()) {
-      missing.forEach(v -> fleet.judge().violated(v.invariant(), null, v.detail()));
+      missing.forEach(v -> fleet.findings().violated(v.invariant(), null, v.detail()));
     }
   }
 
@@ -173,7 +176,7 @@ public final class FleetRun {
       old = convergence.oldKeys();
     }
     if (!fleet.world().halted()) {
-      old.forEach(v -> fleet.judge().violated(v.invariant(), null, v.detail()));
+      old.forEach(v -> fleet.findings().violated(v.invariant(), null, v.detail()));
     }
   }
 
@@ -185,9 +188,9 @@ public final class FleetRun {
         fleet.world().nowNanos(),
         wallNanos,
         fleet.world().events(),
-        fleet.judge().violations(),
-        fleet.judge().marks(),
-        fleet.judge().measures().rates(),
+        fleet.findings().violations(),
+        monitor.marks(),
+        monitor.measures().rates(),
         fleet.notes(),
         fleet.history().history());
   }

@@ -35,6 +35,7 @@ final class FrameWays {
   record Broken(String invariant, String where) {}
 
   private final Fleet fleet;
+  private final RaftTruth truth;
   private final PacketWalk walk;
 
   /** Endpoints that users take away: others hear of it before their interfaces are gone. */
@@ -43,8 +44,9 @@ final class FrameWays {
   /** Hosts whose process has ended, and when each last started again. */
   private final Map<Integer, Long> restartedNanos = new TreeMap<>();
 
-  FrameWays(Fleet fleet) {
+  FrameWays(Fleet fleet, RaftTruth truth) {
     this.fleet = fleet;
+    this.truth = truth;
     this.walk = new PacketWalk(fleet);
   }
 
@@ -140,9 +142,7 @@ final class FrameWays {
     return endpoint.ips().stream()
         .allMatch(
             ip ->
-                fleet
-                    .judge()
-                    .truth()
+                truth
                     .view()
                     .leaseAt(endpoint.networkId(), IpAddress.of(ip))
                     .filter(lease -> lease.holder().equals(host.identity()))
@@ -150,9 +150,7 @@ final class FrameWays {
   }
 
   private boolean isMember(FleetHost host) {
-    return fleet
-        .judge()
-        .truth()
+    return truth
         .view()
         .host(host.identity())
         .filter(known -> known.state() == HostState.ACTIVE)

@@ -22,16 +22,16 @@ import java.util.random.RandomGenerator;
 
 /** What the agent does with its disk and its kernel as it starts, and what it makes of them. */
 final class HostStart {
-  private final FleetHost host;
+  private final Machine host;
   private final HostDisk disk;
 
-  HostStart(FleetHost host) {
+  HostStart(Machine host) {
     this.host = host;
     this.disk = host.disk();
   }
 
   private RandomGenerator random(String purpose, long life) {
-    return host.world().random().stream(purpose + "-" + life, host.number);
+    return host.world().random().stream(purpose + "-" + life, host.number());
   }
 
   /**
@@ -45,7 +45,7 @@ final class HostStart {
     }
     disk.rottenEndpoints = false;
     disk.local = LocalState.NONE;
-    host.fleet.judge().endpointsChanged();
+    host.environment().monitor().endpointsChanged();
     return true;
   }
 
@@ -54,7 +54,7 @@ final class HostStart {
     if (disk.rottenLogBytes > 0
         && BitRot.strike(disk.log(disk.era()), disk.rottenLogBytes, random)) {
       disk.lostLog = true;
-      host.fleet.note("host " + host.number + " starts with a damaged log");
+      host.environment().note("host " + host.number() + " starts with a damaged log");
     }
     disk.rottenLogBytes = 0;
   }
@@ -117,7 +117,7 @@ final class HostStart {
       }
     }
     disk.local = disk.local.found(host.kernel().ports().keySet());
-    host.fleet.judge().endpointsChanged();
+    host.environment().monitor().endpointsChanged();
   }
 
   private EngineConfig engineConfig(Identities.Made made) {
@@ -134,8 +134,8 @@ final class HostStart {
 
   /** A region is a label too, as an operator would give it. */
   private SortedMap<String, String> labels() {
-    String region = host.spec.region();
-    SortedMap<String, String> labels = new TreeMap<>(host.spec.labels());
+    String region = host.spec().region();
+    SortedMap<String, String> labels = new TreeMap<>(host.spec().labels());
     if (region != null) {
       labels.putIfAbsent("region", region);
     }
@@ -156,7 +156,7 @@ final class HostStart {
         host.config().esp().port(),
         0,
         EspOverhead.innerMtu(
-            host.fleet.mtu(host.number), host.address().ip(), Encapsulation.ESP_IN_UDP),
+            host.environment().mtu(host.number()), host.address().ip(), Encapsulation.ESP_IN_UDP),
         wrapped == null
             ? null
             : new HostOptions.Founding(wrapped, host.config().registry().quarantineMillis()),

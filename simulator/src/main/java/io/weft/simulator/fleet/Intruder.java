@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 /**
  * INV-SEC-4: somebody without a key or a certificate says that it is a member, all through a run:
  * in clear, under a guessed key of the epoch in use, and over a link that is only for asking to
- * join. {@link MemberJudge} sees whether any host believes it.
+ * join. {@link MemberMonitor} sees whether any host believes it.
  */
 final class Intruder {
   private static final long EVERY_NANOS = 3_000_000_000L;

@@ -31,7 +31,7 @@ final class Joining {
   private static final long TOKEN_MILLIS = 3_600_000L;
   private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
 
-  private final FleetHost host;
+  private final Machine host;
   private final long life;
   private final Identities.Made made;
   private final RandomGenerator random;
@@ -40,11 +40,11 @@ final class Joining {
   private String secret = "";
   private String tokenId = "";
 
-  Joining(FleetHost host, long life, Identities.Made made) {
+  Joining(Machine host, long life, Identities.Made made) {
     this.host = host;
     this.life = life;
     this.made = made;
-    this.random = host.world().random().stream("join-" + life, host.number);
+    this.random = host.world().random().stream("join-" + life, host.number());
   }
 
   private void again() {
@@ -62,8 +62,8 @@ final class Joining {
 
   void attempt() {
     attempts++;
-    List<FleetHost> members = new ArrayList<>();
-    for (FleetHost other : host.fleet.hosts()) {
+    List<Machine> members = new ArrayList<>();
+    for (Machine other : host.peers()) {
       var core = other.core();
       if (other.running() && core != null && core.registry().created()) {
         members.add(other);
@@ -73,7 +73,7 @@ final class Joining {
       again();
       return;
     }
-    FleetHost member = members.get(random.nextInt(members.size()));
+    Machine member = members.get(random.nextInt(members.size()));
     tokenId = text(JoinToken.ID_CHARACTERS);
     secret = text(JoinToken.SECRET_CHARACTERS);
     JoinToken token = new JoinToken(tokenId, secret, Identities.ca().fingerprint());
@@ -99,7 +99,7 @@ final class Joining {
 
               @Override
               public void refused(Refusal refusal) {
-                host.fleet.judge().refused(member, refusal);
+                host.environment().monitor().refused(member.number(), refusal);
                 host.turns().at(life, host.world().nowNanos(), () -> failedAttempt(ours));
               }
             }));
@@ -114,7 +114,7 @@ final class Joining {
   private void dial(PeerAddress member, int attempt) {
     if (attempt == attempts) {
       nextLinkId += 2;
-      host.fleet.fabric().dialAsJoiner(host.number, nextLinkId, member);
+      host.environment().fabric().dialAsJoiner(host.number(), nextLinkId, member);
     }
   }
 
@@ -134,13 +134,18 @@ final class Joining {
         JoinRequest.newBuilder()
             .setTokenId(tokenId)
             .setSecret(secret)
-            .setName(host.spec.name())
+            .setName(host.spec().name())
             .setFeatureLevel(host.config().registry().maxFeatureLevel())
             .setCertificateRequest(ByteString.copyFrom(made.request()))
             .build();
-    host.fleet
+    host.environment()
         .fabric()
-        .send(host.number, linkId, Channel.JOIN, request.toByteArray(), HostShell.JOIN_WEIGHT);
+        .send(
+            host.number(),
+            linkId,
+            Channel.JOIN,
+            request.toByteArray(),
+            SimulatedEffects.JOIN_WEIGHT);
   }
 
   void failed(long linkId) {
@@ -159,7 +164,7 @@ final class Joining {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot decode a locally encoded join reply", e);
     }
-    host.fleet.fabric().close(host.number, linkId);
+    host.environment().fabric().close(host.number(), linkId);
     if (!reply.getError().isEmpty()) {
       again();
       return;

@@ -27,6 +27,7 @@ final class Nemesis {
   private static final long RESTART_NANOS = 1_000_000_000L;
 
   private final Fleet fleet;
+  private final InvariantMonitor monitor;
   private final Fabric fabric;
   private final DiskCopies copies;
   private final RandomGenerator random;
@@ -35,8 +36,9 @@ final class Nemesis {
   private int struck;
   private boolean over;
 
-  Nemesis(Fleet fleet) {
+  Nemesis(Fleet fleet, InvariantMonitor monitor) {
     this.fleet = fleet;
+    this.monitor = monitor;
     this.copies = new DiskCopies(fleet);
     this.fabric = fleet.fabric();
     this.random = fleet.world().random().stream("nemesis", 0);
@@ -95,7 +97,7 @@ final class Nemesis {
     if (!named.contains(FaultHosts.LEADER)) {
       return fault;
     }
-    NodeId leads = fleet.judge().truth().lastLeader();
+    NodeId leads = monitor.truth().lastLeader();
     FleetHost leader = leads == null ? null : fleet.byId(leads);
     if (leader == null || !leader.running()) {
       return null;
@@ -339,14 +341,14 @@ final class Nemesis {
       return;
     }
     List<String> endpoints = List.copyOf(host.kernel().ports().keySet());
-    endpoints.forEach(id -> fleet.judge().detached(id, true));
+    endpoints.forEach(id -> monitor.detached(id, true));
     host.ask(
         new HostInput.Leave(
             Fleet.reply(
                 left -> fleet.note("host " + host.number + " has left"),
                 refusal -> {
-                  endpoints.forEach(id -> fleet.judge().detached(id, false));
-                  fleet.judge().refused(host, refusal);
+                  endpoints.forEach(id -> monitor.detached(id, false));
+                  monitor.refused(host.number, refusal);
                   fleet.note("host " + host.number + " stays: " + refusal.message());
                 })));
   }

@@ -35,14 +35,16 @@ final class Rivals {
   private static final String NOT_DONE = "nothing was changed";
 
   private final Fleet fleet;
+  private final InvariantMonitor monitor;
   private final HistoryRecorder history;
   private final RandomGenerator random;
   private final RandomGenerator reads;
   private int users;
   private boolean over;
 
-  Rivals(Fleet fleet) {
+  Rivals(Fleet fleet, InvariantMonitor monitor) {
     this.fleet = fleet;
+    this.monitor = monitor;
     this.history = fleet.history();
     this.random = fleet.world().random().stream("rivals", 0);
     this.reads = fleet.world().random().stream("readers", 0);
@@ -176,7 +178,7 @@ final class Rivals {
         end(() -> history.ok(user, f, value(null)), user);
         return;
       }
-      fleet.judge().refused(host, refusal);
+      monitor.refused(host.number, refusal);
       if (refusal.kind() != Refusal.Kind.NO_QUORUM || refusal.message().startsWith(NOT_DONE)) {
         end(() -> history.fail(user, f, refusal.message()), user);
       } else {
@@ -212,9 +214,9 @@ final class Rivals {
     verdict.gaps().forEach(gap -> fleet.note("not checked: " + gap));
     verdict
         .violations()
-        .forEach(v -> fleet.judge().violated(v.timeNanos(), v.invariant(), null, v.detail()));
+        .forEach(v -> fleet.findings().violated(v.timeNanos(), v.invariant(), null, v.detail()));
     if (verdict.outcome() == Verdict.Outcome.VALID) {
-      fleet.judge().mark("answers-in-order");
+      fleet.findings().mark("answers-in-order");
     }
   }
 }

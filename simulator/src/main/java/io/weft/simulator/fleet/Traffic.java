@@ -20,17 +20,19 @@ final class Traffic {
   private static final String USER = "talker";
 
   private final Fleet fleet;
+  private final InvariantMonitor monitor;
   private final Nemesis nemesis;
   private final List<Conversation> conversations = new ArrayList<>();
 
-  Traffic(Fleet fleet, Nemesis nemesis) {
+  Traffic(Fleet fleet, InvariantMonitor monitor, Nemesis nemesis) {
     this.fleet = fleet;
+    this.monitor = monitor;
     this.nemesis = nemesis;
   }
 
   void begin(Work.Traffic work) {
     List<Flow.End> ends =
-        fleet.judge().truth().view().network(work.network()).stream()
+        monitor.truth().view().network(work.network()).stream()
             .flatMap(network -> ends(network.vni()).stream())
             .toList();
     if (ends.size() < 2) {
@@ -57,7 +59,7 @@ final class Traffic {
 
   private boolean isThere(Flow.End end) {
     return !nemesis.gone().contains(end.host().number)
-        && fleet.judge().ways().isThere(end.host(), end.port());
+        && monitor.ways().isThere(end.host(), end.port());
   }
 
   /** At the run's end. */
@@ -67,10 +69,12 @@ final class Traffic {
     }
     boolean steady = conversations.stream().allMatch(each -> each.steadyNanos != null);
     conversations.forEach(Conversation::endRound);
-    fleet.judge().judgeHistory(new CaptureChecker(), new TrafficChecker());
+    fleet
+        .findings()
+        .checkHistory(fleet.history().history(), new CaptureChecker(), new TrafficChecker());
     if (!steady) {
       fleet
-          .judge()
+          .findings()
           .violated("INV-NET-1", null, "the endpoints do not all reach each other in the end");
     }
   }
@@ -120,7 +124,7 @@ final class Traffic {
       if (all && steadyNanos == null && nemesis.rests()) {
         steadyNanos = now;
         if (struck > 0 && !going.isEmpty()) {
-          fleet.judge().mark("traffic-healed");
+          fleet.findings().mark("traffic-healed");
         }
       }
       fleet.world().after(Talk.SLOT_NANOS, this::slot);

@@ -36,6 +36,7 @@ final class Workload {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final Fleet fleet;
+  private final InvariantMonitor monitor;
   private final Rivals rivals;
   private final AddressHistory addresses;
   private final Traffic traffic;
@@ -55,9 +56,15 @@ final class Workload {
   /** What a user waits for. */
   private record Ordered(FleetHost host, long sinceNanos, int triesLeft) {}
 
-  Workload(Fleet fleet, Rivals rivals, AddressHistory addresses, Traffic traffic) {
+  Workload(
+      Fleet fleet,
+      InvariantMonitor monitor,
+      Rivals rivals,
+      AddressHistory addresses,
+      Traffic traffic) {
     this.traffic = traffic;
     this.fleet = fleet;
+    this.monitor = monitor;
     this.addresses = addresses;
     this.rivals = rivals;
   }
@@ -123,7 +130,7 @@ final class Workload {
                 done -> answered[0] = true,
                 refusal -> {
                   answered[0] = true;
-                  fleet.judge().refused(host, refusal);
+                  monitor.refused(host.number, refusal);
                   if (refusal.kind() != Refusal.Kind.INVALID && !isThere(work.name())) {
                     retry.run();
                   }
@@ -156,12 +163,12 @@ final class Workload {
       host.ask(
           new HostInput.Submit(
               new NetworkCommands.RemoveNetwork(work.name()),
-              Fleet.reply(done -> {}, refusal -> fleet.judge().refused(host, refusal))));
+              Fleet.reply(done -> {}, refusal -> monitor.refused(host.number, refusal))));
     }
   }
 
   private void rotateTunnels(FleetHost host) {
-    fleet.judge().rotating(host);
+    monitor.rotating(host);
     host.ask(new HostInput.RotateTunnelKeys(Fleet.reply(before -> {}, refusal -> {})));
   }
 
@@ -181,7 +188,7 @@ final class Workload {
             Fleet.reply(
                 epoch -> {},
                 refusal -> {
-                  fleet.judge().refused(host, refusal);
+                  monitor.refused(host.number, refusal);
                   switch (refusal.kind()) {
                     case NO_QUORUM, FAILED -> retry.run();
                     case NOT_FOUND, INVALID, REFUSED -> {}
@@ -213,7 +220,7 @@ final class Workload {
             Fleet.reply(
                 done -> {},
                 refusal -> {
-                  fleet.judge().refused(asked, refusal);
+                  monitor.refused(asked.number, refusal);
                   again(tries, again);
                 })));
   }
@@ -278,11 +285,11 @@ final class Workload {
                   if (ip != null) {
                     moved(host, ip);
                   }
-                  fleet.judge().attached(host, endpoint);
+                  monitor.attached(host, endpoint);
                 },
                 refusal -> {
                   call.refused(refusal.message());
-                  fleet.judge().refused(host, refusal);
+                  monitor.refused(host.number, refusal);
                   switch (refusal.kind()) {
                     case NOT_FOUND, NO_QUORUM, FAILED -> retry.run();
                     case INVALID -> {}
@@ -316,7 +323,7 @@ final class Workload {
   private void served(int number) {
     Ordered order = waiting.remove(number);
     if (order != null) {
-      fleet.judge().measures().served((fleet.world().nowNanos() - order.sinceNanos()) / 1e9);
+      monitor.measures().served((fleet.world().nowNanos() - order.sinceNanos()) / 1e9);
     }
   }
 
@@ -329,7 +336,7 @@ final class Workload {
     Ordered longest = waiting.firstEntry().getValue();
     if (fleet.world().nowNanos() - longest.sinceNanos() > bound) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "not-served",
               longest.host(),
@@ -380,13 +387,13 @@ final class Workload {
   private void moved(FleetHost host, String ip) {
     Integer before = movedTo.put(ip, host.number);
     if (before != null && before != host.number) {
-      fleet.judge().mark("reserved-moved");
+      fleet.findings().mark("reserved-moved");
     }
   }
 
   private void detach(FleetHost host, LocalEndpoint endpoint) {
     String id = endpoint.record().id();
-    fleet.judge().detached(id, true);
+    monitor.detached(id, true);
     AddressHistory.Call call = addresses.detaching(id);
     host.ask(
         new HostInput.Detach(
@@ -395,8 +402,8 @@ final class Workload {
                 gone -> call.done(),
                 refusal -> {
                   call.refused(refusal.message());
-                  fleet.judge().detached(id, false);
-                  fleet.judge().refused(host, refusal);
+                  monitor.detached(id, false);
+                  monitor.refused(host.number, refusal);
                 })));
   }
 

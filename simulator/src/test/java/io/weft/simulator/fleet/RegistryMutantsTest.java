@@ -67,7 +67,7 @@ class RegistryMutantsTest {
                 new DoesNothing(raft + "storage.system.MetaStore", "storeVote"),
                 new DoesNothing("io.weft.raft.store.RaftStore", "check"),
                 // So that it comes to what follows from it.
-                new DoesNothing("io.weft.simulator.fleet.VoteJudge", "sends")),
+                new DoesNothing("io.weft.simulator.fleet.VoteMonitor", "sends")),
             CONTENDED,
             "has two leaders",
             20),

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Whether what hosts hold of each other is what its owner said, and never goes back. */
-final class MemberJudge {
+final class MemberMonitor {
   private record Belief(int observer, long life, NodeId subject) {}
 
   private final Fleet fleet;
@@ -24,7 +24,7 @@ final class MemberJudge {
   /** By id, what its owner was last seen to be; also of ids that are no more. */
   private final SortedMap<NodeId, Member> owners = new TreeMap<>();
 
-  MemberJudge(Fleet fleet) {
+  MemberMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
@@ -40,7 +40,7 @@ final class MemberJudge {
 
   void check(FleetHost host, Member member) {
     if (Intruder.is(member)) {
-      fleet.judge().violated("INV-SEC-4", host, "accepted an unauthenticated node as a member");
+      fleet.findings().violated("INV-SEC-4", host, "accepted an unauthenticated node as a member");
     }
     Member owner = owners.get(member.id());
     if (owner == null) {
@@ -55,7 +55,7 @@ final class MemberJudge {
     boolean lives = subject != null && subject.running();
     if (ahead && lives && subject != null && newest(subject, member)) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "INV-MEM-3",
               host,
@@ -81,7 +81,7 @@ final class MemberJudge {
             || (now.generation() == before.generation() && now.version() < before.version());
     if (back && now.state() != MemberState.LEFT) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "INV-SYN-1",
               host,
@@ -106,7 +106,7 @@ final class MemberJudge {
             && merge(before, merge(now, own)).equals(merge(now, own));
     if (!lawful) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "INV-MEM-4",
               host,

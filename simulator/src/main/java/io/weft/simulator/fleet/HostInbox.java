@@ -7,10 +7,10 @@ import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.FabricHost;
 
 /** What comes to a host from the network: it is for the agent, or for the join command. */
-final class HostDoor implements FabricHost {
+final class HostInbox implements FabricHost {
   private final FleetHost host;
 
-  HostDoor(FleetHost host) {
+  HostInbox(FleetHost host) {
     this.host = host;
   }
 
@@ -43,7 +43,7 @@ final class HostDoor implements FabricHost {
     if (command != null) {
       command.dialed(linkId);
     } else {
-      host.fleet.judge().dialAnswered(host, linkId, true);
+      host.environment().monitor().dialAnswered(host.number, linkId, true);
       put(new HostInput.Dialed(linkId, peer));
     }
   }
@@ -54,7 +54,7 @@ final class HostDoor implements FabricHost {
     if (command != null) {
       command.failed(linkId);
     } else {
-      host.fleet.judge().dialAnswered(host, linkId, false);
+      host.environment().monitor().dialAnswered(host.number, linkId, false);
       put(new HostInput.DialFailed(linkId, cause));
     }
   }

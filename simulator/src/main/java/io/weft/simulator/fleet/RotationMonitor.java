@@ -10,7 +10,7 @@ import java.util.List;
  * do it, a frame is sent along some of its ways after every plan that a kernel at either end has
  * taken in, so that a way is not shut between one and the next.
  */
-final class RotationJudge {
+final class RotationMonitor {
   /** New keys are agreed on, and the old ones drained, within this time. */
   private static final long ROTATING_NANOS = 20_000_000_000L;
 
@@ -28,7 +28,7 @@ final class RotationJudge {
   private final FrameWays ways;
   private final List<Watched> watched = new ArrayList<>();
 
-  RotationJudge(Fleet fleet, FrameWays ways) {
+  RotationMonitor(Fleet fleet, FrameWays ways) {
     this.fleet = fleet;
     this.ways = ways;
   }
@@ -49,7 +49,7 @@ final class RotationJudge {
   /** Who has started again lets go in time of what its former self had told the kernel. */
   private boolean isSettled(FleetHost host) {
     long restarted = ways.restartedNanos(host);
-    return restarted < 0 || fleet.world().nowNanos() - restarted > FrameJudge.SETTLED_NANOS;
+    return restarted < 0 || fleet.world().nowNanos() - restarted > FrameMonitor.SETTLED_NANOS;
   }
 
   /** A host was taken out by its operator, and may come back at once: its ways end. */
@@ -77,7 +77,7 @@ final class RotationJudge {
       if (broken != null) {
         watched.remove(each);
         fleet
-            .judge()
+            .findings()
             .violated(
                 broken.invariant(),
                 way.from(),

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * what is left of its last life is given up after a time, and what it has written since comes in
  * order, put before deleted. So it counts only where a host has heard all that the owner wrote.
  */
-final class DeletionJudge {
+final class DeletionMonitor {
   /** Each look reads all that every host knows: one in so many is enough. */
   private static final int EVERY = 4;
 
@@ -34,7 +34,7 @@ final class DeletionJudge {
   private final Map<Integer, Life> lives = new TreeMap<>();
   private int looks;
 
-  DeletionJudge(Fleet fleet) {
+  DeletionMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
@@ -92,7 +92,7 @@ final class DeletionJudge {
         .ifPresent(
             id ->
                 fleet
-                    .judge()
+                    .findings()
                     .violated("INV-SYN-2", host, "shows deleted endpoint " + id + " again"));
   }
 }

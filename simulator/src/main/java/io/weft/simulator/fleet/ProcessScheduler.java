@@ -3,17 +3,21 @@ package io.weft.simulator.fleet;
 import io.weft.simulator.world.World;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * When a host's process gets to do something: everything that it does goes through here. While it
  * stands still, or waits for its disk, its turns wait in their order; those of a life that is over
  * never come.
  */
-final class Turns {
+final class ProcessScheduler {
   /** Datagrams that wait before a process that stands still; the kernel drops further ones. */
   private static final int MAX_WAITING_DATAGRAMS = 256;
 
-  private final FleetHost host;
+  private final World world;
+  private final LongSupplier currentLife;
+  private final Consumer<Boolean> freeze;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private final Deque<Runnable> lateEffects = new ArrayDeque<>();
   private int pauses;
@@ -21,21 +25,19 @@ final class Turns {
   private boolean draining;
   private int waitingDatagrams;
 
-  Turns(FleetHost host) {
-    this.host = host;
-  }
-
-  private World world() {
-    return host.world();
+  ProcessScheduler(World world, LongSupplier currentLife, Consumer<Boolean> freeze) {
+    this.world = world;
+    this.currentLife = currentLife;
+    this.freeze = freeze;
   }
 
   /** Something that the process does at a time; later when it stands still. */
   void at(long life, long atNanos, Runnable work) {
-    world().at(atNanos, () -> now(life, work));
+    world.at(atNanos, () -> now(life, work));
   }
 
   private void now(long life, Runnable work) {
-    if (host.life() != life) {
+    if (currentLife.getAsLong() != life) {
       return;
     }
     if (standsStill()) {
@@ -56,7 +58,7 @@ final class Turns {
         life,
         atNanos,
         () -> {
-          if (host.life() == life) {
+          if (currentLife.getAsLong() == life) {
             work.run();
           }
         },
@@ -64,19 +66,18 @@ final class Turns {
   }
 
   private void besideSteps(long life, long atNanos, Runnable work, Deque<Runnable> queue) {
-    world()
-        .at(
-            atNanos,
-            () -> {
-              if (host.life() != life) {
-                return;
-              }
-              if (pauses > 0) {
-                queue.addLast(work);
-              } else {
-                work.run();
-              }
-            });
+    world.at(
+        atNanos,
+        () -> {
+          if (currentLife.getAsLong() != life) {
+            return;
+          }
+          if (pauses > 0) {
+            queue.addLast(work);
+          } else {
+            work.run();
+          }
+        });
   }
 
   boolean paused() {
@@ -85,7 +86,7 @@ final class Turns {
 
   void pause(boolean on) {
     pauses += on ? 1 : -1;
-    host.fleet.fabric().freeze(host.number, pauses > 0);
+    freeze.accept(pauses > 0);
     if (pauses == 0) {
       drain();
     }
@@ -93,7 +94,7 @@ final class Turns {
 
   /** The step that just ended still waits for the disk for so long. */
   void busyFor(long nanos) {
-    busyUntilNanos = world().nowNanos() + nanos;
+    busyUntilNanos = world.nowNanos() + nanos;
     drain();
   }
 
@@ -111,35 +112,34 @@ final class Turns {
   }
 
   private boolean standsStill() {
-    return pauses > 0 || world().nowNanos() < busyUntilNanos || (!waiting.isEmpty() && !draining);
+    return pauses > 0 || world.nowNanos() < busyUntilNanos || (!waiting.isEmpty() && !draining);
   }
 
   private void drain() {
-    long life = host.life();
-    world()
-        .at(
-            Math.max(world().nowNanos(), busyUntilNanos),
-            () -> {
-              if (host.life() == life && pauses == 0 && !draining) {
-                drainNow(life);
-              }
-            });
+    long life = currentLife.getAsLong();
+    world.at(
+        Math.max(world.nowNanos(), busyUntilNanos),
+        () -> {
+          if (currentLife.getAsLong() == life && pauses == 0 && !draining) {
+            drainNow(life);
+          }
+        });
   }
 
   private void drainNow(long life) {
     draining = true;
-    while (!lateEffects.isEmpty() && host.life() == life) {
+    while (!lateEffects.isEmpty() && currentLife.getAsLong() == life) {
       lateEffects.removeFirst().run();
     }
     while (!waiting.isEmpty()
-        && host.life() == life
-        && world().nowNanos() >= busyUntilNanos
+        && currentLife.getAsLong() == life
+        && world.nowNanos() >= busyUntilNanos
         && pauses == 0) {
       waiting.removeFirst().run();
     }
     draining = false;
     waitingDatagrams = 0;
-    if (host.life() == life && !waiting.isEmpty() && pauses == 0) {
+    if (currentLife.getAsLong() == life && !waiting.isEmpty() && pauses == 0) {
       drain();
     }
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * along them until some time after its next start. A way ends with what it leads to, and with the
  * path below it.
  */
-final class FrameJudge {
+final class FrameMonitor {
   /** An agent that has started has met its peers within this time. */
   private static final long STARTING_NANOS = 10_000_000_000L;
 
@@ -47,7 +47,7 @@ final class FrameJudge {
   /** By the host that stopped: until when its ways are looked at. */
   private final Map<Integer, Long> untilNanos = new TreeMap<>();
 
-  FrameJudge(Fleet fleet, FrameWays ways) {
+  FrameMonitor(Fleet fleet, FrameWays ways) {
     this.fleet = fleet;
     this.ways = ways;
   }
@@ -93,7 +93,7 @@ final class FrameJudge {
       if (broken != null) {
         watched.remove(each);
         fleet
-            .judge()
+            .findings()
             .violated(
                 broken.invariant(),
                 each.way().from(),

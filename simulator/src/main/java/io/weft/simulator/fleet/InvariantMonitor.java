@@ -12,14 +12,9 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.request.Refusal;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
-import io.weft.simulator.checker.Checker;
-import io.weft.simulator.history.Operation;
-import io.weft.simulator.scenario.Marks;
 import io.weft.vxlan.desired.DesiredState;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -33,20 +28,19 @@ import org.jspecify.annotations.Nullable;
  * happens, or four times a virtual second; what is a matter of liveness by {@link Convergence}
  * after the faults have ended.
  */
-final class Judge {
+final class InvariantMonitor implements HostMonitor {
   private final Fleet fleet;
   private final RaftTruth truth;
-  private final List<Violation> violations = new ArrayList<>();
-  private final SortedMap<String, Long> marks = new TreeMap<>();
+  private final Findings findings;
   private final Measures measures;
-  private final AddressJudge addresses;
-  private final TunnelJudge tunnels;
-  private final MemberJudge members;
+  private final AddressMonitor addresses;
+  private final TunnelMonitor tunnels;
+  private final MemberMonitor members;
   private final FrameWays ways;
-  private final FrameJudge frames;
-  private final RotationJudge rotations;
-  private final DeletionJudge deletions;
-  private final DialJudge dials;
+  private final FrameMonitor frames;
+  private final RotationMonitor rotations;
+  private final DeletionMonitor deletions;
+  private final DialMonitor dials;
   private boolean over;
 
   /** Those of which a host has run. */
@@ -57,21 +51,22 @@ final class Judge {
   /** By host and its life, as a core counts from 0. */
   private final SortedMap<String, GossipCounts> counts = new TreeMap<>();
 
-  Judge(Fleet fleet) {
+  InvariantMonitor(Fleet fleet) {
     this.fleet = fleet;
+    this.findings = fleet.findings();
     this.measures = new Measures(fleet);
     this.truth =
         new RaftTruth(
             fleet.configuration(Map.of()).registry().quarantineMillis(),
-            (invariant, detail) -> violated(invariant, speaking, detail));
-    this.addresses = new AddressJudge(fleet, truth);
-    this.tunnels = new TunnelJudge(fleet);
-    this.members = new MemberJudge(fleet);
-    this.ways = new FrameWays(fleet);
-    this.frames = new FrameJudge(fleet, ways);
-    this.rotations = new RotationJudge(fleet, ways);
-    this.deletions = new DeletionJudge(fleet);
-    this.dials = new DialJudge(fleet);
+            (invariant, detail) -> findings.violated(invariant, speaking, detail));
+    this.addresses = new AddressMonitor(fleet, truth);
+    this.tunnels = new TunnelMonitor(fleet);
+    this.members = new MemberMonitor(fleet);
+    this.ways = new FrameWays(fleet, truth);
+    this.frames = new FrameMonitor(fleet, ways);
+    this.rotations = new RotationMonitor(fleet, ways);
+    this.deletions = new DeletionMonitor(fleet);
+    this.dials = new DialMonitor(fleet);
   }
 
   RaftTruth truth() {
@@ -86,66 +81,28 @@ final class Judge {
     return measures;
   }
 
-  List<Violation> violations() {
-    return violations;
-  }
-
   SortedMap<String, Long> marks() {
-    met("leader-changed", truth.leaderChanges() - 1);
+    findings.met("leader-changed", truth.leaderChanges() - 1);
     GossipCounts all = counts.values().stream().reduce(new GossipCounts(0, 0), GossipCounts::plus);
-    met("delta-truncated", all.deltasCutShort());
-    met("refutation-withheld", all.refutationsWithheld());
-    return marks;
+    findings.met("delta-truncated", all.deltasCutShort());
+    findings.met("refutation-withheld", all.refutationsWithheld());
+    return findings.marks();
   }
 
-  private void met(String name, long times) {
-    if (times > 0) {
-      marks.put(name, times);
-    }
+  @Override
+  public void violated(String invariant, int number, String detail) {
+    findings.violated(invariant, fleet.host(number), detail);
   }
 
-  void mark(String name) {
-    if (!Marks.ALL.contains(name)) {
-      throw new IllegalArgumentException("no mark " + name); // scenarios could not expect it
-    }
-    marks.merge(name, 1L, Long::sum);
-  }
-
-  void violated(String invariant, @Nullable FleetHost host, String detail) {
-    violated(fleet.world().nowNanos(), invariant, host, detail);
-  }
-
-  /** What is found out only now was so at another time. */
-  void violated(long atNanos, String invariant, @Nullable FleetHost host, String detail) {
-    if (invariant.startsWith("INV-") && !fleet.scenario().expect().judges(invariant)) {
-      return;
-    }
-    int number = host == null ? 0 : host.number;
-    String cause = AddressText.canonical(detail);
-    String text = number == 0 ? cause : "host " + number + ": " + cause;
-    violations.add(new Violation(invariant, atNanos, text));
-    fleet.observer().event(fleet.world().nowNanos(), "violation", number, invariant + " " + cause);
-    fleet.world().halt();
-  }
-
-  /** Has checkers of the chaos suite judge the history so far. */
-  void judgeHistory(Checker... checkers) {
-    List<Operation> told = fleet.history().history();
-    for (Checker checker : checkers) {
-      checker
-          .check(told)
-          .violations()
-          .forEach(v -> violated(v.timeNanos(), v.invariant(), null, v.detail()));
-    }
-  }
-
-  void thrown(FleetHost host, Throwable error) {
-    thrown("core-threw", host, error);
+  @Override
+  public void thrown(int number, Throwable error) {
+    thrown("core-threw", fleet.host(number), error);
   }
 
   private void thrown(String by, FleetHost host, Throwable error) {
     StackTraceElement[] stack = error.getStackTrace();
-    violated(by, host, error + (stack.length == 0 ? "" : " at " + stack[0] + " " + more(stack)));
+    findings.violated(
+        by, host, error + (stack.length == 0 ? "" : " at " + stack[0] + " " + more(stack)));
   }
 
   private static String more(StackTraceElement[] stack) {
@@ -156,7 +113,9 @@ final class Judge {
     return text.toString();
   }
 
-  void engineFailed(FleetHost host, RuntimeException error) {
+  @Override
+  public void engineFailed(int number, RuntimeException error) {
+    FleetHost host = fleet.host(number);
     if (!(error instanceof UncheckedIOException)) { // a full disk is no fault of its own
       thrown("engine-threw", host, error);
     }
@@ -175,13 +134,17 @@ final class Judge {
 
   // --- what happens ---
 
-  void started(FleetHost host) {
+  @Override
+  public void started(int number) {
+    FleetHost host = fleet.host(number);
     event("started", host, "");
     ways.started(host);
     frames.started(host);
   }
 
-  void stopped(FleetHost host, boolean silently) {
+  @Override
+  public void stopped(int number, boolean silently) {
+    FleetHost host = fleet.host(number);
     measures.stopped(host);
     event("stopped", host, silently ? "with its machine" : "the process");
     tunnels.stopped(host);
@@ -192,8 +155,9 @@ final class Judge {
     dials.stopped(host);
   }
 
-  void wiped(FleetHost host) {
-    event("wiped", host, "");
+  @Override
+  public void wiped(int number) {
+    event("wiped", fleet.host(number), "");
   }
 
   /** The run is: that its processes are taken away is no part of it. */
@@ -208,7 +172,9 @@ final class Judge {
     }
   }
 
-  void emitted(FleetHost host, HostEvent event) {
+  @Override
+  public void emitted(int number, HostEvent event) {
+    FleetHost host = fleet.host(number);
     fleet.world().trace().add(event.type());
     fleet
         .observer()
@@ -219,36 +185,37 @@ final class Judge {
             event.subject() + ": " + event.cause());
     switch (event.type()) {
       case "member-failed" -> {
-        mark("host-failed");
+        findings.mark("host-failed");
         measures.failed(host, event.subject());
       }
-      case "member-rejoined" -> mark("host-rejoined");
-      case "member-alive" -> mark("suspicion-refuted");
-      case "member-left" -> mark("host-left");
+      case "member-rejoined" -> findings.mark("host-rejoined");
+      case "member-alive" -> findings.mark("suspicion-refuted");
+      case "member-left" -> findings.mark("host-left");
       case "host-removed" -> {
-        mark("host-removed");
+        findings.mark("host-removed");
         frames.removed(event.subject());
         rotations.removed(event.subject());
       }
-      case "feature-level-raised" -> mark("feature-level-raised");
-      case "certificate-renewed" -> mark("certificate-renewed");
-      case "ca-retired" -> mark("ca-rotated");
+      case "feature-level-raised" -> findings.mark("feature-level-raised");
+      case "certificate-renewed" -> findings.mark("certificate-renewed");
+      case "ca-retired" -> findings.mark("ca-rotated");
       case "registry-diverged", "registry-rolled-back" ->
-          violated("INV-RAFT-1", host, event.cause());
-      case "host-returns" -> mark("host-returned");
-      case "endpoint-given-up" -> mark("endpoint-given-up");
-      case "lease-granted" -> mark("block-leased");
-      case "key-rotated" -> mark("tunnel-rekeyed");
-      case "tunnel-keyed" -> mark("tunnel-up");
-      case "gossip-key-removed" -> mark("gossip-key-rotated");
+          findings.violated("INV-RAFT-1", host, event.cause());
+      case "host-returns" -> findings.mark("host-returned");
+      case "endpoint-given-up" -> findings.mark("endpoint-given-up");
+      case "lease-granted" -> findings.mark("block-leased");
+      case "key-rotated" -> findings.mark("tunnel-rekeyed");
+      case "tunnel-keyed" -> findings.mark("tunnel-up");
+      case "gossip-key-removed" -> findings.mark("gossip-key-rotated");
       default -> {}
     }
   }
 
-  void refused(FleetHost host, Refusal refusal) {
-    event("refused", host, refusal.kind() + " " + refusal.message());
+  @Override
+  public void refused(int number, Refusal refusal) {
+    event("refused", fleet.host(number), refusal.kind() + " " + refusal.message());
     if (refusal.kind() == Refusal.Kind.NO_QUORUM) {
-      mark("minority-refused");
+      findings.mark("minority-refused");
     }
   }
 
@@ -257,18 +224,19 @@ final class Judge {
         "attached",
         host,
         String.join(", ", endpoint.record().ips().stream().map(IpText::of).toList()));
-    mark("endpoint-attached");
+    findings.mark("endpoint-attached");
     addresses.check();
   }
 
-  void sent(int from, int to, @Nullable Channel channel, int bytes) {
+  @Override
+  public void sent(int from, int to, @Nullable Channel channel, int bytes) {
     measures.sent(from, bytes);
     if (channel == null) {
       int budget =
           fleet.host(from).config().gossip().tuning().datagramBudgetBytes()
               + GossipKeyring.OVERHEAD_BYTES;
       if (bytes > budget) {
-        violated(
+        findings.violated(
             "INV-SYN-3",
             fleet.host(from),
             "a datagram of %d bytes; the budget is %d".formatted(bytes, budget));
@@ -276,22 +244,25 @@ final class Judge {
     }
   }
 
-  void dialled(FleetHost host, long linkId, PeerAddress to) {
+  @Override
+  public void dialled(int number, long linkId, PeerAddress to) {
     measures.count("dials");
-    dials.dialled(host, linkId, to);
+    dials.dialled(fleet.host(number), linkId, to);
   }
 
-  void dialAnswered(FleetHost host, long linkId, boolean isOpen) {
-    dials.answered(host, linkId, isOpen);
+  @Override
+  public void dialAnswered(int number, long linkId, boolean isOpen) {
+    dials.answered(fleet.host(number), linkId, isOpen);
   }
 
   // --- the registry ---
 
-  void committed(FleetHost host, long index, long timeMillis, byte[] command) {
-    speaking = host;
+  @Override
+  public void committed(int number, long index, long timeMillis, byte[] command) {
+    speaking = fleet.host(number);
     fleet.world().trace().add(index);
     if (truth.committed(fleet.world().nowNanos(), index, timeMillis, command) && aRegionIsDown()) {
-      mark("region-outlived");
+      findings.mark("region-outlived");
     }
     speaking = null;
   }
@@ -309,20 +280,24 @@ final class Judge {
     return !up.isEmpty() && up.size() < regions.size();
   }
 
-  void clockShown(FleetHost host, long millis) {
-    truth.shown(host.identity(), fleet.world().nowNanos(), millis);
+  @Override
+  public void clockShown(int number, long millis) {
+    truth.shown(fleet.host(number).identity(), fleet.world().nowNanos(), millis);
   }
 
-  void restored(FleetHost host, long index, byte[] snapshot) {
-    speaking = host;
+  @Override
+  public void restored(int number, long index, byte[] snapshot) {
+    speaking = fleet.host(number);
     truth.restored(index, snapshot);
     if (index > 0) {
-      mark("snapshot-restored");
+      findings.mark("snapshot-restored");
     }
     speaking = null;
   }
 
-  void engineChanged(FleetHost host, EngineStatus status) {
+  @Override
+  public void engineChanged(int number, EngineStatus status) {
+    FleetHost host = fleet.host(number);
     speaking = host;
     fleet.world().trace().add(status.term());
     truth.engineChanged(host.identity(), status);
@@ -345,19 +320,22 @@ final class Judge {
     ways.detached(endpointId, goes);
   }
 
-  void endpointsChanged() {
+  @Override
+  public void endpointsChanged() {
     addresses.changed();
   }
 
   // --- the data plane ---
 
-  void planned(FleetHost host, DesiredState desired) {
-    tunnels.planned(host, desired);
+  @Override
+  public void planned(int number, DesiredState desired) {
+    tunnels.planned(fleet.host(number), desired);
   }
 
-  void applied(FleetHost host, DesiredState desired) {
-    tunnels.applied(host, desired);
-    kernelChanged(host);
+  @Override
+  public void applied(int number, DesiredState desired) {
+    tunnels.applied(fleet.host(number), desired);
+    kernelChanged(number);
   }
 
   /** Under how many keys a host takes frames of a peer, as last planned. */
@@ -370,7 +348,9 @@ final class Judge {
     rotations.rotating(host);
   }
 
-  void kernelChanged(FleetHost host) {
+  @Override
+  public void kernelChanged(int number) {
+    FleetHost host = fleet.host(number);
     SortedMap<String, Integer> vnis = new TreeMap<>();
     for (LocalEndpoint endpoint : host.disk().local.endpoints()) {
       vnis.put(endpoint.record().id(), endpoint.record().vni());

@@ -9,12 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Whether all endpoints' addresses are leased, and each is used once. */
-final class AddressJudge {
+final class AddressMonitor {
   private final Fleet fleet;
   private final RaftTruth truth;
   private boolean dirty;
 
-  AddressJudge(Fleet fleet, RaftTruth truth) {
+  AddressMonitor(Fleet fleet, RaftTruth truth) {
     this.fleet = fleet;
     this.truth = truth;
   }
@@ -50,7 +50,7 @@ final class AddressJudge {
           String other = holders.put(key, holder);
           if (other != null) {
             fleet
-                .judge()
+                .findings()
                 .violated("INV-IPAM-1", null, key + " is held by " + other + " and " + holder);
           }
           checkLease(host, endpoint, ip);
@@ -80,7 +80,7 @@ final class AddressJudge {
       Lease lease = core.registry().leaseAt(network, IpAddress.of(ip)).orElse(null);
       if (lease == null || !lease.holder().equals(host.identity())) {
         fleet
-            .judge()
+            .findings()
             .violated(
                 "INV-IPAM-1",
                 host,
@@ -98,11 +98,11 @@ final class AddressJudge {
     Lease lease = truth.view().leaseAt(network, IpAddress.of(ip)).orElse(null);
     if (lease == null) {
       fleet
-          .judge()
+          .findings()
           .violated("INV-IPAM-2", host, ip.getHostAddress() + " is used without a committed lease");
     } else if (!lease.holder().equals(host.identity())) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "INV-IPAM-2",
               host,

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out what one life of a host's core wants, in the model. It is also where a crash strikes
  * in the middle of a step: some of the step's effects have happened, the rest never do.
  */
-final class HostShell implements HostEffects {
+final class SimulatedEffects implements HostEffects {
   /** A process that ends in the midst of a step. */
   static final class Crashed extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -45,21 +45,23 @@ final class HostShell implements HostEffects {
   /** Bytes that a message about a join counts for. */
   static final int JOIN_WEIGHT = 2_000;
 
-  private final FleetHost host;
+  private final Machine host;
   private final long life;
   private final EraEngine engine;
+  private final DataPlaneModel dataPlane;
 
   /** The registry's copy that is to be written next. */
   private HostOptions.@Nullable SavedRegistry unwritten;
 
-  HostShell(FleetHost host, long life, EraEngine engine) {
+  SimulatedEffects(Machine host, long life, EraEngine engine, DataPlaneModel dataPlane) {
+    this.dataPlane = dataPlane;
     this.host = host;
     this.life = life;
     this.engine = engine;
   }
 
   private Fabric fabric() {
-    return host.fleet.fabric();
+    return host.environment().fabric();
   }
 
   /** Does it now, or when the disk is done with what was to be saved before. */
@@ -75,24 +77,24 @@ final class HostShell implements HostEffects {
 
   @Override
   public void sendDatagram(PeerAddress to, byte[] bytes) {
-    then(() -> fabric().datagram(host.number, to, bytes));
+    then(() -> fabric().datagram(host.number(), to, bytes));
   }
 
   @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
-    host.fleet.judge().dialled(host, linkId, to);
-    then(() -> fabric().dial(host.number, linkId, to, expected));
+    host.environment().monitor().dialled(host.number(), linkId, to);
+    then(() -> fabric().dial(host.number(), linkId, to, expected));
   }
 
   @Override
   public void closeLink(long linkId) {
-    then(() -> fabric().close(host.number, linkId));
+    then(() -> fabric().close(host.number(), linkId));
   }
 
   @Override
   public void sendLink(long linkId, Channel channel, byte[] bytes) {
     int weight = weight(channel, bytes);
-    then(() -> fabric().send(host.number, linkId, channel, bytes, weight));
+    then(() -> fabric().send(host.number(), linkId, channel, bytes, weight));
   }
 
   /**
@@ -187,17 +189,17 @@ final class HostShell implements HostEffects {
 
   @Override
   public void plan(long version, DesiredState desired) {
-    then(() -> host.dataPlane().plan(version, desired));
+    then(() -> dataPlane.plan(version, desired));
   }
 
   @Override
   public void wire(WireOrder order) {
-    then(() -> host.dataPlane().wire(order));
+    then(() -> dataPlane.wire(order));
   }
 
   @Override
   public void unwire(String endpointId) {
-    then(() -> host.dataPlane().unwire(endpointId));
+    then(() -> dataPlane.unwire(endpointId));
   }
 
   @Override
@@ -206,7 +208,7 @@ final class HostShell implements HostEffects {
     writeRegistry();
     host.disk().written(true);
     host.disk().local = state;
-    host.fleet.judge().endpointsChanged();
+    host.environment().monitor().endpointsChanged();
   }
 
   /**
@@ -281,7 +283,7 @@ final class HostShell implements HostEffects {
 
   @Override
   public void emit(HostEvent event) {
-    host.fleet.judge().emitted(host, event);
+    host.environment().monitor().emitted(host.number(), event);
   }
 
   @Override

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * INV-SYN-4: who does not answer is dialled ever more rarely, and after a wait of random length, so
  * that those who have lost the same host do not all come back to it in one moment.
  */
-final class DialJudge {
+final class DialMonitor {
   /** How many dials of one host to one address in {@link #DIAL_WINDOW_NANOS} are a storm. */
   private static final int MAX_DIALS = 35;
 
@@ -46,7 +46,7 @@ final class DialJudge {
   private int waits;
   private int wholeWaits;
 
-  DialJudge(Fleet fleet) {
+  DialMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
@@ -67,7 +67,7 @@ final class DialJudge {
     target.times.add(now);
     if (target.times.size() > MAX_DIALS) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "INV-SYN-4",
               host,
@@ -92,7 +92,7 @@ final class DialJudge {
     }
     if (wholeWaits > MOST_WHOLE) {
       fleet
-          .judge()
+          .findings()
           .violated(
               "INV-SYN-4",
               host,

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Whether who sends is understood at the other end. */
-final class TunnelJudge {
+final class TunnelMonitor {
   private final Fleet fleet;
 
   /** By host, the inbound associations that its kernel ever had. */
@@ -19,7 +19,7 @@ final class TunnelJudge {
 
   private final SortedMap<Integer, DesiredState> lastPlans = new TreeMap<>();
 
-  TunnelJudge(Fleet fleet) {
+  TunnelMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
@@ -69,7 +69,7 @@ final class TunnelJudge {
         if (peer.address().ip().equals(tunnel.peer())
             && !everInbound.getOrDefault(peer.number, Set.of()).contains(outbound)) {
           fleet
-              .judge()
+              .findings()
               .violated(
                   "INV-SEC-3",
                   host,

@@ -8,15 +8,18 @@ import io.weft.security.identity.NodeId;
  * figure 2). Two leaders come of a forgotten vote only when a voter starts anew in the midst of one
  * election, which is too rare to wait for.
  */
-final class VoteJudge {
-  private VoteJudge() {}
+final class VoteMonitor {
+  private VoteMonitor() {}
 
   /** A host's engine says something to another. */
-  static void sends(FleetHost host, NodeId to, byte[] message) {
+  static void sends(Machine host, NodeId to, byte[] message) {
     if (SentVotes.isUnsaved(host.disk().log(host.disk().era()), to, message)) {
-      host.fleet
-          .judge()
-          .violated("INV-RAFT-1", host, "its vote for " + to.shortForm() + " is not on its disk");
+      host.environment()
+          .monitor()
+          .violated(
+              "INV-RAFT-1",
+              host.number(),
+              "its vote for " + to.shortForm() + " is not on its disk");
     }
   }
 }
