@@ -57,6 +57,13 @@ final class Contacts {
   }
 
   void join(Turn turn, List<PeerAddress> addresses) {
+    // Later seeds displace earlier ones, whose names may resolve elsewhere by now.
+    for (var old = seeds.keySet().iterator();
+        old.hasNext() && seeds.size() + addresses.size() > MAX_SEEDS; ) {
+      if (!addresses.contains(old.next())) {
+        old.remove();
+      }
+    }
     for (PeerAddress address : addresses) {
       if (!address.equals(members.self().address())
           && seeds.size() < MAX_SEEDS

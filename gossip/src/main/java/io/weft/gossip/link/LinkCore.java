@@ -147,6 +147,16 @@ public final class LinkCore {
   }
 
   private void seed(long now, PeerAddress address) {
+    if (seeds.size() >= MAX_SEEDS && !seeds.containsKey(address)) {
+      seeds.values().stream()
+          .filter(old -> old.failures > 0 && old.dialId < 0)
+          .findFirst()
+          .ifPresent(
+              dead -> {
+                seeds.remove(dead.address);
+                plan.remove(dead);
+              });
+    }
     if (seeds.containsKey(address) || seeds.size() >= MAX_SEEDS) {
       return;
     }

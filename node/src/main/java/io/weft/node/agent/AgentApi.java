@@ -64,8 +64,7 @@ public record AgentApi(
           new Resource<>(TunnelResource.class, a -> new TunnelResource(a.calls, a.plane, a.paths)),
           new Resource<>(PingResource.class, a -> new PingResource(a.calls, a.paths)),
           new Resource<>(ExplainResource.class, a -> new ExplainResource(a.calls, a.paths)),
-          new Resource<>(
-              NetworkResource.class, a -> new NetworkResource(a.calls, a.options, a.docker)),
+          new Resource<>(NetworkResource.class, a -> new NetworkResource(a.calls, a.docker)),
           new Resource<>(IpamResource.class, a -> new IpamResource(a.calls)),
           new Resource<>(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),

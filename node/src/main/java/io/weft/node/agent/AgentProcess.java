@@ -40,6 +40,8 @@ import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.FlowMonitor;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.underlay.HostMonitor;
+import io.weft.node.underlay.SeedResolver;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
@@ -59,9 +61,9 @@ import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.driver.PortTakenException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.gateway.HostIsolation;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
@@ -174,7 +176,8 @@ final class AgentProcess implements AutoCloseable {
             seeds.addresses());
     DataPlane plane =
         opened(DataPlane.open(Settings.dataPlane(settings, local).knownAs(underlay.advertised())));
-    int underlayMtu = settings.underlayMtu() > 0 ? settings.underlayMtu() : linkMtu;
+    int underlayMtu =
+        settings.underlayMtu() > 0 ? Math.min(settings.underlayMtu(), linkMtu) : linkMtu;
     Inbox inbox = new Inbox(this::engineFailed);
     NettyTransport transport = opened(new NettyTransport(address, identity, knownHosts));
     // The last port, taken before anything is written: a start that is refused changes no file.
@@ -237,7 +240,7 @@ final class AgentProcess implements AutoCloseable {
             inbox::put,
             this::finish,
             peer -> shutOut(peer, identity.id()));
-    kernelCleaner = () -> clear(worker, wiring, ports, plane, underlay.advertised(), files);
+
     ControlLoop loop = new ControlLoop(core, effects, () -> finish(End.FAILED));
     knownHosts.update(core);
     loop.afterEachStep(knownHosts::update);
@@ -273,26 +276,35 @@ final class AgentProcess implements AutoCloseable {
     opened(paths);
     inbox.open(loop::put);
     loop.put(new HostInput.Start(instance));
+    HostMonitor monitor = opened(new HostMonitor(settings, local, plane, loop));
+    kernelCleaner =
+        () -> {
+          monitor.close();
+          clear(worker, wiring, ports, plane, underlay.advertised(), files);
+        };
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
-    paths.start(() -> loop.look(HostCore::watchedPeers), emit);
+    paths.start(() -> loop.look(HostCore::watchedPeers), emit, loop::put);
     opened(health).start();
     admin.serve(AgentAdmin.of(api, meters));
     flows.start(emit);
     transport.start(inbox);
+    monitor.start();
+    health.add(monitor::problems);
+    opened(new SeedResolver(settings, options.address(), seeds.configured(), loop::put));
+    LOG.info("event=address-chosen why=\"{}\"", Underlay.explain(settings, seeds.addresses()));
     if (settings.advertise().isEmpty()) {
       opened(
           new AddressMonitor(
-              LinuxKernel.open(), local, seeds.addresses(), next -> finish(End.MOVED)));
+              local, () -> Seeds.of(settings, files).addresses(), next -> finish(End.MOVED)));
     }
     watch.onChange(docker::registryChanged);
     opened(docker)
         .start(
             settings,
             files.dockerState(),
-            new DockerSupport.Agent(
-                calls, new NetworkResource(calls, options, docker)::removeNetwork, emit),
+            new DockerSupport.Agent(calls, new NetworkResource(calls, docker)::removeNetwork, emit),
             dns);
     opened(ApiServer.start(settings.socket(), api.router()));
     LOG.info(
@@ -321,6 +333,7 @@ final class AgentProcess implements AutoCloseable {
       } finally {
         plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
       }
+      HostIsolation.remove();
       files.saveLocal(LocalState.NONE);
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=not-all-removed cause=\"{}\"", e.getMessage());

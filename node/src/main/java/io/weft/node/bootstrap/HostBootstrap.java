@@ -272,7 +272,7 @@ public final class HostBootstrap implements Bootstrap {
             ErrorKind.UNREACHABLE,
             why
                 + ": check the address, that 'weft agent' runs there, and that its gossip port is"
-                + " open for TCP");
+                + " open for TCP; an agent listens only on the address that it advertises, so if that host has several, set 'advertise' there");
   }
 
   private static byte[] ask(PeerAddress address, SslContext tls, byte[] message)

@@ -2,8 +2,12 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
+import io.weft.node.config.Underlay;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.EffectiveConfig;
+import io.weft.overlay.config.WeftConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +91,18 @@ final class ConfigOption {
       }
     } catch (ApiException e) {
       output.note("the agent will need the same --set flags: " + e.line());
+    }
+  }
+
+  /** Which address the agent will advertise, for the output of init and join. */
+  String addressLine() throws IOException {
+    try {
+      WeftConfig settings = Settings.load(file(), overrides());
+      return Underlay.explain(
+              settings, Seeds.of(settings, new HostFiles(settings.dataDir())).addresses())
+          + "\n";
+    } catch (ApiException e) { // a seed does not resolve yet
+      return e.line() + "\n";
     }
   }
 }

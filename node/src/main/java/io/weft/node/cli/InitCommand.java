@@ -26,7 +26,8 @@ final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     MembershipView made = bootstrap.init(config.file(), config.overrides());
-    output.print(made, () -> JoinCommand.text(made, "is the first node of"));
+    String address = config.addressLine();
+    output.print(made, () -> JoinCommand.text(made, "is the first node of") + address);
     config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;
   }

@@ -64,7 +64,8 @@ final class JoinCommand implements Callable<Integer> {
         renew
             ? HostBootstrap.renew(config.file(), config.overrides(), seeds, token())
             : bootstrap.join(config.file(), config.overrides(), seeds, token());
-    output.print(made, () -> text(made, "is a node of"));
+    String address = config.addressLine();
+    output.print(made, () -> text(made, "is a node of") + address);
     config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;
   }

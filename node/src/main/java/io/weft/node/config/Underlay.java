@@ -20,8 +20,7 @@ import java.util.List;
 public record Underlay(InetAddress local, InetAddress advertised) {
 
   /**
-   * The configured addresses, or that of the route to the first peer that has one, or that of the
-   * default route.
+   * The configured addresses, or else the {@link AddressChoice}.
    *
    * @throws ApiException of kind USAGE when there is none, or the two do not go together
    */
@@ -33,7 +32,7 @@ public record Underlay(InetAddress local, InetAddress advertised) {
             "'bind' is only for a host behind NAT: set 'advertise' to the NAT's address, or remove"
                 + " 'bind'");
       }
-      InetAddress found = routed(peers);
+      InetAddress found = AddressChoice.detect(peers).address();
       return new Underlay(found, found);
     }
     InetAddress advertised = InetAddress.ofLiteral(settings.advertise());
@@ -68,13 +67,15 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     }
   }
 
-  private static InetAddress routed(List<PeerAddress> peers) {
-    return PeerLookup.localAddress(peers)
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.USAGE,
-                    "cannot detect an address that peers can reach: set 'advertise' in the configuration"));
+  /** Says which address the agent advertises and why, or what keeps it from choosing one. */
+  public static String explain(WeftConfig settings, List<PeerAddress> peers) {
+    try {
+      return settings.advertise().isEmpty()
+          ? AddressChoice.detect(peers).explanation()
+          : "advertising " + settings.advertise() + ", as configured";
+    } catch (ApiException e) {
+      return e.line();
+    }
   }
 
   /** The addresses of "host" or "host:port", all that a name resolves to. */

@@ -3,16 +3,19 @@ package io.weft.node.dataplane;
 import io.weft.gossip.IpText;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.PeerLookup;
-import io.weft.vxlan.kernel.Kernel;
+import io.weft.node.api.ApiException;
+import io.weft.node.config.AddressChoice;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.AddressOwner;
 import io.weft.vxlan.kernel.KernelException;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkNews;
-import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.netlink.NetlinkException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,26 +31,22 @@ public final class AddressMonitor implements AutoCloseable {
   /** A network service that starts anew takes addresses away for a moment. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final Kernel host;
   private final InetAddress local;
-  private final List<PeerAddress> peers;
+  private final Supplier<List<PeerAddress>> peers;
   private final Consumer<InetAddress> moved;
   private final Thread thread;
-  private final NetlinkNews notifications =
-      new NetlinkNews(Netlink.PROTOCOL_ROUTE, NetlinkWatch.ADDRESSES);
-  private boolean confirmed;
+  private String device = "";
 
   /**
    * Watches the calling thread's network namespace.
    *
-   * @param host is closed with this
    * @param local the address to watch
    * @param peers the new address is the one on the way to them
    * @param moved hears of the new address, once
    */
   public AddressMonitor(
-      Kernel host, InetAddress local, List<PeerAddress> peers, Consumer<InetAddress> moved) {
-    this.host = host;
+      InetAddress local, Supplier<List<PeerAddress>> peers, Consumer<InetAddress> moved) {
+
     this.local = local;
     this.peers = peers;
     this.moved = moved;
@@ -64,8 +63,7 @@ public final class AddressMonitor implements AutoCloseable {
         } else if (System.nanoTime() - seenNanos > PATIENCE_NANOS) {
           // Not one of the other family, which may be back sooner: peers would look for it in vain.
           Optional<InetAddress> next =
-              PeerLookup.localAddress(peers)
-                  .filter(a -> a.getClass().equals(local.getClass()) && !a.equals(local));
+              replacement().filter(a -> a.getClass().equals(local.getClass()) && !a.equals(local));
           if (next.isPresent()) {
             LOG.warn(
                 "event=address-changed from={} to={}", IpText.of(local), IpText.of(next.get()));
@@ -79,17 +77,30 @@ public final class AddressMonitor implements AutoCloseable {
     }
   }
 
-  private boolean isHere() {
-    // Listing addresses dumps every link, so it waits for a change.
-    if (notifications.take(() -> confirmed = false).isEmpty() && confirmed) {
-      return true;
-    }
-    confirmed = false;
+  /** Without a route to go by, another interface's address is no replacement. */
+  private Optional<InetAddress> replacement() {
     try {
-      confirmed =
-          host.addresses().stream().anyMatch(address -> address.prefix().address().equals(local));
-      return confirmed;
-    } catch (KernelException e) {
+      List<PeerAddress> current = peers.get();
+      return PeerLookup.localAddress(current)
+          .or(
+              () ->
+                  Optional.of(AddressChoice.detect(current).address())
+                      .filter(
+                          only ->
+                              AddressOwner.of(only)
+                                  .map(LinkState::name)
+                                  .equals(Optional.of(device))));
+    } catch (ApiException | KernelException | NetlinkException | LibcException _) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isHere() {
+    try {
+      Optional<LinkState> owner = AddressOwner.of(local);
+      owner.ifPresent(link -> device = link.name());
+      return owner.isPresent();
+    } catch (NetlinkException | LibcException e) {
       return true; // nothing is known: no reason to give up what works
     }
   }
@@ -102,7 +113,5 @@ public final class AddressMonitor implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    notifications.close();
-    host.close();
   }
 }

@@ -3,6 +3,7 @@ package io.weft.node.dataplane;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
+import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.driver.EspOverhead;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
@@ -12,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** What a path's state means, and what probably mends it, in one line for people. */
 public final class PathMessages {
   private static final double NANOS_A_MILLI = 1e6;
-
-  /** The least that the configuration takes as {@code underlayMtu}. */
-  private static final int LEAST_UNDERLAY_MTU = 1400;
 
   private final InetAddress local;
   private final int vxlanPort;
@@ -52,8 +50,8 @@ public final class PathMessages {
     String what =
         "packets over %d bytes are lost on the path to %s: the underlay MTU is %d bytes, not %d; "
             .formatted(status.passesBytes(), address(peer), carried, wanted);
-    return carried >= LEAST_UNDERLAY_MTU
-        ? what + "set underlayMtu: %dB on this host, or raise the underlay MTU".formatted(carried)
+    return status.passesBytes() >= DesiredNetwork.MIN_MTU
+        ? what + "raise the underlay MTU, or wait for Weft to lower its own (at feature level 2)"
         : what + "this is below the minimum for any network, so raise the underlay MTU";
   }
 

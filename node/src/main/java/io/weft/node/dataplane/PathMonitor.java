@@ -3,6 +3,7 @@ package io.weft.node.dataplane;
 import io.weft.node.metrics.TunnelMetrics;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.path.PathCore;
 import io.weft.overlay.path.PathEffects;
 import io.weft.overlay.path.PathInput;
@@ -43,6 +44,8 @@ public final class PathMonitor implements AutoCloseable {
   private Supplier<CompletableFuture<List<WatchedPeer>>> peers =
       () -> CompletableFuture.completedFuture(List.of());
   private Consumer<HostEvent> events = event -> {};
+  private Consumer<HostInput> results = _ -> {};
+  private long reportAt = System.nanoTime();
   private volatile List<PathStatus> statuses = List.of();
   private volatile boolean askNow = true;
   private volatile boolean closed;
@@ -78,9 +81,13 @@ public final class PathMonitor implements AutoCloseable {
    *
    * @param whoHasTunnels asks the control plane
    * @param listener is told when a path has changed
+   * @param controlPlane receives the status of all paths
    */
   public void start(
-      Supplier<CompletableFuture<List<WatchedPeer>>> whoHasTunnels, Consumer<HostEvent> listener) {
+      Supplier<CompletableFuture<List<WatchedPeer>>> whoHasTunnels,
+      Consumer<HostEvent> listener,
+      Consumer<HostInput> controlPlane) {
+    results = controlPlane;
     peers = whoHasTunnels;
     events = listener;
     thread.start();
@@ -110,6 +117,7 @@ public final class PathMonitor implements AutoCloseable {
   }
 
   private void tell(PathStatus status) {
+    reportAt = System.nanoTime();
     if (status.state() != PathState.CONNECTING) {
       events.accept(
           new HostEvent(
@@ -139,6 +147,10 @@ public final class PathMonitor implements AutoCloseable {
         }
         step(new PathInput.Timer());
         statuses = core.statuses();
+        if (System.nanoTime() - reportAt >= 0) {
+          reportAt = System.nanoTime() + ASK_NANOS;
+          results.accept(new UnderlayInput.Paths(statuses));
+        }
       } catch (RuntimeException e) {
         LOG.error("event=tunnel-probe-failed", e);
         pause();

@@ -24,15 +24,15 @@ final class AutomaticSubnets {
 
   private AutomaticSubnets() {}
 
-  static IpPrefix choose(List<IpPrefix> taken, RandomGenerator random) {
+  static IpPrefix choose(IpPrefix range, List<IpPrefix> taken, RandomGenerator random) {
     List<IpPrefix> free =
-        IntStream.range(0, RANGE.blockCount(LENGTH).intValueExact())
-            .mapToObj(i -> RANGE.block(LENGTH, BigInteger.valueOf(i)))
+        IntStream.range(0, range.blockCount(LENGTH).intValueExact())
+            .mapToObj(i -> range.block(LENGTH, BigInteger.valueOf(i)))
             .filter(block -> taken.stream().noneMatch(block::overlaps))
             .toList();
     if (free.isEmpty()) {
       throw new ApiException(
-          ErrorKind.REFUSED, "no free /%d is left in %s; pass --subnet".formatted(LENGTH, RANGE));
+          ErrorKind.REFUSED, "no free /%d is left in %s; pass --subnet".formatted(LENGTH, range));
     }
     return free.reversed().get(random.nextInt(Math.min(CANDIDATES, free.size())));
   }

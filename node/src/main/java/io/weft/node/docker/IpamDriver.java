@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.config.HostNetwork;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
@@ -125,7 +126,9 @@ final class IpamDriver {
     control.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
     hostAddresses().forEach(ip -> taken.add(IpPrefix.around(ip, ip.bits())));
     unused.forEach(pool -> taken.add(pool.range()));
-    return AutomaticSubnets.choose(taken, random);
+    List<IpPrefix> routes = HostNetwork.routes();
+    taken.addAll(routes);
+    return AutomaticSubnets.choose(HostNetwork.automaticRange(routes), taken, random);
   }
 
   /** Whether a network that is being created on this subnet has an {@code --ip-range}. */

@@ -1,6 +1,7 @@
 package io.weft.node.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -11,6 +12,7 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -28,6 +30,7 @@ final class NetworkDriver {
   /** Names the container's end of the veth pair until Docker moves and renames it. */
   private static final String PEER_PREFIX = "wfd";
 
+  private static final int CONNECTED_ROUTE = 1;
   private static final List<String> ADDRESS_KEYS = List.of("Address", "AddressIPv6");
 
   private final ControlPlane control;
@@ -166,6 +169,17 @@ final class NetworkDriver {
     LocalEndpoint joined = sandboxes.join(owner(request), request.required("SandboxKey").asText());
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", "eth");
+    // Docker adds these before the container starts, but fails if another network has done so.
+    if (control.ownedBy(Owner.Kind.DOCKER).stream()
+        .noneMatch(e -> e.netns().equals(joined.netns()) && !e.owner().equals(joined.owner()))) {
+      ArrayNode routes = response.putArray("StaticRoutes");
+      for (IpPrefix destination : EndpointInterface.DISCOVERY_ROUTES) {
+        routes
+            .addObject()
+            .put("Destination", destination.toString())
+            .put("RouteType", CONNECTED_ROUTE);
+      }
+    }
     return response;
   }
 

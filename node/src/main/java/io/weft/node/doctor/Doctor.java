@@ -1,10 +1,15 @@
 package io.weft.node.doctor;
 
+import io.weft.gossip.PeerAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.config.Underlay;
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.driver.DriverKind;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +29,7 @@ public final class Doctor {
     List<Check> checks = new ArrayList<>(List.of(permissions.capabilities()));
     Optional<DriverKind> kind = Optional.empty();
     try {
-      InetAddress local = Underlay.of(config, List.of()).local();
+      InetAddress local = Underlay.of(config, knownPeers(config)).local();
       checks.addAll(new Wire(config, local).examine());
       if (permissions.allowDevices()) {
         Devices devices = new Devices(config, local);
@@ -44,6 +49,17 @@ public final class Doctor {
       checks.add(Permissions.tunnelDevice());
     }
     checks.addAll(Kernel.examine());
+    checks.add(HostServices.neighbourTables());
+    checks.addAll(HostServices.managers(Path.of("/")));
     return Diagnosis.of(checks);
+  }
+
+  /** The route to these decides which address the agent uses. */
+  private static List<PeerAddress> knownPeers(WeftConfig config) {
+    try {
+      return new HostFiles(config.dataDir()).loadPeers().stream().map(KnownPeer::address).toList();
+    } catch (IOException _) {
+      return List.of();
+    }
   }
 }

@@ -15,6 +15,8 @@ import io.weft.node.lab.Families;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabOptions;
 import io.weft.node.lab.Ping;
+import io.weft.node.testing.Netns;
+import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
@@ -44,6 +46,12 @@ final class AcceptanceLab implements AutoCloseable {
   record Attached(int host, EndpointView view, Path netns) {
     InetAddress address() {
       return InetAddress.ofLiteral(view.ip());
+    }
+
+    int mtu() {
+      try (NetworkNamespace namespace = NetworkNamespace.open(netns)) {
+        return namespace.call(() -> DataPlane.underlayMtu(address()));
+      }
     }
   }
 
@@ -168,6 +176,13 @@ final class AcceptanceLab implements AutoCloseable {
   NetworkNamespace wire() throws IOException {
     String holder = Files.readString(folder().resolve("holder")).strip();
     return NetworkNamespace.open(Path.of("/proc", holder, "ns", "net"));
+  }
+
+  /** Runs a shell script that must succeed on a host. */
+  String sh(int host, String script) {
+    try (NetworkNamespace namespace = hostNamespace(host)) {
+      return Netns.sh(namespace, script);
+    }
   }
 
   /** Has nft(8) do something on the router between the hosts. */

@@ -96,6 +96,41 @@ class DockerDriverTest {
   }
 
   @Test
+  void runningContainersFollowTheUnderlayMtu() {
+    String mtus = "docker exec app sh -c 'cat /sys/class/net/eth*/mtu | sort -n | head -1'";
+    two.sh("ip link set eth0 mtu 1450");
+    try {
+      awaitOutput(one, mtus, "1356");
+      eventually(() -> one.sh("docker exec app ping -c1 -W1 -s 4000 db"));
+    } finally {
+      two.sh("ip link set eth0 mtu 1500");
+    }
+    awaitOutput(one, mtus, "1408");
+  }
+
+  @Test
+  void multicastAndBroadcastUseTheOverlayFromTheStart() {
+    serve(two, "listener", "--network blue --sysctl net.ipv4.icmp_echo_ignore_broadcasts=0");
+    String script = "ip route get 224.0.0.251; ip route get 255.255.255.255";
+    assertThat(
+            one.sh("docker run --rm --network blue busybox sh -c '" + script + "'")
+                .lines()
+                .filter(line -> line.contains("src 10.32.")))
+        .hasSize(2);
+    eventually(
+        () ->
+            assertThat(one.sh("docker exec app ping -c1 -W1 224.0.0.1"))
+                .contains(address(two, "listener")));
+
+    createNetwork(hosts, "lan", "--subnet 10.79.0.0/16");
+    two.sh("docker network connect lan listener; docker network disconnect blue listener");
+    eventually(
+        () ->
+            assertThat(two.sh("docker exec listener ip route get 224.0.0.251"))
+                .contains("src 10.79."));
+  }
+
+  @Test
   void fixedAddressesAndDualStack() {
     createNetwork(
         hosts, "fixed", "--subnet 10.70.0.0/16 --subnet6 fd00:70::/64 --reserve 10.70.255.0/24");

@@ -39,6 +39,12 @@ final class KernelAgentTest {
     run(KernelNatCases.class);
   }
 
+  @Test
+  void aFirewallThatBlocksProtocol50IsPassed() throws IOException, InterruptedException {
+    AcceptanceLab.requireNamespaces();
+    run(KernelFallbackCases.class);
+  }
+
   private static void run(Class<?> cases) throws IOException, InterruptedException {
     var _ = PackedProgram.get(); // here, where nothing is emulated
     EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.COUNTED, cases);

@@ -95,18 +95,16 @@ final class TunnelStateTest {
   void anUnderlayThatIsTooNarrowIsNamedWithWhatItCarries() throws Exception {
     setMtu(2, NARROW_MTU);
     try {
-      untilTunnel(1, 2, "degraded");
-      TunnelView narrow = tunnel(1, 2);
-      assertThat(narrow.pathMtu()).isBetween(1350, 1370).isLessThan(narrow.mtu());
-      assertThat(narrow.lastError())
-          .startsWith(
-              "packets over " + narrow.pathMtu() + " bytes are lost on the path to 10.99.0.2")
-          .contains("the underlay MTU is 1448 bytes, not 1500", "set underlayMtu: 1448B");
-      assertThat(causes(1, "tunnel-degraded", 2)).contains(narrow.lastError());
+      AcceptanceLab.until("the tunnel's MTU drops", () -> tunnel(1, 2).mtu() < 1400);
+      untilTunnel(1, 2, "up");
+      assertThat(tunnel(1, 2).pathMtu()).isBetween(1350, 1370).isEqualTo(tunnel(1, 2).mtu());
+      assertThat(causes(1, "tunnel-degraded", 2))
+          .anyMatch(cause -> cause.contains("the underlay MTU is 1448 bytes, not 1500"));
       assertThat(tunnel(1, 3).state()).isEqualTo("up");
     } finally {
       setMtu(2, AcceptanceLab.MTU);
     }
+    AcceptanceLab.until("the MTU returns", () -> tunnel(1, 2).mtu() > 1400);
     untilTunnel(1, 2, "up");
     untilTunnel(2, 1, "up");
     untilTunnel(3, 2, "up");

@@ -30,7 +30,8 @@ class PathMessagesTest {
             1408,
             by,
             7942);
-    return TEXT.fault(new PathStatus(peer, state, passes, 400_000, 0, heard));
+    return TEXT.fault(
+        new PathStatus(peer, state, passes, 400_000, 0, heard, state == PathState.DEGRADED));
   }
 
   @Test
@@ -40,8 +41,8 @@ class PathMessagesTest {
     assertThat(line)
         .isEqualTo(
             "packets over 1356 bytes are lost on the path to 10.0.0.2: the underlay MTU is 1448"
-                + " bytes, not 1500; set underlayMtu: 1448B on this host, or raise the underlay MTU");
-    // What is to be set gives what passes.
+                + " bytes, not 1500; raise the underlay MTU, or wait for Weft to lower its own (at feature level 2)");
+
     assertThat(EspOverhead.innerMtu(1448, LOCAL, Encapsulation.ESP_IN_UDP)).isEqualTo(1356);
     assertThat(fault(PathState.DEGRADED, MemberState.ALIVE, 1000, Encapsulation.ESP, false))
         .endsWith("this is below the minimum for any network, so raise the underlay MTU");

@@ -2,6 +2,7 @@ package io.weft.node.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ class AutomaticSubnetsTest {
     List<IpPrefix> taken = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 80; i++) {
-      taken.add(AutomaticSubnets.choose(taken, random));
+      taken.add(AutomaticSubnets.choose(RegistryLimits.AUTOMATIC_SUBNETS, taken, random));
     }
     assertThat(taken)
         .doesNotHaveDuplicates()

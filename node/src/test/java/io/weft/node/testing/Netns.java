@@ -1,6 +1,7 @@
 package io.weft.node.testing;
 
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,19 @@ public final class Netns {
     }
     Assumptions.abort(String.valueOf(reason.getMessage()));
     return reason;
+  }
+
+  /** Runs a shell script that must succeed in a namespace, and returns its stripped output. */
+  public static String sh(NetworkNamespace namespace, String script) {
+    return namespace.call(
+        () -> {
+          Process process =
+              new ProcessBuilder("sh", "-ec", script).redirectErrorStream(true).start();
+          String output =
+              new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+          Assertions.assertEquals(0, process.waitFor(), script + ": " + output);
+          return output.strip();
+        });
   }
 
   /** How many echo requests have arrived (Icmp InEchos in /proc/net/snmp of that namespace). */

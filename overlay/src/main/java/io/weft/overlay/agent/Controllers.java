@@ -35,6 +35,9 @@ import io.weft.overlay.agent.replication.UpgradeController;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.agent.underlay.EspFallbackController;
+import io.weft.overlay.agent.underlay.MtuController;
+import io.weft.overlay.agent.underlay.SeedController;
 import io.weft.overlay.agent.voters.EngineController;
 import io.weft.overlay.agent.voters.VoterController;
 import io.weft.security.keyring.GossipKeyring;
@@ -58,7 +61,8 @@ final class Controllers {
     var tunnels = new TunnelController(cluster, exchange);
     var takeover = new TakeoverController(cluster, tunnels);
     var ranges = new RangeExchange(cluster);
-    var local = new LocalEndpoints(cluster, ranges);
+    var mtu = new MtuController(cluster);
+    var local = new LocalEndpoints(cluster, ranges, mtu);
     var endpoints = local.lifecycle();
     var departure = new LeaveController(cluster, endpoints);
     var instances = new InstanceController(cluster, gossip, signer);
@@ -71,6 +75,9 @@ final class Controllers {
         new GossipController(cluster, keyring, gossip, nats),
         new LinkController(cluster.context(), cluster.links(), cluster.replica()),
         nats,
+        mtu,
+        new EspFallbackController(cluster, nats),
+        new SeedController(cluster),
         tunnels,
         new MembershipController(cluster, gossip),
         new UserEventController(cluster.context(), cluster.directory()::ownLabels),

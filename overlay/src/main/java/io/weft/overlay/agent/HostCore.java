@@ -24,6 +24,7 @@ import io.weft.overlay.agent.replication.UpgradeBlockers;
 import io.weft.overlay.agent.replication.UpgradeController;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.tunnels.WatchedPeers;
+import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.path.WatchedPeer;
@@ -231,8 +232,10 @@ public final class HostCore {
 
   /** The peers that this host has tunnels to, by address. */
   public List<WatchedPeer> watchedPeers() {
-    return WatchedPeers.of(
-        context.options, cluster.directory(), controller(PlanController.class).inForce());
+    return WatchedPeers.of(context, cluster.directory(), controller(PlanController.class).inForce())
+        .stream()
+        .map(controller(MtuController.class)::withProbeSize)
+        .toList();
   }
 
   /** The gossip keys that this host holds. */

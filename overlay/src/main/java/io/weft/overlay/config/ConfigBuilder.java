@@ -47,7 +47,7 @@ final class ConfigBuilder {
             (String) value("esp.offloads"),
             whole("esp.queues"),
             (Boolean) value("esp.detached")),
-        new WeftConfig.Vxlan(whole("vxlan.port")),
+        new WeftConfig.Vxlan(whole("vxlan.port"), whole("floodLimit")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
         new WeftConfig.Registry(millis("registry.quarantine"), whole("maxFeatureLevel")),
         new WeftConfig.Docker(

@@ -80,7 +80,13 @@ final class Schema {
               "underlayMtu",
               new Size(MIN_UNDERLAY_MTU, MAX_UNDERLAY_MTU, "the interface's MTU"),
               "0B",
-              "MTU of the network between the hosts."),
+              "Upper limit on the MTU of the network between the hosts, which is otherwise detected."),
+          number(
+              "floodLimit",
+              "1000",
+              0,
+              10_000_000,
+              "Broadcast and multicast frames per second that each endpoint may send. 0: no limit."),
           new ConfigKey(
               "seeds",
               new Texts(SEED, MAX_SEEDS),

@@ -56,7 +56,7 @@ public record WeftConfig(
       int port, boolean alwaysUdp, String crypto, String offloads, int queues, boolean detached) {}
 
   /** VXLAN inside ESP. */
-  public record Vxlan(int port) {}
+  public record Vxlan(int port, int floodLimit) {}
 
   /** Consensus. */
   public record Raft(long electionTimeoutMillis) {}

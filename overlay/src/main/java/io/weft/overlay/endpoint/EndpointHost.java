@@ -23,8 +23,8 @@ public interface EndpointHost {
   /** A deadline, in nanoseconds. */
   long inMillis(long millis);
 
-  /** The largest packet that this host's tunnels carry. */
-  int innerMtu();
+  /** The MTU for a new endpoint of this network. */
+  int mtu(Network network);
 
   /** This host's replica. */
   RegistryView registry();

@@ -140,7 +140,7 @@ final class Lifecycle {
         endpoint.ifName(),
         record.mac(),
         prefixes,
-        Math.min(network.mtu(), host.innerMtu()),
+        host.mtu(network),
         network.vni(),
         host.registry().policiesOf(network).stream()
             .anyMatch(policy -> policy.selects(record.labels())),

@@ -9,6 +9,7 @@ package io.weft.overlay.path;
  * @param rttNanos the lesser of the last two round trips through the tunnel; -1 while there is none
  * @param lossPercent of the last probes that could have passed, 0..100; -1 while there were none
  * @param heard whether the peer's own probes arrive here though nothing of ours does there
+ * @param narrow whether packets longer than passesBytes were found to be lost
  */
 public record PathStatus(
     WatchedPeer peer,
@@ -16,4 +17,5 @@ public record PathStatus(
     int passesBytes,
     long rttNanos,
     int lossPercent,
-    boolean heard) {}
+    boolean heard,
+    boolean narrow) {}

@@ -99,13 +99,23 @@ final class PeerPath {
 
   PathStatus status() {
     int loss = state == PathState.DOWN ? 100 : outcomes.lossPercent();
-    return new PathStatus(peer, state, passesBytes, rtt.nanos(), loss, heard);
+    return new PathStatus(
+        peer, reported(), passesBytes, rtt.nanos(), loss, heard, state == PathState.DEGRADED);
+  }
+
+  /** A narrow path is up once the networks' MTU fits it. */
+  private PathState reported() {
+    return state == PathState.DEGRADED && passesBytes >= peer.fullBytes() ? PathState.UP : state;
   }
 
   void update(long now, WatchedPeer next, Pace nextPace, PathEffects out) {
-    boolean otherSize = next.fullBytes() != peer.fullBytes();
+    boolean otherSize = next.probeBytes() != peer.probeBytes();
+    PathState before = reported();
     peer = next;
     pace = nextPace;
+    if (reported() != before) {
+      out.changed(status());
+    }
     if (!next.ready()) {
       rest();
       become(PathState.CONNECTING, 0, out);
@@ -160,7 +170,7 @@ final class PeerPath {
     rtt.measured(took);
     out.measured(peer, took);
     count(probe, true);
-    boolean full = probe.bytes() >= peer.fullBytes();
+    boolean full = probe.bytes() >= peer.probeBytes();
     switch (mode) {
       case RESTING -> {}
       case STEADY -> steadyAnswer(now, probe, full, out);
@@ -211,7 +221,7 @@ final class PeerPath {
   private void trialAnswer(long now, PathEffects out) {
     boolean returning = state == PathState.DOWN || state == PathState.DEGRADED;
     if (fullAnswers >= (returning ? ANSWERS_TO_RETURN : 1)) {
-      become(PathState.UP, peer.fullBytes(), out);
+      become(PathState.UP, peer.probeBytes(), out);
       steady(now + pace.next(busy(now), random));
     } else if (fullAnswers == 0 && smallAnswers >= SMALL_ANSWERS_TO_SEARCH) {
       beginSearch(now, SMALL_BYTES, out);
@@ -253,16 +263,16 @@ final class PeerPath {
         } else {
           // Only to see whether the path has become wider, a little or altogether.
           int little = passesBytes + MtuSearch.STEP_BYTES;
-          if (little < peer.fullBytes()) {
+          if (little < peer.probeBytes()) {
             send(now, little, false, out);
           }
-          send(now, peer.fullBytes(), false, out);
+          send(now, peer.probeBytes(), false, out);
           dueNanos = now + pace.next(busy(now), random);
         }
       }
       case UP, CONNECTING -> {
         boolean full = busy(now) || turn % FULL_EACH == 0;
-        await(now, send(now, full ? peer.fullBytes() : SMALL_BYTES, true, out));
+        await(now, send(now, full ? peer.probeBytes() : SMALL_BYTES, true, out));
       }
     }
   }
@@ -280,7 +290,7 @@ final class PeerPath {
     if (rounds < ROUNDS) {
       rounds++;
       send(now, SMALL_BYTES, true, out);
-      send(now, peer.fullBytes(), true, out);
+      send(now, peer.probeBytes(), true, out);
       dueNanos = now + (rounds < ROUNDS ? ROUND_NANOS : waitNanos());
       return;
     }
@@ -300,7 +310,7 @@ final class PeerPath {
   private void beginSearch(long now, int passes, PathEffects out) {
     mode = Mode.SEARCH;
     awaited = null;
-    search = new MtuSearch(passes, peer.fullBytes());
+    search = new MtuSearch(passes, peer.probeBytes());
     searchOn(now, out);
   }
 
@@ -309,6 +319,10 @@ final class PeerPath {
       become(PathState.DEGRADED, search.passes(), out);
       steady(now + pace.busyNanos());
       return;
+    }
+    if (state != PathState.DEGRADED) {
+      // The result lowers MTUs, so every step gives mere packet loss a chance to show.
+      send(now, peer.probeBytes(), false, out);
     }
     for (int i = 0; i < SEARCH_COPIES; i++) {
       send(now, search.tries(), false, out);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param member what membership says of it
  * @param ready whether frames could go: keys are agreed, or none are wanted
  * @param fullBytes length of the longest IP packet that a network lets through to it
+ * @param probeBytes the length to probe for: above fullBytes while a narrow path holds that down
  * @param encapsulation how frames travel; null: VXLAN in clear
  * @param udpPort its port for ESP in UDP
  */
@@ -26,12 +27,26 @@ public record WatchedPeer(
     MemberState member,
     boolean ready,
     int fullBytes,
+    int probeBytes,
     @Nullable Encapsulation encapsulation,
     int udpPort) {
 
   /** Checks what must be there. */
   public WatchedPeer {
     Objects.requireNonNull(address);
+  }
+
+  /** One that is probed at the length in use. */
+  public WatchedPeer(
+      NodeId id,
+      String name,
+      InetAddress address,
+      MemberState member,
+      boolean ready,
+      int fullBytes,
+      @Nullable Encapsulation encapsulation,
+      int udpPort) {
+    this(id, name, address, member, ready, fullBytes, fullBytes, encapsulation, udpPort);
   }
 
   /** Whether membership holds it alive, or only suspects it. */

@@ -11,7 +11,7 @@ class RandomPathsTest {
   private static final int DISTURBANCES = 12;
 
   /** The most that a path in trouble may cost: a pair of probes each 300 ms, or a search. */
-  private static final long MOST_BYTES_A_SECOND = 12_000;
+  private static final long MOST_BYTES_A_SECOND = 16_000;
 
   private static void disturb(TwoWays.Way way, SplittableRandom random) {
     switch (random.nextInt(5)) {

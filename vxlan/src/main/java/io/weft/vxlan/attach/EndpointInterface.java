@@ -32,7 +32,7 @@ public final class EndpointInterface {
    * Brings a running endpoint's interface up to date. It is found by MAC, as runtimes rename it.
    *
    * @param mayRaise false to leave a lower MTU in place
-   * @return whether the namespace has the interface
+   * @return false if the interface is missing or down, so that the update must be repeated
    */
   public static boolean update(Path netns, MacAddress mac, int mtu, boolean mayRaise) {
     try (NetworkNamespace namespace = NetworkNamespace.open(netns);
@@ -51,7 +51,7 @@ public final class EndpointInterface {
       if (link.up()) {
         enableDiscovery(namespace, inside, link);
       }
-      return true;
+      return link.up();
     }
   }
 

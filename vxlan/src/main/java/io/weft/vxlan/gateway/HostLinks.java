@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /** A snapshot of the host's interfaces, by role. */
-record HostLinks(List<LinkState> all, List<InterfaceAddress> addresses) {
+public record HostLinks(List<LinkState> all, List<InterfaceAddress> addresses) {
   List<LinkState> gateways() {
     return all.stream().filter(HostLinks::isGateway).toList();
   }
@@ -20,7 +20,7 @@ record HostLinks(List<LinkState> all, List<InterfaceAddress> addresses) {
   }
 
   /** Interfaces that lead away from this host and its containers. */
-  List<LinkState> uplinks() {
+  public List<LinkState> uplinks() {
     Set<String> addressed = addresses.stream().map(InterfaceAddress::device).collect(toSet());
     return all.stream()
         .filter(link -> link.master() == null && addressed.contains(link.name()))

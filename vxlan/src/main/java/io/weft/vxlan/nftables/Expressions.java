@@ -130,9 +130,23 @@ final class Expressions {
   }
 
   void limit(int perSecond, int burst) {
-    add(
-        "limit",
-        () -> rule.attribute(1, be64(perSecond)).attribute(2, be64(1)).attributeBe32(3, burst));
+    add("limit", () -> rate(perSecond, burst));
+  }
+
+  void limitEach(NamedSet set, int perSecond, int burst) {
+    update(
+        set,
+        () ->
+            nested(
+                7,
+                () -> {
+                  rule.attributeString(1, "limit");
+                  nested(2, () -> rate(perSecond, burst));
+                }));
+  }
+
+  private void rate(int perSecond, int burst) {
+    rule.attribute(1, be64(perSecond)).attribute(2, be64(1)).attributeBe32(3, burst);
   }
 
   void log(int group, String prefix) {

@@ -124,6 +124,13 @@ public final class RuleWriter {
     return this;
   }
 
+  /** Matches up to this rate for each key of a dynamic set. */
+  public RuleWriter limitEach(NamedSet set, int perSecond, int burst) {
+    sink.declare(set);
+    expressions.limitEach(set, perSecond, burst);
+    return this;
+  }
+
   /** Matches up to this rate. */
   public RuleWriter limit(int perSecond, int burst) {
     expressions.limit(perSecond, burst);

@@ -23,6 +23,7 @@ class KernelDriverTest {
         MINUTES,
         EspKernel.Clock.REAL,
         List.of(
+            KernelFirewallCases.class.getName() + "#espPassesWithoutOpeningTheVxlanPort()",
             cases + "#endpointsReachEachOtherAndTheWireShowsOnlyProtocol50(boolean)",
             cases + "#aKernelHostAndAUserHostUnderstandEachOther(boolean)"));
   }
@@ -36,6 +37,7 @@ class KernelDriverTest {
         EspKernel.Clock.REAL,
         KernelDriverCases.class,
         KernelLifeCases.class,
+        KernelFirewallCases.class,
         KernelSabotageCases.class,
         KernelAttackCases.class,
         KernelProcessorCases.class,

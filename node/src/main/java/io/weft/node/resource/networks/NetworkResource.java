@@ -13,7 +13,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.docker.DockerSupport;
 import io.weft.node.resource.endpoints.EndpointViews;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkCommands;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves networks. */
 public final class NetworkResource {
-  private final HostOptions options;
+
   private final CoreClient calls;
   private final DockerSupport docker;
 
-  public NetworkResource(CoreClient calls, HostOptions options, DockerSupport docker) {
+  public NetworkResource(CoreClient calls, DockerSupport docker) {
     this.calls = calls;
-    this.options = options;
+
     this.docker = docker;
   }
 
@@ -40,9 +40,9 @@ public final class NetworkResource {
       @Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
     return new NetworksView(
-        calls.look(core -> core.registry().networks()).stream()
-            .map(network -> view(network, options.innerMtu()))
-            .toList(),
+        calls.look(
+            core ->
+                core.registry().networks().stream().map(network -> view(core, network)).toList()),
         freshness.stale(),
         freshness.ageSeconds());
   }
@@ -63,11 +63,15 @@ public final class NetworkResource {
             .reserving(block("reserved", request.reserved()))
             .ofKind(kind(request.kind()));
     Integer mtu = request.mtu();
-    if (mtu != null && mtu > options.innerMtu()) {
+    int linkMtu = calls.look(core -> core.controller(MtuController.class).linkMtu());
+    if (mtu != null && mtu > linkMtu) {
       throw new ApiException(
           ErrorKind.USAGE,
           "MTU %d exceeds this host's tunnel MTU (%d); lower it or omit it"
-              .formatted(mtu, options.innerMtu()));
+              .formatted(mtu, linkMtu));
+    }
+    if (command.subnet() == null) {
+      command = SubnetChoice.complete(command, calls);
     }
     return calls.submit(command).thenApply(this::networkOf).thenCompose(docker::mirrored);
   }
@@ -97,9 +101,13 @@ public final class NetworkResource {
 
   private NetworkView networkOf(CommandResult.Answer answer) {
     if (answer instanceof CommandResult.NetworkAnswer network) {
-      return view(network.network(), options.innerMtu());
+      return calls.look(core -> view(core, network.network()));
     }
     throw new IllegalStateException("unexpected registry response: expected a network");
+  }
+
+  private static NetworkView view(HostCore core, Network network) {
+    return view(network, core.controller(MtuController.class).networkMtu(network));
   }
 
   public static NetworkView view(Network n, int tunnelMtu) {

@@ -13,6 +13,7 @@ import io.weft.node.resource.voters.VoterResource;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.replication.UpgradeBlockers;
+import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.vxlan.driver.DataPlane;
@@ -78,7 +79,7 @@ public final class StatusResource {
         (int) alive,
         plane.kind().label(),
         plane.why(),
-        options.innerMtu(),
+        core.controller(MtuController.class).tunnelMtu(),
         WeftVersion.current(),
         freshness.stale(),
         freshness.ageSeconds(),

@@ -29,6 +29,9 @@ public final class HostContext {
   /** As the options have it, but for what rotations of the CA have changed since. */
   public NodeIdentity identity;
 
+  /** The largest overlay packet that this host's tunnels currently carry. */
+  public int tunnelMtu;
+
   private @Nullable HostEffects out;
   private long nowNanos;
   private boolean planStale = true;
@@ -40,6 +43,7 @@ public final class HostContext {
     this.self = options.identity().id();
     this.identity = options.identity();
     this.random = random;
+    tunnelMtu = options.innerMtu();
   }
 
   public void enter(long now, HostEffects effects) {

@@ -7,6 +7,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.proto.Hello;
 import io.weft.overlay.request.Refusal;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.DesiredState;
 import java.util.function.Consumer;
 
 /** A notification between controllers. A feature may define its own in its package. */
@@ -43,6 +44,9 @@ public interface Signal {
 
   /** Members or their records changed, and the directory is current. At most once per step. */
   record MembersChanged() implements Signal {}
+
+  /** The data plane has applied the latest plan. */
+  record PlanInForce(DesiredState desired) implements Signal {}
 
   /** The replica applied an entry or a snapshot. */
   record RegistryUpdated(RegistryUpdate update) implements Signal {}

@@ -8,6 +8,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointHost;
 import io.weft.overlay.endpoint.LocalState;
@@ -32,10 +33,12 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   private final RangeExchange exchange;
   private final RegistryReplica replica;
   private final Proposer proposer;
+  private final MtuController mtu;
   private final EndpointController lifecycle;
   private final EndpointWriter writer;
 
-  public LocalEndpoints(Cluster cluster, RangeExchange exchange) {
+  public LocalEndpoints(Cluster cluster, RangeExchange exchange, MtuController mtu) {
+    this.mtu = mtu;
     this.cluster = cluster;
     this.exchange = exchange;
     this.context = cluster.context();
@@ -97,8 +100,8 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   }
 
   @Override
-  public int innerMtu() {
-    return context.options.innerMtu();
+  public int mtu(Network network) {
+    return mtu.networkMtu(network);
   }
 
   @Override

@@ -35,7 +35,7 @@ public final class HostRecordPublisher implements Controller {
             options.espPort(),
             options.driver(),
             nats.wish(),
-            options.innerMtu(),
+            cluster.context().tunnelMtu,
             cluster.voters().ownRole(),
             registryIndex,
             keys.held());

@@ -13,6 +13,7 @@ import io.weft.overlay.records.UdpWish;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,9 @@ public final class NatDetector implements Controller {
   /** The peers beyond a NAT, and their homes. */
   private final TreeMap<NodeId, InetAddress> beyond = new TreeMap<>();
 
+  /** Peers whose request for UDP is not echoed, because UDP has failed. */
+  private final TreeSet<NodeId> withdrawn = new TreeSet<>();
+
   private UdpWish wish = UdpWish.NONE;
 
   public NatDetector(Cluster cluster) {
@@ -55,6 +59,31 @@ public final class NatDetector implements Controller {
   /** With whom this host wants ESP in UDP. */
   public UdpWish wish() {
     return context.options.alwaysUdp() ? UdpWish.ALWAYS : wish;
+  }
+
+  /**
+   * Requests UDP for a tunnel, or withdraws the request. The tunnel uses UDP while either end wants
+   * it.
+   *
+   * @return whether anything changed
+   */
+  public boolean requestUdp(NodeId peer, boolean wanted) {
+    InetAddress home = home(peer);
+    if (home == null || wanted == beyond.containsKey(peer)) {
+      return false;
+    }
+    if (wanted) {
+      beyond.put(peer, home);
+    } else {
+      beyond.remove(peer);
+      withdrawn.add(peer);
+    }
+    rewish();
+    return true;
+  }
+
+  private boolean requestsUdp(@Nullable HostRecord host) {
+    return host != null && host.udp().with().contains(context.options.address().ip());
   }
 
   /** An authentic datagram of a peer has come from this address. */
@@ -81,15 +110,17 @@ public final class NatDetector implements Controller {
   void refresh() {
     doubts.entrySet().removeIf(doubt -> !doubt.getValue().home().equals(home(doubt.getKey())));
     beyond.entrySet().removeIf(peer -> !peer.getValue().equals(home(peer.getKey())));
+    withdrawn.removeIf(peer -> !requestsUdp(directory.host(peer)));
     directory.hosts().forEach(this::read);
     rewish();
   }
 
   private void read(NodeId peer, HostRecord host) {
-    if (host.udp().with().contains(context.options.address().ip())
+    if (requestsUdp(host)
+        && !withdrawn.contains(peer)
         && home(peer) != null
         && !beyond.containsKey(peer)) {
-      found(peer, host.vtep(), "it reports a NAT between itself and this host");
+      found(peer, host.vtep(), "it reports a NAT or firewall between itself and this host");
     }
   }
 

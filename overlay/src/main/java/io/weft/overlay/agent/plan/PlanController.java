@@ -123,7 +123,7 @@ public final class PlanController implements Controller {
         options.address().ip(),
         options.driver(),
         nats.wish(),
-        options.innerMtu(),
+        context.tunnelMtu,
         replica.view(),
         peers);
   }
@@ -196,6 +196,9 @@ public final class PlanController implements Controller {
     moves.applied(appliedVersion);
     if (appliedVersion == context.planVersion()) {
       applied = last;
+      if (last != null) {
+        context.bus.publish(new Signal.PlanInForce(last));
+      }
     }
   }
 

@@ -1,7 +1,7 @@
 package io.weft.overlay.agent.tunnels;
 
 import io.weft.gossip.Member;
-import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.DriverKind;
@@ -22,7 +22,7 @@ public final class WatchedPeers {
   private WatchedPeers() {}
 
   public static List<WatchedPeer> of(
-      HostOptions options, Directory directory, @Nullable DesiredState plan) {
+      HostContext context, Directory directory, @Nullable DesiredState plan) {
     if (plan == null) {
       return List.of();
     }
@@ -39,12 +39,10 @@ public final class WatchedPeers {
       Member member = members.get(tunnel.peer());
       HostRecord host = member == null ? null : directory.host(member.id());
       if (member != null && host != null) {
-        boolean clear = options.driver() == DriverKind.CLEAR;
+        boolean clear = context.options.driver() == DriverKind.CLEAR;
         boolean keyed = tunnel.outbound() != null && !tunnel.inbound().isEmpty();
         int carried =
-            host.innerMtu() > 0
-                ? Math.min(options.innerMtu(), host.innerMtu())
-                : options.innerMtu();
+            host.innerMtu() > 0 ? Math.min(context.tunnelMtu, host.innerMtu()) : context.tunnelMtu;
         peers.add(
             new WatchedPeer(
                 member.id(),

@@ -1,0 +1,86 @@
+package io.weft.node.config;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.gateway.HostLinks;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.RouteTables;
+import io.weft.vxlan.netlink.NetlinkException;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The host's own interfaces and routes, in the calling thread's network namespace. */
+public final class HostNetwork {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostNetwork.class);
+
+  /** Shorter prefixes, such as a VPN's 0.0.0.0/1, are default routes in disguise. */
+  private static final int MIN_ROUTE_LENGTH = 8;
+
+  /** For hosts that route all of the usual range, such as those in a 10.0.0.0/8 site. */
+  private static final List<IpPrefix> FALLBACK_RANGES =
+      List.of(IpPrefix.parseSubnet("172.24.0.0/13"), IpPrefix.parseSubnet("100.96.0.0/12"));
+
+  private HostNetwork() {}
+
+  /** The addresses that peers might reach: not loopback, link-local or towards containers. */
+  public static List<InterfaceAddress> addresses() {
+    try (Kernel kernel = LinuxKernel.open()) {
+      HostLinks links = new HostLinks(kernel.links(), kernel.addresses());
+      List<String> uplinks =
+          links.uplinks().stream().filter(LinkState::up).map(LinkState::name).toList();
+      return links.addresses().stream()
+          .filter(a -> uplinks.contains(a.device()) && !a.prefix().address().isLinkLocalAddress())
+          .toList();
+    }
+  }
+
+  /** The destinations that the host has a specific route to, other than through Weft. */
+  public static List<IpPrefix> routes() {
+    try (Kernel kernel = LinuxKernel.open()) {
+      List<Integer> exposed =
+          kernel.links().stream()
+              .filter(link -> DeviceNames.vniOfExposed(link.name()).isPresent())
+              .map(LinkState::index)
+              .toList();
+      return RouteTables.read().stream()
+          .filter(route -> !exposed.contains(route.device()))
+          .map(RouteTables.Entry::destination)
+          .filter(to -> to.length() >= MIN_ROUTE_LENGTH)
+          .toList();
+    } catch (NetlinkException e) {
+      LOG.debug("event=routes-unreadable cause=\"{}\"", e.getMessage());
+      return addresses().stream().map(InterfaceAddress::prefix).toList();
+    }
+  }
+
+  /** The first range for automatic subnets in which these routes leave room for one. */
+  public static IpPrefix automaticRange(List<IpPrefix> routes) {
+    return Stream.concat(Stream.of(RegistryLimits.AUTOMATIC_SUBNETS), FALLBACK_RANGES.stream())
+        .filter(
+            range -> subnets(range).anyMatch(subnet -> routes.stream().noneMatch(subnet::overlaps)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.REFUSED,
+                    "this host's routes cover every automatic subnet; specify one with --subnet"));
+  }
+
+  /** The subnets of a range that {@code weft network create} chooses from. */
+  public static Stream<IpPrefix> subnets(IpPrefix range) {
+    int length = RegistryLimits.AUTOMATIC_SUBNET_LENGTH;
+    return IntStream.range(0, range.blockCount(length).intValueExact())
+        .mapToObj(i -> range.block(length, BigInteger.valueOf(i)));
+  }
+}

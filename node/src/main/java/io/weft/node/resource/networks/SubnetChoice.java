@@ -1,0 +1,63 @@
+package io.weft.node.resource.networks;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.config.HostNetwork;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps an automatic subnet clear of the host's routes. */
+final class SubnetChoice {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SubnetChoice.class);
+
+  private SubnetChoice() {}
+
+  /** Completes a request that names no subnet. */
+  static CreateNetwork complete(CreateNetwork request, CoreClient calls) {
+    List<IpPrefix> routes = HostNetwork.routes();
+    IpPrefix range = HostNetwork.automaticRange(routes);
+    List<IpPrefix> routed =
+        HostNetwork.subnets(range)
+            .filter(subnet -> routes.stream().anyMatch(subnet::overlaps))
+            .toList();
+    LOG.info("event=subnet-range-chosen range={} routed=\"{}\"", range, routed);
+    if (range.equals(RegistryLimits.AUTOMATIC_SUBNETS)) {
+      return request.avoiding(routed);
+    }
+    // The registry chooses only within its own range.
+    var _ = calls.confirm();
+    List<IpPrefix> taken = new ArrayList<>(routed);
+    calls.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
+    calls.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
+    calls
+        .look(HostCore::members)
+        .forEach(member -> taken.add(IpPrefix.host(member.address().ip())));
+    IpPrefix free =
+        HostNetwork.subnets(range)
+            .filter(subnet -> taken.stream().noneMatch(subnet::overlaps))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ErrorKind.REFUSED,
+                        "no free subnet is left in %s; specify one with --subnet"
+                            .formatted(range)));
+    return new CreateNetwork(
+            request.name(),
+            free,
+            request.subnet6(),
+            request.vni(),
+            request.mtu(),
+            request.hostBlockLength())
+        .reserving(request.reserved())
+        .ofKind(request.kind());
+  }
+}

@@ -1,0 +1,113 @@
+package io.weft.node.underlay;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.control.ControlLoop;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.underlay.MtuController;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.DataPlane;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link HostTask}s, and collects their problems. */
+public final class HostMonitor implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostMonitor.class);
+  private static final long INTERVAL_MILLIS = 1_000;
+
+  private final CoreClient core;
+
+  private final List<HostTask> tasks;
+  private final Thread thread =
+      Thread.ofPlatform().name("weft-host-monitor").daemon().unstarted(this::run);
+
+  private volatile List<Problem> reported = List.of();
+  private volatile boolean closed;
+
+  /** Isolates the host at once, so create it before the first plan is applied. */
+  public HostMonitor(WeftConfig settings, InetAddress local, DataPlane plane, ControlLoop loop) {
+    core = new CoreClient(loop);
+    Consumer<HostInput> inputs = loop::put;
+    tasks =
+        List.of(
+            new IsolationTask(settings.vxlan().floodLimit(), inputs),
+            new LinkMtuTask(settings, local, plane, inputs),
+            new EndpointTask(),
+            new NeighbourTask(Path.of("/proc/sys")),
+            new RouteTask());
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        Thread.sleep(INTERVAL_MILLIS);
+        try {
+          runTasks(core.look(HostMonitor::snapshot));
+        } catch (ApiException e) {
+          LOG.debug("event=host-check-skipped cause=\"{}\"", e.getMessage());
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void runTasks(HostTask.Snapshot state) {
+    List<Problem> problems = new ArrayList<>();
+    for (HostTask task : tasks) {
+      try {
+        problems.addAll(task.run(state));
+      } catch (RuntimeException e) {
+        LOG.debug("event=host-check-failed", e);
+        problems.add(
+            Problem.warn(
+                "host-check-failed",
+                "cannot check this host's settings: " + e.getMessage(),
+                "set log.level to debug for details"));
+      }
+    }
+    reported = problems;
+  }
+
+  /** Reports the problems of the last run; thread-safe. */
+  public void problems(Consumer<Problem> report) {
+    reported.forEach(report);
+  }
+
+  private static HostTask.Snapshot snapshot(HostCore core) {
+    DesiredState plan = core.controller(PlanController.class).inForce();
+    MtuController mtu = core.controller(MtuController.class);
+    return new HostTask.Snapshot(
+        plan == null ? List.of() : plan.networks(),
+        plan != null && plan.settled().byDefault(),
+        core.localEndpoints(),
+        List.copyOf(core.registry().networks()),
+        mtu.linkMtu(),
+        mtu.tunnelMtu());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    try {
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

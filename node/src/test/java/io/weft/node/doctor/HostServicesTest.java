@@ -1,0 +1,24 @@
+package io.weft.node.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class HostServicesTest {
+
+  @Test
+  void runningManagersNeedThePackagedFiles(@TempDir Path root) throws IOException {
+    assertThat(HostServices.managers(root)).isEmpty();
+    for (String running : List.of("NetworkManager", "firewalld", "systemd/netif/state")) {
+      Files.createDirectories(root.resolve("run").resolve(running));
+    }
+    assertThat(HostServices.managers(root)).hasSize(3).allMatch(check -> check.hint() != null);
+    Files.createSymbolicLink(root.resolve("usr"), Path.of("src/main/packaging").toAbsolutePath());
+    assertThat(HostServices.managers(root)).hasSize(3).allMatch(check -> check.hint() == null);
+  }
+}

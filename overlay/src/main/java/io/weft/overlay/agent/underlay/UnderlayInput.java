@@ -1,0 +1,22 @@
+package io.weft.overlay.agent.underlay;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.path.PathStatus;
+import java.util.List;
+
+/** What the agent observes about the host and its underlay. */
+public sealed interface UnderlayInput extends HostInput {
+
+  /** The underlay interface now leaves room for overlay packets of this size. */
+  record LinkMtu(int innerMtu) implements UnderlayInput {}
+
+  /** The previous agent had lowered the tunnel MTU to this because of a narrow path. */
+  record FormerMtu(int innerMtu) implements UnderlayInput {}
+
+  /** The probe results of all tunnels, about once a second. */
+  record Paths(List<PathStatus> statuses) implements UnderlayInput {}
+
+  /** Addresses that the seed names did not resolve to before. */
+  record NewSeeds(List<PeerAddress> addresses) implements UnderlayInput {}
+}

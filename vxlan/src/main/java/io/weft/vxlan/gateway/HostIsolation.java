@@ -1,0 +1,144 @@
+package io.weft.vxlan.gateway;
+
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.NamedSet;
+import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableCounters;
+import java.util.List;
+
+/**
+ * Keeps overlay frames out of the host's own stack, and limits what each endpoint floods. The rules
+ * match by name, so they cover a device from its first frame, and they outlive the agent. Call it
+ * from one thread, in the host's network namespace.
+ */
+public final class HostIsolation {
+
+  public static final String TABLE = "weft-host";
+
+  /** The counter of frames over the flood limit. */
+  public static final String FLOOD_DROPS = "flood_limited";
+
+  private static final String HOST_DROPS = "to_host";
+  private static final String PREROUTING = "prerouting";
+  private static final String INPUT = "input";
+  private static final String FORWARD = "forward";
+  private static final String FLOOD = "flood";
+  private static final String RESOLUTION = "resolution";
+  private static final String LEARNED = "learned";
+  private static final int ETH_P_ARP = 0x0806;
+  private static final int ICMPV6 = 58;
+  private static final int NEIGHBOUR_SOLICITATION = 135;
+
+  /** Before connection tracking, NAT and br_netfilter. */
+  private static final int PRIORITY = -450;
+
+  private static final int BURST_SECONDS = 2;
+  private static final int IDLE_MILLIS = 10_000;
+
+  /** The VXLAN device's own ageing time. */
+  private static final int AGEING_MILLIS = 300_000;
+
+  private static final List<String> PORTS = List.of(DeviceNames.PORT, DeviceNames.VXLAN);
+
+  private final OwnTable bridge = new OwnTable(Table.bridge(TABLE));
+  private final OwnTable inet = new OwnTable(TABLE);
+  private final int floodLimit;
+  private List<String> learning = List.of();
+
+  /** Allows each endpoint this many flooded frames per second; 0 for any number. */
+  public HostIsolation(int floodLimit) {
+    this.floodLimit = floodLimit;
+  }
+
+  /**
+   * Installs or repairs the tables.
+   *
+   * @param learningDevices the VXLAN devices that flood unknown unicast
+   * @return whether a table was missing or modified
+   */
+  public boolean reconcile(List<String> learningDevices) {
+    boolean inetDamaged = !inet.stands();
+    if (inetDamaged) {
+      // A port outside its bridge hands frames straight to the IP stack.
+      inet.write(table -> dropFromPorts(table, PREROUTING, TableChange.PREROUTING));
+    }
+    boolean bridgeDamaged = !bridge.stands();
+    if (bridgeDamaged || !learningDevices.equals(learning)) {
+      bridge.write(
+          table -> {
+            dropFromPorts(table, INPUT, TableChange.INPUT);
+            if (floodLimit > 0) {
+              limitFlooding(table, learningDevices);
+            }
+          });
+      learning = learningDevices;
+    }
+    return inetDamaged || bridgeDamaged;
+  }
+
+  private static void dropFromPorts(TableChange table, String chain, int hook) {
+    table.counter(HOST_DROPS);
+    table.chain(chain, hook, PRIORITY);
+    PORTS.forEach(prefix -> table.rule(chain).inByName(prefix).count(HOST_DROPS).drop());
+  }
+
+  private void limitFlooding(TableChange table, List<String> learningDevices) {
+    table.counter(FLOOD_DROPS);
+    table.chain(FLOOD);
+    // Address resolution has its own budget, so that a multicast sender can still be reached.
+    table.chain(RESOLUTION);
+    table.rule(FLOOD).is(Field.ETHER_TYPE, ETH_P_ARP).jump(RESOLUTION);
+    table.rule(FLOOD).protocol(ICMPV6).icmpType(NEIGHBOUR_SOLICITATION).jump(RESOLUTION);
+    for (String chain : List.of(FLOOD, RESOLUTION)) {
+      // An element keeps the rate that it was created with, so each rate has its own set.
+      NamedSet senders = NamedSet.dynamic(chain + floodLimit, IDLE_MILLIS, Field.IIF);
+      table.rule(chain).limitEach(senders, floodLimit, BURST_SECONDS * floodLimit).accept();
+      table.rule(chain).count(FLOOD_DROPS).drop();
+    }
+    table.chain(PREROUTING, TableChange.PREROUTING, PRIORITY);
+    table
+        .rule(PREROUTING)
+        .has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1)
+        .inByName(DeviceNames.PORT)
+        .jump(FLOOD);
+    for (String device : learningDevices) {
+      // nf_tables cannot read the forwarding database, so it learns the same addresses.
+      table.chain(FORWARD, TableChange.FORWARD, PRIORITY);
+      String exactly = device + '\0';
+      table
+          .rule(PREROUTING)
+          .inByName(exactly)
+          .update(NamedSet.dynamic(LEARNED, AGEING_MILLIS, Field.SOURCE_MAC))
+          .end();
+      table
+          .rule(FORWARD)
+          .outByName(exactly)
+          .has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 0)
+          .notIn(NamedSet.dynamic(LEARNED, AGEING_MILLIS, Field.DESTINATION_MAC))
+          .jump(FLOOD);
+    }
+  }
+
+  /** A second barrier on a bridge, for the time after a firewall flush. */
+  public static void harden(String bridge) {
+    new Sysctl(true, bridge, "accept_ra").set(false);
+    new Sysctl(true, bridge, "disable_ipv6").set(true);
+    // With no address on the bridge, these two reject everything.
+    new Sysctl(false, bridge, "rp_filter").set(true);
+    new Sysctl(false, bridge, "arp_filter").set(true);
+  }
+
+  /** Frames dropped by the flood limit since the table was created. */
+  public static long floodDrops() {
+    return TableCounters.read(Table.bridge(TABLE)).getOrDefault(FLOOD_DROPS, 0L);
+  }
+
+  /** Removes the tables; call it after the last device is gone. */
+  public static void remove() {
+    OwnTable.remove(Table.bridge(TABLE));
+    OwnTable.remove(TABLE);
+  }
+}

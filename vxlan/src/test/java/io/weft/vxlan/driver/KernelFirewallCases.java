@@ -1,0 +1,42 @@
+package io.weft.vxlan.driver;
+
+import static io.weft.vxlan.kernel.Namespaces.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.vxlan.desired.Encapsulation;
+import org.junit.jupiter.api.Test;
+
+/** The {@code kernel} driver behind a host firewall: run by {@link KernelDriverTest}. */
+class KernelFirewallCases {
+
+  /** Stateful and default-deny, at the priority that firewalld uses. */
+  private static final String FIREWALL =
+"""
+nft 'table inet host { chain in { type filter hook input priority 10
+  ct state established,related accept
+  ct state invalid drop
+  meta l4proto { esp, ipv6-icmp } accept
+  udp dport 7942 ct state new accept
+  reject with icmpx admin-prohibited; }; }'
+""";
+
+  @Test
+  void espPassesWithoutOpeningTheVxlanPort() throws Exception {
+    passes(false, Encapsulation.ESP);
+  }
+
+  @Test
+  void soDoesEspInUdpOverIpv6() throws Exception {
+    passes(true, Encapsulation.ESP_IN_UDP);
+  }
+
+  private static void passes(boolean ipv6, Encapsulation encapsulation) throws Exception {
+    try (TwoHosts hosts = new TwoHosts(ipv6)) {
+      sh(hosts.one.namespace, FIREWALL);
+      int mtu = KernelHosts.up(hosts, DriverChoice.KERNEL, DriverChoice.KERNEL, encapsulation);
+      KernelHosts.echoes(hosts, mtu);
+      sh(hosts.one.namespace, "nft flush chain inet weft-guard disguise");
+      assertThat(hosts.echo(false, new byte[1], 2)).isFalse();
+    }
+  }
+}
