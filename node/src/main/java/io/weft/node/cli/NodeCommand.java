@@ -82,7 +82,7 @@ final class NodeCommand extends CommandGroup {
       String rotated =
           wait.isOff()
               ? "keys are being rotated; check progress with 'weft keys'"
-              : awaitRotations(client);
+              : awaitRotations(client, revoked.node());
       output.print(
           revoked,
           () ->
@@ -95,7 +95,7 @@ final class NodeCommand extends CommandGroup {
       return ExitCodes.DONE;
     }
 
-    private String awaitRotations(ApiClient client) throws InterruptedException {
+    private String awaitRotations(ApiClient client, String id) throws InterruptedException {
       PendingRotationsView pending;
       try {
         pending = pending(client);
@@ -106,6 +106,15 @@ final class NodeCommand extends CommandGroup {
         return "this agent is too old to rotate keys itself: run 'weft ca rotate', then 'weft keys rotate --gossip'";
       }
       boolean ca = pending.ca();
+      if (!ca) { // a CA rotation invalidates all tokens
+        client.tokens().tokens().stream()
+            .filter(token -> token.state().equals("valid") && token.usedBy().contains(id))
+            .forEach(
+                token ->
+                    output.note(
+                        "the host's join token is still valid: run 'weft token revoke %s'"
+                            .formatted(token.id())));
+      }
       while (pending.gossip() || (pending.ca() && pending.blocker() == null)) {
         wait.pause("the host is revoked, but its keys are still in use");
         pending = pending(client);

@@ -7,7 +7,7 @@ public final class FailureEvents {
   private static final Pattern TYPES =
       Pattern.compile(
           ".*-(failed|refused|down|degraded|conflict|diverged|unenforced|expired|outdated|required"
-              + "|not-saved|too-large|given-up|undone|disabled|disconnected|finding|mended)");
+              + "|not-saved|too-large|given-up|undone|disabled|disconnected|superseded|rolled-back|finding|mended)");
 
   private FailureEvents() {}
 

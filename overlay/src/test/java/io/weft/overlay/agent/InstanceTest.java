@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.Placement;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.NetworkCommands;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -81,6 +85,24 @@ class InstanceTest {
     world.network.heal();
     world.until("it is confirmed", () -> !host.instance.restored());
     world.attached(2, "blue");
+  }
+
+  @Test
+  void anUndetectedRestoreGivesUpWhatItAllocatedFromALostBlock() {
+    SimHost host = secondHost();
+    host.crash();
+    host.saved = LocalState.NONE;
+    world.submit(1, new HostCommands.ReleaseHost(host.id));
+    world.submit(1, new HostCommands.RegisterHost(host.id, "host-2"));
+    for (int i = 0; i <= RegistryReplica.MAX_KEPT_ENTRIES; i++) {
+      world.submit(1, new ClusterCommands.Barrier()); // so that it catches up by snapshot
+    }
+    world.network.cut(2);
+    host.restart();
+    world.attached(2, "blue");
+    world.network.heal();
+    world.until("it notices", () -> host.saw("endpoint-given-up"));
+    assertThat(host.core().localEndpoints()).isEmpty();
   }
 
   @Test

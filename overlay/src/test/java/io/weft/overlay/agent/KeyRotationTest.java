@@ -355,6 +355,7 @@ class KeyRotationTest {
     world.run(40_000);
     assertThat(world.get(4).savedKeys.sameAs(Keys.gossip())).isTrue();
     world.network.heal();
+    world.until("it is refuted", () -> world.get(4).saw("gossip-keyring-refused"));
     untilThePlantedKeyringIsGone();
   }
 }

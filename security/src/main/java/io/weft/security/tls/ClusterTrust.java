@@ -114,7 +114,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
       throw new CertificateException(
           knownCa == null
               ? "the server's CA does not match the join token"
-              : "the peer's certificate is from another cluster's CA, or one side missed a CA rotation");
+              : "the peer's certificate is from another cluster's CA, or one side missed a CA rotation and needs 'weft join --renew'");
     }
     if (knownCa != null) {
       return sent.orElse(knownCa);

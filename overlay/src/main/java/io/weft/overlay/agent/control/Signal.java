@@ -30,6 +30,9 @@ public interface Signal {
    */
   record MayAllocate(Runnable proceed, Consumer<Refusal> refuse) implements Signal {}
 
+  /** A quorum has updated a replica that may have been restored from a snapshot. */
+  record ReplicaConfirmed() implements Signal {}
+
   /** An input for the gossip core. */
   record ToGossip(GossipInput input) implements Signal {}
 

@@ -1,7 +1,9 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -64,6 +66,29 @@ public final class LeaseRecovery implements Controller {
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
     this.endpoints = endpoints;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.ReplicaConfirmed.class, _ -> dropUnleased());
+  }
+
+  /** A registry that was never recovered has lost nothing, so this host's disk was outdated. */
+  private void dropUnleased() {
+    RegistryView view = replica.view();
+    if (view.era() > 0 || !view.active(context.self)) {
+      return;
+    }
+    for (LocalEndpoint endpoint : endpoints.known()) {
+      EndpointRecord record = endpoint.record();
+      if (view.networkById(record.networkId())
+          .flatMap(n -> unleased(n, record).findAny())
+          .isPresent()) {
+        String why = "this host was restored from a snapshot and no longer leases its address";
+        endpoints.giveUp(endpoint, why);
+        context.event("endpoint-given-up", record.name(), why);
+      }
+    }
   }
 
   @Override

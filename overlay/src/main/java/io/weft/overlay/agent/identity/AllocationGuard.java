@@ -39,6 +39,11 @@ public final class AllocationGuard implements Controller {
   private boolean caughtUp;
   private boolean probing;
 
+  /** Whether a peer or a quorum has vouched for the replica; else the wait just timed out. */
+  private boolean verified;
+
+  private boolean usedUnverified;
+
   public AllocationGuard(Cluster cluster, InstanceController instances, RollbackDetector rollback) {
     this.context = cluster.context();
     this.cluster = cluster;
@@ -55,7 +60,8 @@ public final class AllocationGuard implements Controller {
   public void start() {
     catchUpNanos = context.inMillis(CATCH_UP_MILLIS);
     confirmNanos = context.inMillis(CONFIRM_MILLIS);
-    caughtUp = !context.options.ranBefore() || context.options.whereOthersMayBe().isEmpty();
+    verified = !context.options.ranBefore() || context.options.whereOthersMayBe().isEmpty();
+    caughtUp = verified;
   }
 
   private boolean holding() {
@@ -83,6 +89,7 @@ public final class AllocationGuard implements Controller {
           .accept(
               new Refusal(Refusal.Kind.NO_QUORUM, "the agent is still starting; retry shortly"));
     } else {
+      usedUnverified |= !verified;
       request.proceed().run();
     }
   }
@@ -93,8 +100,9 @@ public final class AllocationGuard implements Controller {
 
   @Override
   public void runDue() {
-    caughtUp = caughtUp || rollback.caughtUp() || catchUpNanos <= context.now();
-    if (caughtUp && instances.instance().restored() && !probing) {
+    verified = verified || rollback.caughtUp();
+    caughtUp = verified || catchUpNanos <= context.now();
+    if (caughtUp && (usedUnverified || instances.instance().restored()) && !probing) {
       probing = true;
       cluster.proposer().probe(this::confirmed, _ -> probing = false);
     }
@@ -104,6 +112,8 @@ public final class AllocationGuard implements Controller {
   }
 
   private void confirmed() {
+    verified = true;
+    context.bus.publish(new Signal.ReplicaConfirmed());
     context.saveRegistry();
     instances.save(instances.instance().confirmed());
   }
