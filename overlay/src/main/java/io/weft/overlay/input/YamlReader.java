@@ -16,7 +16,6 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
-import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.scanner.ScannerException;
 
 /**
@@ -45,7 +44,7 @@ final class YamlReader {
   private int deepest;
 
   private YamlReader(String text) {
-    parser = new ParserImpl(new StreamReader(text), new LoaderOptions());
+    parser = new ParserImpl(new BoundedReader(text), new LoaderOptions());
   }
 
   static YamlDocument read(String text, boolean several) {
