@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.weft.node.api.ApiClient;
@@ -20,6 +22,7 @@ import io.weft.raft.LogClock;
 import io.weft.raft.RaftRuntime;
 import io.weft.raft.store.Disk;
 import io.weft.raft.store.testing.MemoryDisk;
+import io.weft.security.PublicApi;
 import io.weft.vxlan.ffi.NativeHeap;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +45,37 @@ class ModuleRulesTest {
     for (String module : new String[] {"security", "gossip", "vxlan", "overlay", "simulator"}) {
       assertThat(classes.stream().anyMatch(in(module))).as("classes of module " + module).isTrue();
     }
+  }
+
+  @Test
+  void the_public_api_exposes_no_internal_type() {
+    var members =
+        classes.stream()
+            .filter(ModuleRulesTest::isApi)
+            .flatMap(type -> type.getMembers().stream())
+            .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+            .toList();
+    assertThat(members).isNotEmpty();
+    assertThat(
+            members.stream()
+                .filter(
+                    member ->
+                        member.getAllInvolvedRawTypes().stream()
+                            .anyMatch(
+                                type -> type.getName().startsWith("io.weft.") && !isApi(type))))
+        .isEmpty();
+  }
+
+  private static boolean isApi(JavaClass type) {
+    return type.getModifiers().contains(JavaModifier.PUBLIC)
+        && type.getEnclosingClass()
+            .map(ModuleRulesTest::isApi)
+            .orElseGet(() -> type.isAnnotatedWith(PublicApi.class) || isApi(type.getPackage()));
+  }
+
+  private static boolean isApi(JavaPackage scope) {
+    return scope.isAnnotatedWith(PublicApi.class)
+        || scope.getParent().filter(ModuleRulesTest::isApi).isPresent();
   }
 
   @Test
@@ -79,7 +113,9 @@ class ModuleRulesTest {
                 .and(
                     DescribedPredicate.not(
                         JavaClass.Predicates.resideInAnyPackage(
-                            "io.weft.vxlan.desired..", "io.weft.vxlan.ip"))))
+                            "io.weft.vxlan.desired..",
+                            "io.weft.vxlan.ip",
+                            "io.weft.vxlan.collect"))))
         .because("the planner is pure: it says what should be, never how it comes about")
         .check(classes);
   }

@@ -4,6 +4,8 @@
  * {@code wire}, the world in {@code transport}.
  */
 @NullMarked
+@PublicApi
 package io.weft.gossip;
 
+import io.weft.security.PublicApi;
 import org.jspecify.annotations.NullMarked;

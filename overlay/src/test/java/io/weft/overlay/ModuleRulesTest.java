@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.weft.overlay.agent.control.Controller;
 import java.time.Instant;
 
 /** The overlay's row in the table of the architecture. */
@@ -26,6 +27,14 @@ class ModuleRulesTest {
     "io.weft.overlay.path..",
     "io.weft.overlay.dns..",
   };
+
+  @ArchTest
+  static final ArchRule CONTROLLERS_LIVE_IN_FEATURE_PACKAGES =
+      noClasses()
+          .that()
+          .implement(Controller.class)
+          .should()
+          .resideOutsideOfPackage("io.weft.overlay.agent.*");
 
   @ArchTest
   static final ArchRule OF_THE_DATA_PLANE_ONLY_THE_DESIRED_STATE_IS_SEEN =

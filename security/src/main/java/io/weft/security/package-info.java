@@ -1,5 +1,6 @@
 /** Weft security. */
 @NullMarked
+@PublicApi
 package io.weft.security;
 
 import org.jspecify.annotations.NullMarked;

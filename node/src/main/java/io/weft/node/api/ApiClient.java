@@ -46,6 +46,7 @@ import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
+import io.weft.security.PublicApi;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.ClosedByInterruptException;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  * The caller's side of the API. Each call opens a connection of its own; every method throws {@link
  * ApiException}, of kind UNREACHABLE when no agent answers.
  */
+@PublicApi
 public final class ApiClient {
   /** How long an answer may take; above every bound that the agent itself has for a command. */
   public static final int ANSWER_TIMEOUT_MILLIS = 90_000;

@@ -1,9 +1,11 @@
 package io.weft.node.api;
 
+import io.weft.security.PublicApi;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /** Something the user asked for did not come about; the message is one line for the user. */
+@PublicApi
 public final class ApiException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 

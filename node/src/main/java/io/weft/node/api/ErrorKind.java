@@ -1,6 +1,9 @@
 package io.weft.node.api;
 
+import io.weft.security.PublicApi;
+
 /** Why something did not come about; each kind has its exit code and its HTTP status. */
+@PublicApi
 public enum ErrorKind {
   /** The thing asked about does not exist or does not hold. */
   NOT_FOUND_OR_FALSE(1, 404),

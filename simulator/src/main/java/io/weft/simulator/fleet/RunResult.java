@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.security.PublicApi;
 import io.weft.simulator.history.Operation;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  * @param notes faults that were skipped and why, what was drawn; with virtual time
  * @param history what contending users asked and were told, and the faults when they began
  */
+@PublicApi
 public record RunResult(
     String scenario,
     long seed,

@@ -1,5 +1,7 @@
 package io.weft.simulator.fleet;
 
+import io.weft.security.PublicApi;
+
 /**
  * An invariant that did not hold.
  *
@@ -7,4 +9,5 @@ package io.weft.simulator.fleet;
  * @param atNanos virtual nanoseconds since the run began
  * @param detail what was seen, for people
  */
+@PublicApi
 public record Violation(String invariant, long atNanos, String detail) {}

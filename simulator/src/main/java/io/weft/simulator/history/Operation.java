@@ -1,6 +1,7 @@
 package io.weft.simulator.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.security.PublicApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the argument of an invocation, or the answer; null when there is none
  * @param error why it failed or is unknown; null when nothing went wrong
  */
+@PublicApi
 public record Operation(
     long index,
     long timeNanos,

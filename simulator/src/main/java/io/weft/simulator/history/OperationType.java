@@ -1,9 +1,11 @@
 package io.weft.simulator.history;
 
+import io.weft.security.PublicApi;
 import java.util.Locale;
 import java.util.Optional;
 
 /** How far an operation has come. */
+@PublicApi
 public enum OperationType {
   /** The process asks; the answer is not known yet. */
   INVOKE,
