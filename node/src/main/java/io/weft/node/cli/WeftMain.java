@@ -71,6 +71,10 @@ public final class WeftMain extends CommandGroup {
         commands(
             ServiceLoader.load(AgentLauncher.class).findFirst(),
             ServiceLoader.load(Bootstrap.class).findFirst());
+    return run(all, out, err, args);
+  }
+
+  static int run(List<Object> all, PrintWriter out, PrintWriter err, String... args) {
     // To read the annotations of all commands takes longer than most of them do.
     String first = GlobalFlags.firstCommand(args);
     List<Object> named = all.stream().filter(command -> runsAlone(command, first)).toList();

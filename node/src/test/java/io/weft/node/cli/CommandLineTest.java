@@ -275,7 +275,7 @@ final class CommandLineTest {
     assertThat(keys(entry)).containsExactly("index", "time", "reset", "changes");
     assertThat(keys(entry.at("/changes/0"))).containsExactly("kind", "id", "network");
     assertThat(weft("registry", "watch", "--after", "-1")).isEqualTo(2);
-    assertThat(err).isEqualTo("weft: after must be a non-negative registry index\n");
+    assertThat(err).isEqualTo("weft: after must be at least 0\n");
   }
 
   @Test
@@ -591,11 +591,13 @@ final class CommandLineTest {
   private int execute(List<String> all) {
     StringWriter outText = new StringWriter();
     StringWriter errText = new StringWriter();
+    PretendedAgent pretended = new PretendedAgent();
     int code =
-        everything()
-            .setOut(new PrintWriter(outText, true))
-            .setErr(new PrintWriter(errText, true))
-            .execute(all.toArray(String[]::new));
+        WeftMain.run(
+            WeftMain.commands(Optional.of(pretended), Optional.of(pretended)),
+            new PrintWriter(outText, true),
+            new PrintWriter(errText, true),
+            all.toArray(String[]::new));
     out = outText.toString();
     err = errText.toString();
     return code;
