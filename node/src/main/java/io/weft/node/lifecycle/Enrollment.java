@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.bootstrap.Bootstrap;
+import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.HostFiles;
@@ -50,6 +51,9 @@ public record Enrollment(
     } else {
       bootstrap.join(config.file(), config.flags(), seeds, token);
     }
+    notes.accept(
+        Underlay.explain(
+            config.settings(), Seeds.of(config.settings(), config.files()).addresses()));
     return true;
   }
 

@@ -10,16 +10,26 @@ import io.weft.node.config.Underlay;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
+import io.weft.vxlan.policy.KernelSupport;
+import io.weft.vxlan.policy.PolicyEnforcer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Stops Weft on a host. Its identity and endpoints stay, so that {@code weft up} resumes. */
@@ -35,7 +45,7 @@ public final class HostDown {
     stopped |= terminate(config.files());
     try (NamespaceClaim _ = claimNamespace()) {
       if (stopped || config.files().ranBefore()) {
-        removeTunnels(config);
+        disconnect(config);
       }
     }
     return stopped;
@@ -92,6 +102,23 @@ public final class HostDown {
       }
     }
     return true;
+  }
+
+  private static void disconnect(HostConfig config) {
+    try (Kernel kernel = LinuxKernel.open()) {
+      // Without its bridge, a port that is up would deliver frames to the host itself.
+      List<String> endpoints = new PortWiring(kernel).attached();
+      endpoints.forEach(id -> kernel.change(new KernelChange.SetUp(DeviceNames.port(id), false)));
+      removeTunnels(config);
+      PolicyEnforcer.stopHelper();
+      // Attached endpoints may have a gateway, where their egress policy must still hold.
+      if (endpoints.isEmpty()) {
+        try (PolicyEnforcer policy = new PolicyEnforcer(kernel, KernelSupport.probe())) {
+          policy.apply(DesiredPolicy.NONE, true);
+        }
+        HostIsolation.remove();
+      }
+    }
   }
 
   /** Devices, keys and the drivers' helper processes outlive the agent (INV-NET-4). */

@@ -114,6 +114,9 @@ public final class Systemd implements Supervisor {
     if (!dataDir.equals(Path.of("/var/lib/weft"))) {
       Collections.addAll(
           lines, "BindPaths=" + quote(dataDir), "[Unit]", "ConditionDirectoryNotEmpty=");
+      lines.add(
+          "ConditionDirectoryNotEmpty="
+              + dataDir.toString().replace("%", "%%").replaceAll("\\R", " "));
     }
     if (lines.isEmpty()) {
       Files.deleteIfExists(DROP_IN);

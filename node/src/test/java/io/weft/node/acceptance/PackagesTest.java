@@ -119,6 +119,7 @@ class PackagesTest {
     assertThat(two.sh(WEFT + "down -o json")).contains("\"changed\":true");
     assertThat(two.run("pgrep -af /var/lib/[o]pt").out()).isEmpty();
     assertThat(two.sh("ip link show type vxlan")).isEmpty();
+    assertThat(two.sh("ip link show up")).doesNotContain("wfe");
     assertThat(two.sh(WEFT + "down -o json")).contains("\"changed\":false");
 
     assertThat(two.sh(WEFT + "up --set admin.port=7999")).doesNotContain("--token");

@@ -63,6 +63,13 @@ public final class PolicyEnforcer implements AutoCloseable {
     return report;
   }
 
+  /**
+   * Stops the process that a stopped agent left. The rules stay, but a flush can now remove them.
+   */
+  public static void stopHelper() {
+    TableHolder.stopAll();
+  }
+
   /** Makes the next {@link #apply} look for damage that no notification reported. */
   public void resync() {
     if (onHost != null) {
