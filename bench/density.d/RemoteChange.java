@@ -52,9 +52,10 @@ final class RemoteChange implements AutoCloseable {
   private RemoteChange(int size) {
     Blob blob = Blob.of(new byte[] {1});
     commit(new ClusterCommands.CreateGenesis("bench", blob, id(0), "h0", blob, 1_000));
+    commit(FeatureLevel.raiseTo(FeatureLevel.SUPPORTED, registry));
     commit(NetworkCommands.CreateNetwork.named("bench"));
     LabelSelector shop = new LabelSelector(new TreeMap<>(Map.of("part-of", "shop")));
-    Policy.Rule rule = new Policy.Rule(shop, null, List.of());
+    Policy.Rule rule = Policy.Rule.of(shop, null, List.of());
     commit(new PolicyCommands.ApplyPolicy(new Policy("shop", "bench", shop, List.of(rule))));
     List<PlannedPeer> peers = new ArrayList<>();
     for (int host = 0; host <= size / PER_HOST; host++) {

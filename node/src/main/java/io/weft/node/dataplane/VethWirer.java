@@ -52,7 +52,6 @@ public final class VethWirer implements PortWirer {
         order.mac(),
         order.addresses(),
         order.mtu(),
-        order.vni(),
         () -> beforeUp(order));
     if (order.defaultRoute()) {
       addDefaultRoute(order);

@@ -135,8 +135,7 @@ class AgentStartTest {
               endpointId,
               MacAddress.parse("02:00:00:00:00:01"),
               List.of(IpPrefix.host(InetAddress.ofLiteral("10.42.0.1"))),
-              MTU,
-              VNI);
+              MTU);
     }
     assertThat(devices()).contains(DeviceNames.port(endpointId));
   }

@@ -78,7 +78,7 @@ final class DnsRig {
   boolean attach(Sandbox sandbox, String network, boolean dns) {
     MacAddress mac = new MacAddress(++ports);
     new PortWiring(kernel)
-        .attach(sandbox.path(), "eth" + ports, "%011x".formatted(ports), mac, List.of(), 1400, 1);
+        .attach(sandbox.path(), "eth" + ports, "%011x".formatted(ports), mac, List.of(), 1400);
     clients.add(new Client(sandbox.path().toString(), network, mac, dns, false));
     return publish(sandbox);
   }

@@ -27,6 +27,7 @@ import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ip.AddressOrder;
@@ -175,18 +176,15 @@ final class PolicyRig implements AutoCloseable {
             AllowedAddresses.parse(List.of(allowed)));
     Pod pod = new Pod(node, newNamespace(), record);
     new PortWiring(node.kernel)
-        .attach(
-            Path.of(path(pod.namespace())),
-            "eth0",
-            record.id(),
-            record.mac(),
-            prefixes,
-            1_500,
-            network.vni());
+        .attach(Path.of(path(pod.namespace())), "eth0", record.id(), record.mac(), prefixes, 1_500);
     // With static neighbours, a packet is delivered or dropped within the call that sends it.
     for (Pod other : pods) {
       introduce(pod, other);
       introduce(other, pod);
+    }
+    String bridge = DeviceNames.bridge(network.vni());
+    if (node.kernel.link(bridge).isPresent()) { // the rules must hold even for an unplanned port
+      node.kernel.change(new KernelChange.SetMaster(DeviceNames.port(record.id()), bridge));
     }
     node.awaitPorts();
     pods.add(pod);

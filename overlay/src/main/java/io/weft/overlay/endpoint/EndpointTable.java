@@ -99,9 +99,7 @@ final class EndpointTable {
     if (!endpoint.owner().isEngine()) {
       byName.put(record.name(), endpoint);
     }
-    SortedSet<IpAddress> addresses =
-        addressesByNetwork.computeIfAbsent(record.networkId(), _ -> new TreeSet<>());
-    record.ips().forEach(ip -> addresses.add(IpAddress.of(ip)));
+    addTaken(record, addressesByNetwork.computeIfAbsent(record.networkId(), _ -> new TreeSet<>()));
   }
 
   private void unindex(LocalEndpoint endpoint) {
@@ -143,14 +141,15 @@ final class EndpointTable {
       return Collections.unmodifiableSortedSet(held);
     }
     TreeSet<IpAddress> taken = new TreeSet<>(held);
-    detachments.all().forEach(endpoint -> addTaken(network, endpoint.record(), taken));
+    detachments.all().stream()
+        .map(LocalEndpoint::record)
+        .filter(record -> record.networkId().equals(network.id()))
+        .forEach(record -> addTaken(record, taken));
     return taken;
   }
 
-  private static void addTaken(Network network, EndpointRecord record, SortedSet<IpAddress> taken) {
-    if (record.networkId().equals(network.id())) {
-      record.ips().forEach(ip -> taken.add(IpAddress.of(ip)));
-    }
+  private static void addTaken(EndpointRecord record, SortedSet<IpAddress> taken) {
+    record.ips().forEach(ip -> taken.add(IpAddress.of(ip)));
   }
 
   boolean releaseAsked() {

@@ -178,10 +178,7 @@ final class HostKernel {
                 order.mac(),
                 namespace)));
     inside.change(new KernelChange.SetUp(order.ifName(), true));
-    String bridge = DeviceNames.bridge(order.vni());
-    if (kernel.link(bridge).isPresent()) {
-      kernel.change(new KernelChange.SetMaster(name, bridge));
-    }
+
     kernel.change(new KernelChange.SetUp(name, true));
     ports.put(order.endpointId(), new Port(order.endpointId(), namespace, inside, order));
     return null;

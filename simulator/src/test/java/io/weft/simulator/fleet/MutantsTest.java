@@ -32,7 +32,7 @@ class MutantsTest {
         Arguments.of(
             Mutant.of(
                 "the forwarding entries of a departed host are kept",
-                new DoesNothing("io.weft.vxlan.reconcile.EntryPlan", "remove")),
+                new DoesNothing("io.weft.vxlan.reconcile.EntryPlan", "removeFdb")),
             "INV-NET-2",
             20),
         Arguments.of(

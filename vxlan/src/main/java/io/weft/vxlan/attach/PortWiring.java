@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Attaches endpoints: a veth pair, one end a port of the network's bridge, the other in the
- * endpoint's namespace with its name, MAC and addresses. All or nothing: what fails midway is
- * undone.
+ * Attaches endpoints: a veth pair, one end on the host, the other in the endpoint's namespace with
+ * its name, MAC and addresses. All or nothing: what fails midway is undone. The reconciler adds the
+ * host end to the bridge, once the plan and its policy include it.
  *
  * <p>The host side carries the whole endpoint id as its alias, so that what is attached can be read
  * from the kernel after a crash.
@@ -50,7 +50,6 @@ public final class PortWiring {
    * @param mac Ethernet address of the interface
    * @param prefixes addresses of the interface
    * @param mtu octets
-   * @param vni the network; when its bridge is not there yet, the next reconcile makes the port
    * @throws WiringException with one line that says what is wrong
    */
   public void attach(
@@ -59,9 +58,8 @@ public final class PortWiring {
       String endpointId,
       MacAddress mac,
       List<IpPrefix> prefixes,
-      int mtu,
-      int vni) {
-    attach(netns, ifName, endpointId, mac, prefixes, mtu, vni, () -> {});
+      int mtu) {
+    attach(netns, ifName, endpointId, mac, prefixes, mtu, () -> {});
   }
 
   /**
@@ -76,7 +74,6 @@ public final class PortWiring {
       MacAddress mac,
       List<IpPrefix> prefixes,
       int mtu,
-      int vni,
       Runnable beforeUp) {
     checkName(ifName);
     String port = DeviceNames.port(endpointId);
@@ -97,7 +94,9 @@ public final class PortWiring {
         beforeUp.run();
         setUpInside(inside, ifName, prefixes);
         EndpointInterface.enableDiscovery(target, inside, inside.link(ifName).orElseThrow());
-        setUpHostSide(port, vni);
+        applyAll(
+            host,
+            List.of(new KernelChange.NoIpv6Autoconf(port), new KernelChange.SetUp(port, true)));
       } catch (RuntimeException e) {
         host.apply(List.of(new KernelChange.DeleteLink(port)));
         throw e;
@@ -147,17 +146,6 @@ public final class PortWiring {
     if (!failures.isEmpty()) {
       throw failures.getFirst().error();
     }
-  }
-
-  private void setUpHostSide(String port, int vni) {
-    host.change(new KernelChange.NoIpv6Autoconf(port));
-    String bridge = DeviceNames.bridge(vni);
-    boolean there =
-        host.link(bridge).map(link -> link.kind().equals(LinkState.BRIDGE)).orElse(false);
-    if (there) {
-      host.change(new KernelChange.SetMaster(port, bridge));
-    }
-    host.change(new KernelChange.SetUp(port, true));
   }
 
   /**

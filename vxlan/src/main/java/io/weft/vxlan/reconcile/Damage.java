@@ -28,10 +28,8 @@ final class Damage {
 
   /** What two plans for the same dump both find wrong. */
   static List<String> inBoth(List<KernelChange> former, List<KernelChange> present) {
-    List<KernelChange> overdue = new ArrayList<>(former);
-    // An endpoint is wired before a plan has it: a port too many may well be Weft's own doing.
-    overdue.removeIf(c -> c instanceof KernelChange.SetMaster set && set.bridge() == null);
-    Set<String> wrongBefore = new HashSet<>(of(overdue));
+
+    Set<String> wrongBefore = new HashSet<>(of(former));
     return of(present).stream().filter(wrongBefore::contains).toList();
   }
 

@@ -39,7 +39,7 @@ class PortWiringTest {
   }
 
   private void attach(Path netns, String ifName, String id) {
-    wiring.attach(netns, ifName, id, MAC, ADDRESSES, 1400, 9);
+    wiring.attach(netns, ifName, id, MAC, ADDRESSES, 1400);
   }
 
   private void assertRefused(WiringException.Kind kind, Path netns, String ifName, String id) {
@@ -53,7 +53,7 @@ class PortWiringTest {
   }
 
   @Test
-  void anAttachedEndpointHasItsNameMacAddressesAndAPortOfTheBridge() {
+  void anAttachedEndpointHasItsNameMacAndAddressesButIsNotBridgedYet() {
     host.change(new KernelChange.CreateBridge("wfb9", 1400));
     attach(Namespaces.path(there), "eth7", ID);
     LinkState far = inside.link("eth7").orElseThrow();
@@ -65,7 +65,7 @@ class PortWiringTest {
             new InterfaceAddress("eth7", ADDRESSES.get(0)),
             new InterfaceAddress("eth7", ADDRESSES.get(1)));
     LinkState near = host.link("wfe0123456789a").orElseThrow();
-    assertThat(near.master()).isEqualTo("wfb9");
+    assertThat(near.master()).isNull();
     assertThat(near.up()).isTrue();
     assertThat(wiring.attached()).containsExactly(ID);
     assertThat(wiring.detach(ID)).isTrue();
@@ -82,9 +82,7 @@ class PortWiringTest {
     assertRefused(WiringException.Kind.NAME_TAKEN, netns, "lo", ID);
     assertRefused(WiringException.Kind.INVALID, netns, "much-too-long-a-name", ID);
     assertThatThrownBy(
-            () ->
-                wiring.attach(
-                    netns, "eth7", ID, MAC, List.of(IpPrefix.parse("224.0.0.1/24")), 1, 9))
+            () -> wiring.attach(netns, "eth7", ID, MAC, List.of(IpPrefix.parse("224.0.0.1/24")), 1))
         .isInstanceOf(WiringException.class);
     assertThat(host.links()).extracting(LinkState::name).containsExactly("lo");
     attach(netns, "eth7", ID);

@@ -120,8 +120,7 @@ final class TwoHosts implements AutoCloseable {
               port().endpointId(),
               mac(),
               List.of(new IpPrefix(inner(false), 24), new IpPrefix(inner(true), 64)),
-              mtu,
-              VNI);
+              mtu);
     }
 
     List<EncryptorProcess> encryptors() {

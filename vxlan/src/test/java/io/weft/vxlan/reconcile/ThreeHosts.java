@@ -83,8 +83,7 @@ final class ThreeHosts implements AutoCloseable {
               endpointId,
               mac(),
               List.of(new IpPrefix(ipv4(), 24), new IpPrefix(ipv6(), 64)),
-              MTU,
-              VNI);
+              MTU);
     }
 
     ReconcileReport reconcile() {
