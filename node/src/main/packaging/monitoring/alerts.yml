@@ -11,12 +11,12 @@ groups:
           description: Run 'weft doctor' on that host.
 
       - alert: WeftHostUnreachable
-        expr: max by (job) (weft_members{state="failed"}) > 0
+        expr: count by (job) (weft_warning{code=~"hosts-unreachable|isolated"})
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "Hosts are partitioned or down: one agent misses {{ $value }}"
-          description: Run 'weft members' to see which.
+          summary: "Hosts are partitioned or down: {{ $value }} agents miss a peer"
+          description: Run 'weft status' to see which.
 
       - alert: WeftNoQuorum
         expr: weft_quorum == 0

@@ -13,12 +13,15 @@ import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.health.Quorum;
+import io.weft.overlay.registry.Host;
 import io.weft.security.identity.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Assembles the page's data from local state only, so it works without a quorum. */
@@ -40,27 +43,33 @@ public record Dashboard(
     long sampledAtMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     EndpointSearch endpoints = calls.look(EndpointSearch::of);
     Quorum quorum = calls.look(Quorum::of);
-    List<HostRow> hosts =
-        calls.look(HostCore::members).stream()
-            .filter(m -> m.state() != MemberState.LEFT)
-            .map(
-                m ->
-                    new HostRow(
-                        m.id().hex(),
-                        m.name(),
-                        m.address().toString(),
-                        m.state().name().toLowerCase(Locale.ROOT),
-                        role(m.id(), quorum),
-                        endpoints.countOn(m.id()),
-                        byPeer.get(m.id().hex())))
-            .toList();
+    Map<NodeId, HostRow> hosts = new TreeMap<>();
+    for (Host lost : calls.look(ClusterProblems::unreachable)) {
+      NodeId id = lost.id();
+      hosts.put(id, new HostRow(id.hex(), lost.name(), "", "failed", role(id, quorum), 0, null));
+    }
+    for (Member member : calls.look(HostCore::members)) {
+      NodeId id = member.id();
+      if (member.state() != MemberState.LEFT) {
+        hosts.put(
+            id,
+            new HostRow(
+                id.hex(),
+                member.name(),
+                member.address().toString(),
+                member.state().name().toLowerCase(Locale.ROOT),
+                role(id, quorum),
+                endpoints.countOn(id),
+                byPeer.get(id.hex())));
+      }
+    }
     return new DashboardState(
         sampledAtMillis,
         status.getStatus(),
-        hosts,
+        List.copyOf(hosts.values()),
         health.addresses(),
         endpoints.find(search),
-        PolicyPanel.of(policies),
+        PolicyPanel.of(calls.look(core -> core.registry().policies()), policies),
         recentEvents());
   }
 

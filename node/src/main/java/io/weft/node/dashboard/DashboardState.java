@@ -2,6 +2,7 @@ package io.weft.node.dashboard;
 
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
+import io.weft.node.resource.policies.FlowView;
 import io.weft.overlay.health.AddressUse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +34,12 @@ public record DashboardState(
       String name, String network, List<String> addresses, String host, List<String> labels) {}
 
   /** The cluster's policies and this host's denials. */
-  public record Policies(String enforcement, List<PolicyRow> policies, List<DenialRow> denials) {}
+  public record Policies(
+      String mode, long spoofed, List<PolicyRow> policies, @Nullable List<FlowView> denials) {}
 
-  /** A policy in words. */
-  public record PolicyRow(String name, String network, String selector, List<String> rules) {}
-
-  /** Packets dropped at a local endpoint. */
-  public record DenialRow(String endpoint, String network, String reason, long packets) {}
+  /** A policy in words, and the packets it has denied here if they are counted. */
+  public record PolicyRow(
+      String name, String network, String selector, List<String> rules, @Nullable Long denied) {}
 
   /** An event, without a user event's payload. */
   public record EventRow(String time, String type, String subject, String cause, boolean failure) {}

@@ -1,26 +1,74 @@
 package io.weft.node.dashboard;
 
-import io.weft.node.api.Json;
+import io.weft.node.api.ApiException;
 import io.weft.node.dashboard.DashboardState.PolicyRow;
+import io.weft.node.resource.policies.FlowView;
 import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.policies.PolicyStatusView;
+import io.weft.overlay.registry.Policy;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Puts policies and denials into words. */
 final class PolicyPanel {
+  private static final int MAX_DENIALS = 50;
+  private static final int MAX_RULES = 10;
+
   private PolicyPanel() {}
 
-  static DashboardState.Policies of(PolicyResource policies) {
-    return new DashboardState.Policies(
-        "",
-        policies.listPolicies(true).policies().stream()
+  static DashboardState.Policies of(List<Policy> policies, PolicyResource resource) {
+    PolicyStatusView status = resource.getPolicyStatus();
+    List<PolicyRow> rows =
+        policies.stream()
             .map(
                 p ->
                     new PolicyRow(
                         p.name(),
                         p.network(),
                         p.select().toString(),
-                        p.allow().stream().map(Json::line).toList()))
-            .toList(),
-        List.of());
+                        rules(p),
+                        status.denied().get(p.id())))
+            .toList();
+    return new DashboardState.Policies(status.mode(), status.spoofed(), rows, denials(resource));
+  }
+
+  private static List<String> rules(Policy policy) {
+    List<String> lines = new ArrayList<>();
+    policy
+        .directions()
+        .forEach(
+            (direction, rules) -> {
+              boolean ingress = direction == PolicyDirection.INGRESS;
+              if (rules.isEmpty()) {
+                lines.add(ingress ? "no ingress" : "no egress");
+              }
+              rules.stream()
+                  .limit(MAX_RULES)
+                  .forEach(
+                      rule ->
+                          lines.add(
+                              rule.portsText() + (ingress ? " from " : " to ") + rule.peersText()));
+              if (rules.size() > MAX_RULES) {
+                lines.add("and " + (rules.size() - MAX_RULES) + " more");
+              }
+            });
+    return lines;
+  }
+
+  /** The latest denial of each source, destination and port; null if the kernel reports none. */
+  private static @Nullable List<FlowView> denials(PolicyResource resource) {
+    Map<List<String>, FlowView> latest = new LinkedHashMap<>();
+    try {
+      for (FlowView flow : resource.listFlows(0, true).flows().reversed()) {
+        latest.putIfAbsent(List.of(flow.network(), flow.from(), flow.to(), flow.port()), flow);
+      }
+    } catch (ApiException _) {
+      return null;
+    }
+    return latest.values().stream().limit(MAX_DENIALS).toList();
   }
 }

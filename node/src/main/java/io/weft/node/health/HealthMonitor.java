@@ -1,7 +1,6 @@
 package io.weft.node.health;
 
 import io.weft.gossip.Member;
-import io.weft.gossip.MemberState;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
@@ -12,6 +11,7 @@ import io.weft.overlay.health.Quorum;
 import io.weft.overlay.health.TunnelProblems;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.registry.Host;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +43,8 @@ public final class HealthMonitor implements AutoCloseable {
     void problems(Consumer<Problem> report);
   }
 
-  private record CoreHealth(Quorum quorum, List<Member> members, List<Problem> problems) {}
+  private record CoreHealth(
+      Quorum quorum, List<Member> members, List<Host> unreachable, List<Problem> problems) {}
 
   private record Counted(long revision, long atNanos, List<AddressUse> subnets) {}
 
@@ -86,7 +87,7 @@ public final class HealthMonitor implements AutoCloseable {
     counted.subnets().forEach(subnet -> subnet.problems(problems::add));
     sources.forEach(source -> source.problems(problems::add));
     problems.sort(Comparator.comparing(Problem::severity).reversed());
-    return new Health(core.quorum(), count(statuses, core.members()), List.copyOf(problems));
+    return new Health(core.quorum(), count(statuses, core), List.copyOf(problems));
   }
 
   /** The current use of each subnet. Not for the control thread. */
@@ -110,16 +111,15 @@ public final class HealthMonitor implements AutoCloseable {
     List<Problem> problems = new ArrayList<>();
     ClusterProblems.find(core, quorum, problems::add);
     problems.addAll(core.problems());
-    return new CoreHealth(quorum, core.members(), problems);
+    return new CoreHealth(quorum, core.members(), ClusterProblems.unreachable(core), problems);
   }
 
-  private static TunnelCountsView count(List<PathStatus> statuses, List<Member> members) {
+  private static TunnelCountsView count(List<PathStatus> statuses, CoreHealth core) {
     Map<NodeId, PathState> states = new HashMap<>();
     statuses.forEach(path -> states.put(path.peer().id(), path.state()));
-    for (Member member : members) {
-      if (member.state() == MemberState.FAILED) {
-        states.put(member.id(), PathState.DOWN); // even once its tunnel has been removed
-      } else if (member.degraded()) {
+    core.unreachable().forEach(host -> states.put(host.id(), PathState.DOWN));
+    for (Member member : core.members()) {
+      if (member.degraded()) {
         states.replace(member.id(), PathState.UP, PathState.DEGRADED);
       }
     }

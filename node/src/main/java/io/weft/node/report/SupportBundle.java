@@ -39,6 +39,8 @@ public final class SupportBundle {
           "keys",
           "endpoints",
           "events",
+          "policy-status",
+          "flows?denied=true",
           "networks?local=true",
           "leases?local=true",
           "services?local=true",

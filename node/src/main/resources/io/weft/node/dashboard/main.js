@@ -29,7 +29,7 @@ function show(state) {
   renderNetworks(state.subnets);
   renderPolicies(state.policy);
   renderEndpoints(state.endpoints);
-  renderEvents(state.events);
+  renderEvents(state);
   showMap();
 }
 
@@ -77,6 +77,7 @@ byId('map').addEventListener('click', ({ target }) => {
   if (!(target instanceof HTMLButtonElement)) return;
   hostSearch.value = hostSearch.value === target.value ? '' : target.value;
   showMap();
+  byId('hosts').scrollIntoView({ block: 'nearest' });
 });
 hostSearch.addEventListener('input', showMap);
 endpointSearch.addEventListener('input', () => poll(TYPING_MILLIS));

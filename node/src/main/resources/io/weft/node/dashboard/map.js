@@ -7,7 +7,7 @@ import { NONE, bitRate, count, millis, percent, plural, shortName } from './form
 
 /** With more peers, each shrinks to a tile and each zone gets one link. */
 const MAX_CARDS = 7;
-const LOSSY_PERCENT = 5;
+const LOSSY_PERCENT = 10; // as in TunnelProblems.java
 
 /** Worst first. */
 const ZONES = {
@@ -71,7 +71,7 @@ function card(host, self = false) {
   return el(self ? 'div.host.self' : 'div.host', [
     el('div', [host.role && el('span.badge', host.role), el('b', host.name)]),
     el('code.muted', host.address),
-    el('span.muted', (self ? 'this host · ' : '') + plural(host.endpoints, 'endpoint')),
+    el('span.muted', (self ? 'this host · ' : '') + (host.state === 'failed' ? 'endpoints unknown' : plural(host.endpoints, 'endpoint'))),
   ]);
 }
 
@@ -129,7 +129,7 @@ function hostTable(hosts, rates) {
     bitRate(rates.get(host.id)?.tx),
     bitRate(rates.get(host.id)?.rx),
     String(working(host)?.pathMtu || NONE),
-    count(host.endpoints),
+    host.state === 'failed' ? NONE : count(host.endpoints),
   ]);
   const headings = ['Peer', 'Address', 'Member', 'Tunnel', 'RTT', 'Loss', 'Sent', 'Received', 'Path MTU', 'Endpoints'];
   return table(headings, rows, 'No peer matches the filter.');

@@ -1,11 +1,16 @@
 /** @import { State, Status, Subnet } from './state.js' */
 /** @import { Child } from './dom.js' */
 import { badge, el, render, table, tone } from './dom.js';
-import { bitRate, count, plural } from './format.js';
-import { HISTORY_SAMPLES } from './throughput.js';
+import { NONE, bitRate, count, plural } from './format.js';
 
 const HEALTH = { ok: 'Healthy', warn: 'Needs attention', fail: 'Unhealthy' };
 const NEARLY_FULL = 0.9;
+const TIME = new Intl.DateTimeFormat(undefined, {
+  month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
+});
+
+/** @param {string} iso */
+const timestamp = iso => el('time.muted', TIME.format(new Date(iso)), { title: iso });
 
 /** @param {Status} status */
 export function renderHealth({ cluster, name, driver, version, health, warnings }) {
@@ -27,24 +32,23 @@ const stat = (label, value, detail, level = 'ok') =>
 /** @param {number[]} values */
 function sparkline(values) {
   const top = Math.max(1, ...values);
-  const start = HISTORY_SAMPLES - values.length;
-  const d = `M${start} 1${values.map((value, i) => `L${start + i + 1} ${1 - value / top}`).join('')}V1z`;
-  return el('svg.spark', el('path', [], { d }), { viewBox: `0 0 ${HISTORY_SAMPLES} 1`, preserveAspectRatio: 'none' });
+  const d = `M0 1${values.map((value, i) => `L${i} ${1 - value / top}`).join('')}V1z`;
+  return el('svg.spark', el('path', [], { d }), { viewBox: `0 0 ${Math.max(1, values.length - 1)} 1`, preserveAspectRatio: 'none' });
 }
 
 /**
  * @param {State} state
  * @param {number[]} throughput
  */
-export function renderSummary({ status, subnets, endpoints }, throughput) {
-  const { alive, members, quorum, tunnels } = status;
+export function renderSummary({ status, hosts, subnets, endpoints }, throughput) {
+  const { alive, quorum, tunnels } = status;
   const notUp = /** @type {const} */ (['down', 'degraded', 'connecting'])
     .filter(state => tunnels[state])
     .map(state => `${tunnels[state]} ${state}`)
     .join(', ');
-  const missing = members - alive;
+  const missing = hosts.length - alive;
   render('summary', [
-    stat('Hosts alive', `${alive} / ${members}`, missing ? `${missing} not responding` : 'all responding', missing ? 'warn' : 'ok'),
+    stat('Hosts alive', `${alive} / ${hosts.length}`, missing ? `${missing} not responding` : 'all responding', missing ? 'warn' : 'ok'),
     stat('Tunnels up', `${tunnels.up} / ${tunnels.total}`, notUp || (status.driver === 'clear' ? 'not encrypted' : 'encrypted'),
       tunnels.down ? 'fail' : notUp && 'warn'),
     stat('Quorum', quorum.available ? 'Available' : 'Lost', `${quorum.reachable} of ${plural(quorum.voters, 'voter')} reachable`,
@@ -72,14 +76,20 @@ export function renderNetworks(subnets) {
 }
 
 /** @param {State['policy']} policy */
-export function renderPolicies({ enforcement, policies, denials }) {
-  render('enforcement', enforcement && `enforcement: ${enforcement}`);
-  const rows = policies.map(({ name, network, selector, rules }) =>
-    [el('b', name), network, el('span.chip', selector), rules.map(rule => el('div', rule))]);
-  render('policies', table(['Name', 'Network', 'Applies to', 'Allows'], rows, 'No policies: all traffic within a network is allowed.'));
-  const denied = denials.map(({ endpoint, network, reason, packets }) =>
-    [el('b', endpoint), network, reason, badge('fail', count(packets))]);
-  render('denials', table(['Denied on this host', 'Network', 'Reason', 'Packets'], denied, 'No packets denied on this host.'));
+export function renderPolicies({ mode, spoofed, policies, denials }) {
+  const where = mode === 'host' ? 'filtering on the host' : 'filtering inside endpoints';
+  render('enforcement', spoofed ? `${where} · ${plural(spoofed, 'spoofed frame')} dropped` : where);
+  const rows = policies.map(({ name, network, selector, rules, denied }) => [
+    el('b', name),
+    network,
+    el('span.chip', selector),
+    rules.map(rule => el('div', rule)),
+    denied === null ? NONE : badge(denied ? 'fail' : '', count(denied)),
+  ]);
+  render('policies', table(['Name', 'Network', 'Applies to', 'Allows', 'Denied'], rows, 'No policies: all traffic within a network is allowed.'));
+  const flows = (denials ?? []).map(flow => [`${flow.from} → ${flow.to}`, flow.port, flow.policies.join(', '), timestamp(flow.time)]);
+  const none = denials ? 'No recent denials on this host.' : 'This host cannot list denials; see "weft flows".';
+  render('denials', table(['Denied on this host', 'Port', 'Policy', 'Last seen'], flows, none));
 }
 
 /** @param {State['endpoints']} endpoints */
@@ -91,10 +101,12 @@ export function renderEndpoints({ total, matched, rows }) {
   render('endpoints', table(['Name', 'Network', 'Addresses', 'Host', 'Labels'], cells, total ? 'No endpoint matches the search.' : 'No endpoints yet.'));
 }
 
-/** @param {State['events']} events */
-export function renderEvents(events) {
-  const format = new Intl.DateTimeFormat(undefined, { dateStyle: 'short', timeStyle: 'medium', hourCycle: 'h23' });
+/** @param {State} state */
+export function renderEvents({ events, hosts }) {
+  const names = new Map(hosts.map(host => [host.id.slice(0, 12), host.name]));
+  /** @param {string} text which may refer to hosts by short ID */
+  const named = text => text.replace(/\b[0-9a-f]{12}\b/g, id => names.get(id) ?? id);
   const rows = events.map(({ time, type, subject, cause, failure }) =>
-    [el('time.muted', format.format(new Date(time)), { title: time }), badge(failure ? 'fail' : '', type), subject, cause]);
+    [timestamp(time), badge(failure ? 'fail' : '', type), named(subject), named(cause)]);
   render('events', table(['Time', 'Type', 'Subject', 'Cause'], rows, 'No events yet.'));
 }

@@ -7,7 +7,7 @@ export interface State {
   hosts: Host[];
   subnets: Subnet[];
   endpoints: { total: number; matched: number; rows: Endpoint[] };
-  policy: { enforcement: string; policies: Policy[]; denials: Denial[] };
+  policy: { mode: 'host' | 'endpoint'; spoofed: number; policies: Policy[]; denials: Denial[] | null };
   events: { time: string; type: string; subject: string; cause: string; failure: boolean }[];
 }
 
@@ -17,7 +17,6 @@ export interface Status {
   cluster: string;
   version: string;
   driver: string;
-  members: number;
   alive: number;
   health: 'ok' | 'warn' | 'fail';
   quorum: { available: boolean; voters: number; reachable: number };
@@ -68,11 +67,13 @@ export interface Policy {
   network: string;
   selector: string;
   rules: string[];
+  denied: number | null;
 }
 
 export interface Denial {
-  endpoint: string;
-  network: string;
-  reason: string;
-  packets: number;
+  time: string;
+  from: string;
+  to: string;
+  port: string;
+  policies: string[];
 }

@@ -2,8 +2,10 @@
 
 /** @typedef {{tx: number, rx: number}} Rate bits per second */
 
-export const HISTORY_SAMPLES = 60;
-const MIN_INTERVAL_SECONDS = 1;
+const HISTORY_SAMPLES = 60;
+const MIN_INTERVAL_MILLIS = 1000;
+/** Longer than an idle tunnel's probe interval, so that its rate does not flicker. */
+const WINDOW_SAMPLES = 3;
 
 /** Derives rates from the tunnels' byte counters. */
 export class Throughput {
@@ -11,15 +13,16 @@ export class Throughput {
   rates = new Map();
   /** @type {number[]} all tunnels, both directions, oldest first */
   history = [];
-  /** @type {State | undefined} */
-  #previous;
+  /** @type {State[]} */
+  #window = [];
 
   /** @param {State} state */
   sample(state) {
-    const previous = this.#previous ?? state;
+    const last = this.#window.at(-1);
+    if (last && Math.abs(state.sampledAtMillis - last.sampledAtMillis) < MIN_INTERVAL_MILLIS) return;
+    const previous = this.#window[0] ?? state;
     const seconds = (state.sampledAtMillis - previous.sampledAtMillis) / 1000;
-    if (this.#previous && Math.abs(seconds) < MIN_INTERVAL_SECONDS) return;
-    this.#previous = state;
+    this.#window = [...this.#window, state].slice(-WINDOW_SAMPLES);
     this.rates.clear();
     if (seconds <= 0) return;
 

@@ -108,7 +108,9 @@ class MonitoringTest {
     browser.await("#health", "Healthy");
     browser.await("[data-zone=up]", "2 hosts.* ms RTT.*% loss.*bit/s");
     browser.await("#networks", "shop.*3 of 2,046");
-    browser.await("#policies", "db-from-web.*5432");
+    browser.await("#policies", "db-from-web.*tcp/5432 from app=web");
+    browser.await("#policies .badge", "[1-9]");
+    browser.await("#denials", "web-1 → db.*icmp");
     browser.screenshot("healthy");
     assertThat(browser.texts("#endpoints").getFirst()).contains(MARKUP).doesNotContain(SECRET);
     assertThat(browser.count("#markup")).isZero();

@@ -1,19 +1,20 @@
 package io.weft.node.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weft.node.WeftVersion;
 import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.WarningView;
 import io.weft.node.dashboard.DashboardState;
-import io.weft.node.dashboard.DashboardState.DenialRow;
 import io.weft.node.dashboard.DashboardState.EndpointRow;
 import io.weft.node.dashboard.DashboardState.Endpoints;
 import io.weft.node.dashboard.DashboardState.EventRow;
 import io.weft.node.dashboard.DashboardState.HostRow;
 import io.weft.node.dashboard.DashboardState.Policies;
 import io.weft.node.dashboard.DashboardState.PolicyRow;
+import io.weft.node.resource.policies.FlowView;
 import io.weft.overlay.health.AddressUse;
 import java.time.Instant;
 import java.util.List;
@@ -49,8 +50,8 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             userText,
             "driver",
             "kernel",
-            "members",
-            hosts,
+            "version",
+            WeftVersion.current(),
             "alive",
             alive,
             "health",
@@ -75,9 +76,22 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                 new EndpointRow(
                     userText, "blue", List.of("10.32.0.1"), userText, List.of(userText)))),
         new Policies(
-            "",
-            List.of(new PolicyRow(userText, "blue", userText, List.of(userText))),
-            List.of(new DenialRow(userText, "blue", userText, 7))),
+            "host",
+            0,
+            List.of(new PolicyRow(userText, "blue", userText, List.of(userText), 7L)),
+            List.of(
+                new FlowView(
+                    1,
+                    Instant.EPOCH.toString(),
+                    "blue",
+                    userText,
+                    "",
+                    userText,
+                    "",
+                    "tcp/22",
+                    "denied",
+                    "ingress",
+                    List.of(userText)))),
         List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));
   }
 

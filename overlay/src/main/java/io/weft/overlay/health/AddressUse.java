@@ -113,9 +113,6 @@ public record AddressUse(
     if (free < LOW_SHARE * (free + (double) used)) {
       report.accept(
           Problem.warn("addresses-low", name + " has " + (long) free + " free addresses", remedy));
-    } else if (freeBlocks <= 0 && blocks > 0) {
-      report.accept(
-          Problem.warn("blocks-exhausted", name + " has no free block for another host", remedy));
     }
   }
 }

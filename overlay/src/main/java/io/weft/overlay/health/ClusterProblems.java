@@ -4,7 +4,12 @@ import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.security.identity.NodeId;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Problems of membership and the registry. */
@@ -16,8 +21,7 @@ public final class ClusterProblems {
   public static void find(HostCore core, Quorum quorum, Consumer<Problem> report) {
     registry(core, quorum, report);
     List<Member> members = core.members();
-    List<String> failed =
-        members.stream().filter(m -> m.state() == MemberState.FAILED).map(Member::name).toList();
+    List<String> failed = unreachable(core).stream().map(Host::name).toList();
     if (!failed.isEmpty()) {
       boolean isolated = members.stream().filter(Member::present).count() <= 1;
       report.accept(
@@ -40,6 +44,20 @@ public final class ClusterProblems {
               "gossip reaches " + names(degraded) + " only over TCP",
               "allow UDP on the gossip port in both directions"));
     }
+  }
+
+  /**
+   * The registered hosts that are failed or unknown, because gossip forgets failed members, at the
+   * latest on a restart.
+   */
+  public static List<Host> unreachable(HostCore core) {
+    Set<NodeId> accountedFor = new TreeSet<>();
+    core.members().stream()
+        .filter(m -> m.state() != MemberState.FAILED)
+        .forEach(m -> accountedFor.add(m.id()));
+    return core.registry().hosts().stream()
+        .filter(host -> host.state() == HostState.ACTIVE && !accountedFor.contains(host.id()))
+        .toList();
   }
 
   private static void registry(HostCore core, Quorum quorum, Consumer<Problem> report) {

@@ -3,6 +3,7 @@ package io.weft.overlay.path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -370,6 +371,10 @@ final class PeerPath {
     passesBytes = passes;
     if (changed) {
       outcomes.clear();
+      // Probes still outstanding from an outage are no loss of the recovered path.
+      List<Sent> earlier = List.copyOf(sent);
+      sent.clear();
+      earlier.forEach(p -> sent.add(new Sent(p.number(), p.atNanos(), p.bytes(), false)));
       out.changed(status());
     }
   }

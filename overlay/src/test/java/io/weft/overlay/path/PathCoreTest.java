@@ -64,6 +64,8 @@ class PathCoreTest {
     world.one.out.cut = false;
     assertThat(world.until(world.one, PathState.UP, 10_000)).isLessThanOrEqualTo(3_500);
     world.until(world.two, PathState.UP, 4_000);
+    world.run(10_000);
+    assertThat(world.one.status().lossPercent()).isZero();
     assertThat(states(world.one)).containsExactly(PathState.UP, PathState.DOWN, PathState.UP);
   }
 

@@ -18,7 +18,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the API shows of the tunnels: keys, counters, and whether frames really pass. */
@@ -28,18 +30,19 @@ final class TunnelViews {
   private TunnelViews() {}
 
   static List<TunnelView> of(HostCore core, List<TunnelStats> stats, PathMonitor paths) {
-    List<PathStatus> statuses = paths.statuses();
+    Map<InetAddress, PathStatus> statuses = new HashMap<>();
+    paths.statuses().forEach(status -> statuses.put(status.peer().address(), status));
+    Map<NodeId, TunnelKeyStatus> keysByPeer = new HashMap<>();
+    core.tunnelKeys().forEach(keys -> keysByPeer.put(keys.peer(), keys));
+    Map<NodeId, Member> members = new HashMap<>();
+    core.members().forEach(member -> members.put(member.id(), member));
     List<TunnelView> views = new ArrayList<>();
     for (TunnelStats tunnel : stats) {
-      PathStatus path =
-          statuses.stream()
-              .filter(s -> s.peer().address().equals(tunnel.peer()))
-              .findFirst()
-              .orElse(null);
-      Member member = memberAt(core, tunnel.peer(), path);
+      PathStatus path = statuses.get(tunnel.peer());
+      // A reinstalled host shares its address with its former self; the path identifies it.
+      Member member = path == null ? memberAt(core, tunnel.peer()) : members.get(path.peer().id());
       NodeId peer = member == null ? null : member.id();
-      TunnelKeyStatus keys =
-          core.tunnelKeys().stream().filter(k -> k.peer().equals(peer)).findFirst().orElse(null);
+      TunnelKeyStatus keys = keysByPeer.get(peer);
       String fault = path == null ? null : paths.text().fault(path);
       String state = state(tunnel, path);
       if (member != null && member.degraded() && state.equals(PathState.UP.label())) {
@@ -90,14 +93,10 @@ final class TunnelViews {
     return nanos < 0 ? -1 : Math.ceilDiv(nanos, 1_000L) / MICROS_A_MILLI;
   }
 
-  /** A host that was installed anew shares its address with its former self: the path says who. */
-  private static @Nullable Member memberAt(
-      HostCore core, InetAddress vtep, @Nullable PathStatus path) {
+  private static @Nullable Member memberAt(HostCore core, InetAddress vtep) {
     for (Member member : core.members()) {
       HostRecord host = core.host(member.id());
-      if (host != null
-          && host.vtep().equals(vtep)
-          && (path == null || path.peer().id().equals(member.id()))) {
+      if (host != null && host.vtep().equals(vtep)) {
         return member;
       }
     }
