@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.membership.NatDetector;
+import io.weft.overlay.agent.underlay.UnderlayInput;
+import io.weft.overlay.path.PathState;
+import io.weft.overlay.path.PathStatus;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -74,6 +77,32 @@ class NatTest {
                 "host-3",
                 "its gossip comes from 198.51.100.7, not 10.0.0.3; using ESP in UDP"));
     assertThat(world.get(3).saw("nat-found")).isTrue();
+  }
+
+  @Test
+  void aTunnelThatStaysDownAlternatesBetweenBothEncapsulations() {
+    for (Encapsulation next : List.of(ESP_IN_UDP, ESP, ESP_IN_UDP)) {
+      for (int second = 0; second < 40 && !both(1, 3, next); second++) {
+        reportDown(1, 3);
+        reportDown(3, 1);
+        world.run(1_000);
+      }
+      assertThat(both(1, 3, next)).isTrue();
+      assertThat(both(1, 2, ESP)).isTrue();
+    }
+  }
+
+  private void reportDown(int host, int peer) {
+    world
+        .get(host)
+        .put(
+            new UnderlayInput.Paths(
+                world.get(host).core().watchedPeers().stream()
+                    .filter(watched -> watched.id().equals(world.get(peer).id))
+                    .map(
+                        watched ->
+                            new PathStatus(watched, PathState.DOWN, 0, -1, 100, false, false))
+                    .toList()));
   }
 
   @Test

@@ -118,6 +118,7 @@ final class FrameWays {
   boolean stands(Way way) {
     return isThere(way.from(), way.fromAddress(), way.sender())
         && isThere(way.to(), way.toAddress(), way.receiver())
+        && !fleet.fabric().tunnelFaults().affects(way.from().number, way.to().number)
         && fleet.fabric().udpPasses(way.from().number, way.to().number);
   }
 

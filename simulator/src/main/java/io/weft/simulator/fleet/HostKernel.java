@@ -4,6 +4,7 @@ import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelState;
@@ -18,10 +19,11 @@ import io.weft.vxlan.xfrm.Direction;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
 import io.weft.vxlan.xfrm.XfrmReconciler;
-import io.weft.vxlan.xfrm.XfrmReport;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,6 +53,7 @@ final class HostKernel {
   private final SortedMap<String, Port> ports = new TreeMap<>();
   private int nextNamespace = 1;
   private long version;
+  private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
   private @Nullable KernelState dumped;
   private long dumpedVersion = -1;
   private final TreeSet<String> keysSeen = new TreeSet<>();
@@ -120,7 +123,7 @@ final class HostKernel {
       return failures(gone);
     }
     ipsec.guard();
-    XfrmReport _ = ipsec.reconcile(desired); // what fails there is tried again
+    lostKeys = ipsec.reconcile(desired).lost(); // what fails there is tried again
     checkGuarded();
     ReconcileReport devices = networks.reconcile(desired);
     checkGuarded();
@@ -193,6 +196,13 @@ final class HostKernel {
   /** The endpoints that have interfaces. */
   SortedMap<String, Port> ports() {
     return ports;
+  }
+
+  /** The SPIs by peer that the last plan could not use, as after a change of encapsulation. */
+  SortedMap<InetAddress, Set<Integer>> lostKeys() {
+    SortedMap<InetAddress, Set<Integer>> sorted = new TreeMap<>(AddressOrder.BY_OCTETS);
+    sorted.putAll(lostKeys);
+    return sorted;
   }
 
   InetAddress local() {

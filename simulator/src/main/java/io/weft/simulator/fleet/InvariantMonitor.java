@@ -201,6 +201,7 @@ final class InvariantMonitor implements HostMonitor {
       case "ca-retired" -> findings.mark("ca-rotated");
       case "registry-diverged", "registry-rolled-back" ->
           findings.violated("INV-RAFT-1", host, event.cause());
+      case "esp-fallback" -> findings.mark("esp-fallback");
       case "host-returns" -> findings.mark("host-returned");
       case "endpoint-given-up" -> findings.mark("endpoint-given-up");
       case "lease-granted" -> findings.mark("block-leased");

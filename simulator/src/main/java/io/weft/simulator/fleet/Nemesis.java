@@ -26,9 +26,13 @@ final class Nemesis {
   /** How long a restart takes. */
   private static final long RESTART_NANOS = 1_000_000_000L;
 
+  /** Agents work around a narrow or filtered path within this time. */
+  private static final long WORKAROUND_NANOS = 45_000_000_000L;
+
   private final Fleet fleet;
   private final InvariantMonitor monitor;
   private final Fabric fabric;
+  private final TunnelProbes probes;
   private final DiskCopies copies;
   private final RandomGenerator random;
   private final List<Runnable> undo = new ArrayList<>();
@@ -41,6 +45,7 @@ final class Nemesis {
     this.monitor = monitor;
     this.copies = new DiskCopies(fleet);
     this.fabric = fleet.fabric();
+    this.probes = new TunnelProbes(fleet);
     this.random = fleet.world().random().stream("nemesis", 0);
   }
 
@@ -156,6 +161,9 @@ final class Nemesis {
         lift(f, () -> cut(pairs, PathFaults.Scope.BOTH, false));
       }
       case FaultSpec.Flap f -> flap(f);
+      case FaultSpec.Mtu f -> probeDuring(f, fabric.tunnelFaults().narrow(f.hosts(), f.bytes()));
+      case FaultSpec.Block f when f.protocol() == Protocol.ESP ->
+          probeDuring(f, fabric.tunnelFaults().blockEsp(between(f.between())));
       case FaultSpec.Block f -> {
         PathFaults.Scope scope =
             f.protocol() == Protocol.UDP ? PathFaults.Scope.UDP : PathFaults.Scope.TCP;
@@ -210,6 +218,21 @@ final class Nemesis {
   }
 
   // --- the network ---
+
+  private void probeDuring(FaultSpec fault, Runnable off) {
+    probes.start();
+    boolean alone = rests();
+    int number = struck + 1;
+    long due = fleet.world().nowNanos() + WORKAROUND_NANOS;
+    lift(
+        fault,
+        () -> {
+          if (alone && struck == number && fleet.world().nowNanos() >= due) {
+            probes.checkWorkedAround();
+          }
+          off.run();
+        });
+  }
 
   private void cut(List<int[]> pairs, PathFaults.Scope scope, boolean on) {
     pairs.forEach(p -> fabric.block(p[0], p[1], scope, on));

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.EspOverhead;
@@ -127,6 +128,14 @@ final class PacketWalk {
     return null;
   }
 
+  /** Where a tunnel probe of this size arrives; null if it is lost. */
+  @Nullable FleetHost probe(FleetHost from, InetAddress vtep, int bytes) {
+    return underlay(from, vtep, DesiredNetwork.PROBE_VNI, MacAddress.ZERO, bytes)
+            instanceof Delivered delivered
+        ? delivered.packet().to()
+        : null;
+  }
+
   private End underlay(FleetHost from, InetAddress vtep, int vni, MacAddress mac, int innerMtu) {
     HostKernel kernel = from.kernel();
     InetAddress source = kernel.local();
@@ -152,6 +161,12 @@ final class PacketWalk {
     if (outer > fleet.fabric().mtu(from.number, to.number)) {
       return new Lost(way + outer + " bytes exceed the path MTU");
     }
+    if (fleet
+        .fabric()
+        .tunnelFaults()
+        .drops(from.number, to.number, encapsulation == Encapsulation.ESP, outer)) {
+      return new Lost(way + "the underlay drops " + encapsulation + " of " + outer + " bytes");
+    }
     if (!fleet.fabric().udpPasses(from.number, to.number)) {
       return new Lost(way + "the path is cut");
     }
@@ -175,11 +190,16 @@ final class PacketWalk {
     MacAddress mac = packet.mac();
     String where = "host " + packet.to().number + " from host " + packet.from().number + ": ";
     SaSpec inbound = kernel.xfrm().association(kernel.local(), sa.keys().spi());
-    if (inbound == null || !inbound.keys().equals(sa.keys())) {
+    if (inbound == null
+        || !inbound.keys().equals(sa.keys())
+        || (inbound.encapsulation() == null) != (sa.encapsulation() == null)) {
       return new Lost(where + "no association for " + sa.keys());
     }
     if (!(kernel.rule(Direction.IN, packet.source(), kernel.local()) instanceof Policy.Protect)) {
       return new Lost(where + "the policy blocks the decrypted packet");
+    }
+    if (vni == DesiredNetwork.PROBE_VNI) {
+      return new Delivered("", false, packet);
     }
     LinkState vxlan = kernel.link(DeviceNames.vxlan(vni));
     String bridge = vxlan.master();

@@ -21,6 +21,8 @@ public final class Fabric {
   /** As the agent's transport: a link without a sign of life is dead after this time. */
   public static final long DEAD_LINK_NANOS = 15_000_000_000L;
 
+  private final TunnelFaults tunnelFaults = new TunnelFaults();
+
   /** As the agent's transport: how long a dial may take. */
   static final long DIAL_NANOS = 5_000_000_000L;
 
@@ -154,6 +156,10 @@ public final class Fabric {
   /** The largest IP packet from one host to the other. */
   public int mtu(int from, int to) {
     return profiles[from][to].mtu();
+  }
+
+  public TunnelFaults tunnelFaults() {
+    return tunnelFaults;
   }
 
   /** A host's process begins anew: what it knows of links is nothing. */

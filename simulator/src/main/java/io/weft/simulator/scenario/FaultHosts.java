@@ -21,6 +21,7 @@ public final class FaultHosts {
       case FaultSpec.Reorder f -> f.hosts();
       case FaultSpec.Delay f -> f.hosts();
       case FaultSpec.Crash f -> f.hosts();
+      case FaultSpec.Mtu f -> f.hosts();
       case FaultSpec.Pause f -> f.hosts();
       case FaultSpec.ClockJump f -> f.hosts();
       case FaultSpec.ClockDrift f -> f.hosts();
@@ -51,6 +52,7 @@ public final class FaultHosts {
           new FaultSpec.Delay(f.atMillis(), f.forMillis(), hosts, f.byMillis());
       case FaultSpec.Crash f ->
           new FaultSpec.Crash(f.atMillis(), f.forMillis(), hosts, f.loseUnsynced(), f.tornWrite());
+      case FaultSpec.Mtu f -> new FaultSpec.Mtu(f.atMillis(), f.forMillis(), hosts, f.bytes());
       case FaultSpec.Pause f -> new FaultSpec.Pause(f.atMillis(), f.forMillis(), hosts);
       case FaultSpec.ClockJump f -> new FaultSpec.ClockJump(f.atMillis(), hosts, f.byMillis());
       case FaultSpec.ClockDrift f ->

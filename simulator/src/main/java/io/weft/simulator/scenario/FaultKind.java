@@ -27,6 +27,7 @@ public enum FaultKind {
   RESTORE("restore"),
   CLONE("clone"),
   MIGRATE("migrate"),
+  MTU("mtu"),
   RANDOM("random");
 
   private final String key;

@@ -1,9 +1,11 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -190,6 +192,13 @@ final class FaultParser {
         yield new FaultSpec.Delay(
             at, lasting, hosts(f), f.required("by", Shape.duration(1, MAX_DELAY_MILLIS), 1L));
       }
+      case MTU -> {
+        Fields f = body(node, entry, kind, "hosts", "to");
+        Shape<Integer> bytes =
+            Shape.whole(PlaceParser.MIN_MTU, PlaceParser.MAX_MTU, Literals::bytes);
+        yield new FaultSpec.Mtu(
+            at, lasting, hosts(f), f.required("to", bytes, PlaceParser.MIN_MTU));
+      }
       case BLOCK -> block(at, lasting, body(node, entry, kind, "between", "protocol"));
       case CRASH -> {
         Fields f = body(node, entry, kind, "hosts", "loseUnsynced", "tornWrite");
@@ -259,6 +268,7 @@ final class FaultParser {
           REORDER,
           DELAY,
           BLOCK,
+          MTU,
           CRASH,
           PAUSE,
           CLOCK_DRIFT,
@@ -288,7 +298,7 @@ final class FaultParser {
     }
     String protocol = f.required("protocol", Shape.choice(PROTOCOLS), PROTOCOLS.getFirst());
     return new FaultSpec.Block(
-        at, lasting, between, protocol.equals("udp") ? Protocol.UDP : Protocol.TCP);
+        at, lasting, between, Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)));
   }
 
   private FaultSpec random(long at, Fields entry, YamlNode node) {

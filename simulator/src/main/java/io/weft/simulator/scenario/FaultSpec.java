@@ -138,6 +138,19 @@ public sealed interface FaultSpec {
     }
   }
 
+  /** Tunnel packets from and to these hosts are dropped silently above this size. */
+  record Mtu(long atMillis, long forMillis, List<Integer> hosts, int bytes) implements FaultSpec {
+    /** Copies the list. */
+    public Mtu {
+      hosts = List.copyOf(hosts);
+    }
+
+    @Override
+    public FaultKind kind() {
+      return FaultKind.MTU;
+    }
+  }
+
   /**
    * One protocol is lost between two groups, both ways.
    *

@@ -40,6 +40,7 @@ public final class FaultText {
       case FaultSpec.Duplicate f -> hosts(f.hosts(), ", rate: " + Shape.percent(f.rate()));
       case FaultSpec.Reorder f -> hosts(f.hosts(), ", rate: " + Shape.percent(f.rate()));
       case FaultSpec.Delay f -> hosts(f.hosts(), ", by: " + Shape.millis(f.byMillis()));
+      case FaultSpec.Mtu f -> hosts(f.hosts(), ", to: " + f.bytes());
       case FaultSpec.Block f ->
           "{between: %s, protocol: %s}".formatted(f.between(), Shape.key(f.protocol()));
       case FaultSpec.Crash f ->

@@ -25,8 +25,8 @@ final class PlaceParser {
   static final double MAX_DRIFT = 2;
   private static final int MAX_LABELS = 32;
   private static final long MAX_LATENCY_MICROS = 60_000_000;
-  private static final int MIN_MTU = 1_400;
-  private static final int MAX_MTU = 65_000;
+  static final int MIN_MTU = 1_400;
+  static final int MAX_MTU = 65_000;
 
   /** Without a 99th percentile of its own, a latency's is so many times its median. */
   private static final int P99_FACTOR = 4;

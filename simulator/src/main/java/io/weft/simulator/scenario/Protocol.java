@@ -5,5 +5,7 @@ public enum Protocol {
   /** Datagrams of gossip. */
   UDP,
   /** Links. */
-  TCP
+  TCP,
+  /** Tunnels over IP protocol 50. */
+  ESP
 }

@@ -153,7 +153,7 @@ public record Scenario(
   private long endMillis(FaultSpec fault) {
     boolean lasts =
         switch (fault.kind()) {
-          case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, BLOCK -> true;
+          case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, MTU, BLOCK -> true;
           case PAUSE, CLOCK_DRIFT, SLOW_DISK, FULL_DISK -> true;
           case SNAPSHOT, RESTORE, CLONE, MIGRATE -> false;
           case CRASH, CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->

@@ -181,6 +181,7 @@ final class DrawnScenarios {
       case LOSS -> new FaultSpec.Loss(at, lasting, some(), random.nextDouble());
       case DUPLICATE -> new FaultSpec.Duplicate(at, lasting, some(), 1);
       case REORDER -> new FaultSpec.Reorder(at, lasting, some(), random.nextDouble() / 1_000_000);
+      case MTU -> new FaultSpec.Mtu(at, lasting, some(), 1_450);
       case DELAY -> new FaultSpec.Delay(at, lasting, some(), draw.stepped(1, 60_000, 1));
       case BLOCK ->
           new FaultSpec.Block(

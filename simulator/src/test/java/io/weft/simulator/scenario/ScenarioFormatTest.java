@@ -217,12 +217,13 @@ class ScenarioFormatTest {
     assertThat(drawn.stream().map(s -> s.hosts().size()).distinct()).hasSize(7);
     assertThat(drawn.stream().flatMap(s -> s.faults().stream()).map(FaultSpec::kind).distinct())
 
-        // Drawing disk copies would change what every recorded seed means.
+        // Drawing these would change what every recorded seed means.
         .hasSameElementsAs(
             EnumSet.complementOf(
                 EnumSet.of(
                     FaultKind.RANDOM,
                     FaultKind.SNAPSHOT,
+                    FaultKind.MTU,
                     FaultKind.RESTORE,
                     FaultKind.CLONE,
                     FaultKind.MIGRATE)));

@@ -26,6 +26,7 @@ faults:
   - {at: 56s, for: 9s, duplicate: {hosts: [4], rate: 30%}}
   - {at: 56s, for: 9s, reorder: {hosts: [4], rate: 30%}}
   - {at: 56s, for: 9s, delay: {hosts: [4], by: 200ms}}
+  - {at: 56s, for: 9s, mtu: {hosts: [4], to: 1450}}
   - {at: 57s, for: 9s, block: {between: [[1], [2, 3]], protocol: udp}}
   - {at: 58s, for: 9s, crash: {hosts: [1], loseUnsynced: true, tornWrite: true}}
   - {at: 59s, for: 9s, fullDisk: {hosts: [2]}}
