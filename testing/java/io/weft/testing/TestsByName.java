@@ -16,7 +16,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs test classes in a process without Maven: on another kernel, see {@link EspKernel}. */
-final class TestsByName {
+public final class TestsByName {
   private static final int MAX_STACK_LINES = 30;
 
   private TestsByName() {}

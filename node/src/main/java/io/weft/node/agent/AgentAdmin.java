@@ -6,17 +6,20 @@ import io.weft.node.dashboard.Dashboard;
 import io.weft.node.dashboard.DashboardState;
 import io.weft.node.metrics.AgentMetrics;
 import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.policies.PolicyStatusView;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.HostCore;
 import java.util.Optional;
 
 /** Connects the admin port to a running agent. */
-record AgentAdmin(CoreClient calls, AgentMetrics meters, Dashboard page) implements AdminContent {
+record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies, Dashboard page)
+    implements AdminContent {
   static AgentAdmin of(AgentApi api, AgentMetrics meters) {
     return new AgentAdmin(
         api.calls(),
         meters,
+        api.policies(),
         new Dashboard(
             api.calls(),
             api.health(),
@@ -43,6 +46,8 @@ record AgentAdmin(CoreClient calls, AgentMetrics meters, Dashboard page) impleme
 
   @Override
   public String metrics() {
+    PolicyStatusView status = policies.getPolicyStatus();
+    meters.policy().update(status.denied(), status.spoofed());
     return meters.scrape();
   }
 

@@ -7,7 +7,7 @@ public final class FailureEvents {
   private static final Pattern TYPES =
       Pattern.compile(
           ".*-(failed|refused|down|degraded|conflict|diverged|unenforced|expired|outdated|required"
-              + "|not-saved|too-large|given-up|undone|disabled|disconnected|superseded|rolled-back|finding|mended"
+              + "|not-saved|too-large|given-up|undone|disabled|disconnected|superseded|rolled-back|scan|finding|mended"
               + "|superseded|rolled-back|fallback|scan)");
 
   private FailureEvents() {}

@@ -43,6 +43,7 @@ public final class AgentMetrics {
   private final PrometheusMeterRegistry registry;
   private final CoreClient calls;
   private final HealthMonitor monitor;
+  private final PolicyMetrics policy;
   private final Map<Family, MultiGauge> gauges = new HashMap<>();
 
   public AgentMetrics(
@@ -50,6 +51,7 @@ public final class AgentMetrics {
     this.registry = registry;
     this.calls = new CoreClient(loop);
     this.monitor = monitor;
+    policy = new PolicyMetrics(registry);
     ProcessMetrics.bind(registry);
     Gauge.builder("weft.build.info", () -> 1)
         .description("Always 1; the labels identify the build")
@@ -82,6 +84,10 @@ public final class AgentMetrics {
     gauges.forEach(
         (family, gauge) -> gauge.register(sample.rows.getOrDefault(family, List.of()), true));
     return registry.scrape();
+  }
+
+  public PolicyMetrics policy() {
+    return policy;
   }
 
   private static Sample sampleCore(HostCore core) {

@@ -29,6 +29,15 @@ import org.junit.jupiter.api.Test;
 class PolicyEnforcerTest {
   private static final String DB =
       "{podSelector: {matchLabels: {app: db}}, ingress: [{from: [{podSelector: {matchLabels: {app: web}}}]}]}";
+
+  /** Matches no traffic, but has every kind of rule, and enough of them for the verdict cache. */
+  private static final String UNUSED =
+      """
+    {podSelector: {matchLabels: {app: db}},
+     ingress: [{ports: &ports [{port: http}, {protocol: SCTP}, {port: 1}, {port: 2}, {port: 3}]}],
+     egress: [{to: [{podSelector: {}}, {ipBlock: {cidr: "::/0", except: ["::/1"]}}], ports: *ports}]}
+    """;
+
   private static final int TIMEOUT_MILLIS = 10_000;
 
   @AutoClose private final PolicyRig rig = new PolicyRig(UnaryOperator.identity());
@@ -41,7 +50,7 @@ class PolicyEnforcerTest {
   @Test
   void repliesPassUntilTheRuleIsRevoked() throws IOException {
     host.sh("for f in /proc/sys/net/bridge/*tables; do [ ! -e $f ] || echo 0 >$f; done");
-    rig.enforce(DB, "{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}");
+    rig.enforce(DB, "{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}", UNUSED);
     assertDelivery(db, web, ++nextPort, false);
     assertDelivery(web, db, 53, true);
     assertDelivery(db, web, 53, true);

@@ -130,7 +130,11 @@ final class BaseChains {
     rules.rule(forward).outByName(DeviceNames.GATEWAY).jump(inbound);
     rules.rule(forward).inByName(DeviceNames.GATEWAY).notIn(GATEWAYS).drop();
     egress.enforceIn(forward);
-    egress.enforceIn(hook("input", INPUT, FILTER));
+    // As in the table weft-access, which a flush removes: the link must not reach an exposed host.
+    String input = hook("input", INPUT, FILTER);
+    Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_SOLICITATION).accept();
+    Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_ADVERTISEMENT).accept();
+    rules.rule(input).inByName(DeviceNames.GATEWAY).drop();
     logFlows(DeviceNames.GATEWAY);
   }
 
