@@ -16,6 +16,8 @@ import java.util.random.RandomGenerator;
 public final class TunnelKeyCore {
   private final Shared shared;
   private final TreeMap<NodeId, PeerKeys> peers = new TreeMap<>();
+  private boolean deadlineStale = true;
+  private long deadlineNanos;
 
   /** What the exchanges with all peers have in common. */
   static final class Shared {
@@ -87,6 +89,14 @@ public final class TunnelKeyCore {
    * @param out what does what this core wants
    */
   public void step(long nowNanos, TunnelKeyInput in, TunnelKeyEffects out) {
+    try {
+      handle(nowNanos, in, out);
+    } finally {
+      deadlineStale = true;
+    }
+  }
+
+  private void handle(long nowNanos, TunnelKeyInput in, TunnelKeyEffects out) {
     switch (in) {
       case TunnelKeyInput.PeerUp(NodeId peer) -> {
         if (peer.equals(shared.self())) {
@@ -141,11 +151,15 @@ public final class TunnelKeyCore {
    * is waited for.
    */
   public long nextDeadlineNanos() {
-    long next = Long.MAX_VALUE;
-    for (PeerKeys known : peers.values()) {
-      next = Math.min(next, known.nextDeadlineNanos());
+    if (deadlineStale) {
+      deadlineStale = false;
+      deadlineNanos =
+          peers.values().stream()
+              .mapToLong(PeerKeys::nextDeadlineNanos)
+              .min()
+              .orElse(Long.MAX_VALUE);
     }
-    return next;
+    return deadlineNanos;
   }
 
   /**

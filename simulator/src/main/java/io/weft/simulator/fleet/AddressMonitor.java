@@ -5,11 +5,25 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Lease;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Whether all endpoints' addresses are leased, and each is used once. */
 final class AddressMonitor {
+  private record Address(String networkId, InetAddress ip) {
+    @Override
+    public String toString() {
+      return networkId + " " + ip.getHostAddress();
+    }
+  }
+
+  private record Holder(int host, String endpointId) {
+    @Override
+    public String toString() {
+      return "host " + host + ", endpoint " + endpointId;
+    }
+  }
+
   private final Fleet fleet;
   private final RaftTruth truth;
   private boolean dirty;
@@ -33,7 +47,7 @@ final class AddressMonitor {
   /** INV-IPAM-1 and 2 over all hosts' disks: what is on them comes back with them. */
   void check() {
     dirty = false;
-    SortedMap<String, String> holders = new TreeMap<>();
+    Map<Address, Holder> holders = new LinkedHashMap<>();
     for (FleetHost host : fleet.hosts()) {
       if (host.hasLeft()) {
         continue;
@@ -45,9 +59,9 @@ final class AddressMonitor {
           continue;
         }
         for (InetAddress ip : endpoint.record().ips()) {
-          String holder = "host " + host.number + ", endpoint " + endpoint.record().id();
-          String key = endpoint.record().networkId() + " " + ip.getHostAddress();
-          String other = holders.put(key, holder);
+          Holder holder = new Holder(host.number, endpoint.record().id());
+          Address key = new Address(endpoint.record().networkId(), ip);
+          Holder other = holders.put(key, holder);
           if (other != null) {
             fleet
                 .findings()

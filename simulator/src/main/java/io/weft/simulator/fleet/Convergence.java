@@ -15,10 +15,16 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.FdbEntry;
+import io.weft.vxlan.kernel.LinkState;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,12 +49,17 @@ final class Convergence {
   /** So long an agent that has started again may keep what its former run left. */
   private static final long FORMER_KEYS_NANOS = 300_000_000_000L;
 
+  private static final int MAX_FINDINGS = 5;
+
   private final Fleet fleet;
   private final InvariantMonitor monitor;
   private final SortedSet<Integer> gone;
   private final PacketWalk walk;
   private final DnsChecker dns = new DnsChecker();
   private boolean toldOfNoQuorum;
+
+  /** By host: the generation and index at which its state hash last matched. */
+  private final Map<Integer, List<Long>> hashed = new TreeMap<>();
 
   /** The registry's last entry at the latest looks, the oldest first. */
   private final ArrayDeque<Long> lastEntries = new ArrayDeque<>();
@@ -60,14 +71,18 @@ final class Convergence {
     this.walk = new PacketWalk(fleet);
   }
 
-  /** What is not so yet, at most a few; empty when all is. */
-  List<Violation> missing(Extent extent) {
+  /**
+   * What does not hold yet; empty once converged.
+   *
+   * @param explain false stops at the first finding
+   */
+  List<Violation> missing(Extent extent, boolean explain) {
     lastEntries.addLast(monitor.truth().lastIndex());
     if (lastEntries.size() > LOOKS_TO_FOLLOW) {
       lastEntries.removeFirst();
     }
     long needed = extent == Extent.ALL ? lastEntries.getLast() : lastEntries.getFirst();
-    Findings missing = new Findings();
+    Unmet missing = new Unmet(explain ? MAX_FINDINGS : 1);
     boolean quorum = quorumPossible();
     if (!quorum && !toldOfNoQuorum) {
       toldOfNoQuorum = true;
@@ -93,12 +108,20 @@ final class Convergence {
     return missing.found;
   }
 
-  private final class Findings {
-    private static final int MAX = 5;
+  private final class Unmet {
+    private final int limit;
     private final List<Violation> found = new ArrayList<>();
 
+    Unmet(int limit) {
+      this.limit = limit;
+    }
+
+    boolean isFull() {
+      return found.size() >= limit;
+    }
+
     void add(String invariant, FleetHost host, String detail) {
-      if (found.size() < MAX && fleet.scenario().expect().judges(invariant)) {
+      if (!isFull() && fleet.scenario().expect().judges(invariant)) {
         found.add(
             new Violation(
                 invariant,
@@ -140,7 +163,7 @@ final class Convergence {
     return host.running() || (!gone.contains(host.number) && !host.hasLeft());
   }
 
-  private void membership(List<FleetHost> core, Findings missing) {
+  private void membership(List<FleetHost> core, Unmet missing) {
     for (FleetHost host : core) {
       HostCore running = host.core();
       if (running == null) {
@@ -167,7 +190,7 @@ final class Convergence {
     }
   }
 
-  private void registry(List<FleetHost> core, long needed, Findings missing) {
+  private void registry(List<FleetHost> core, long needed, Unmet missing) {
     RaftTruth truth = monitor.truth();
     boolean led = false;
     for (FleetHost host : core) {
@@ -194,7 +217,7 @@ final class Convergence {
             host,
             "has applied the registry up to index %d of %d"
                 .formatted(running.registryIndex(), needed));
-      } else if (hash != null && !((RegistryState) running.registry()).stateHash().equals(hash)) {
+      } else if (hash != null && !hasHash(host, running, hash)) {
         missing.add("INV-RAFT-1", host, "has a different registry state at the same index");
       }
       keyring(host, running, truth.view().gossipEpochs(), missing);
@@ -204,9 +227,19 @@ final class Convergence {
     }
   }
 
+  private boolean hasHash(FleetHost host, HostCore core, String hash) {
+    List<Long> position = List.of(host.life(), core.registryIndex());
+    boolean same =
+        position.equals(hashed.get(host.number))
+            || ((RegistryState) core.registry()).stateHash().equals(hash);
+    if (same) {
+      hashed.put(host.number, position);
+    }
+    return same;
+  }
+
   /** One that was taken out while it was away may still take itself for a voter. */
-  private void counted(
-      FleetHost leader, List<NodeId> voters, List<FleetHost> core, Findings missing) {
+  private void counted(FleetHost leader, List<NodeId> voters, List<FleetHost> core, Unmet missing) {
     List<NodeId> wanted = monitor.truth().view().wantedVoters();
     for (FleetHost host : core) {
       if (wanted.contains(host.identity()) && !voters.contains(host.identity())) {
@@ -220,7 +253,7 @@ final class Convergence {
 
   /** INV-SEC-3: everybody holds the gossip keys that the registry lists, and no other. */
   private static void keyring(
-      FleetHost host, HostCore running, GossipEpochs epochs, Findings missing) {
+      FleetHost host, HostCore running, GossipEpochs epochs, Unmet missing) {
     HostRecord.HeldKeys held = running.gossipKeys();
     if (held.used() != epochs.used() || !held.accepted().equals(epochs.accepted().keySet())) {
       missing.add(
@@ -232,31 +265,30 @@ final class Convergence {
   }
 
   /** INV-SYN-1: everybody has the same endpoints of everybody. */
-  private void endpoints(List<FleetHost> core, Findings missing) {
-    SortedMap<NodeId, SortedSet<String>> truth = new TreeMap<>();
+  private void endpoints(List<FleetHost> core, Unmet missing) {
+    SortedMap<NodeId, Set<EndpointRecord>> truth = new TreeMap<>();
     List<EndpointRecord> live = new ArrayList<>();
     for (FleetHost host : core) {
       HostCore running = host.core();
-      SortedSet<String> ids = new TreeSet<>();
+      Set<EndpointRecord> ids = new LinkedHashSet<>();
       if (running != null) {
-        running.localEndpoints().forEach(e -> ids.add(e.record().toString()));
+        running.localEndpoints().forEach(e -> ids.add(e.record()));
         running.localEndpoints().forEach(e -> live.add(e.record()));
       }
       truth.put(host.identity(), ids);
     }
     for (FleetHost host : core) {
       HostCore running = host.core();
-      if (running == null) {
+      if (running == null || missing.isFull()) {
         continue;
       }
-      SortedMap<NodeId, SortedSet<String>> seen = new TreeMap<>();
-      truth.keySet().forEach(id -> seen.put(id, new TreeSet<>()));
+      SortedMap<NodeId, Set<EndpointRecord>> seen = new TreeMap<>();
+      truth.keySet().forEach(id -> seen.put(id, Set.of()));
       running
           .endpoints()
           .forEach(
               (id, records) -> {
-                SortedSet<String> ids = new TreeSet<>();
-                records.forEach(r -> ids.add(r.toString()));
+                Set<EndpointRecord> ids = new LinkedHashSet<>(records);
                 if (!ids.isEmpty() || truth.containsKey(id)) {
                   seen.put(id, ids);
                 }
@@ -271,12 +303,12 @@ final class Convergence {
   }
 
   /** INV-NET-2: the forwarding entries are those of the endpoints there are, and no other. */
-  private void entries(List<FleetHost> core, Findings missing) {
+  private void entries(List<FleetHost> core, Unmet missing) {
     for (FleetHost host : core) {
-      SortedSet<String> wanted = new TreeSet<>();
+      Set<Forwarding> wanted = new LinkedHashSet<>();
       SortedSet<Integer> vnis = new TreeSet<>();
       HostCore running = host.core();
-      if (running == null) {
+      if (running == null || missing.isFull()) {
         continue;
       }
       running.localEndpoints().forEach(e -> vnis.add(e.record().vni()));
@@ -288,11 +320,11 @@ final class Convergence {
         for (LocalEndpoint endpoint : there.localEndpoints()) {
           int vni = endpoint.record().vni();
           if (vnis.contains(vni)) {
-            wanted.add(entry(vni, endpoint.record().mac(), other.address().ip()));
+            wanted.add(new Forwarding(vni, endpoint.record().mac(), other.address().ip()));
           }
         }
       }
-      SortedSet<String> actual = new TreeSet<>();
+      Set<Forwarding> actual = new LinkedHashSet<>();
       SortedSet<InetAddress> vteps = new TreeSet<>(AddressOrder.BY_OCTETS);
       core.forEach(h -> vteps.add(h.address().ip()));
       SortedSet<InetAddress> silent = silent(host, running);
@@ -305,7 +337,8 @@ final class Convergence {
         }
         if (!entry.mac().equals(MacAddress.ZERO)) {
           actual.add(
-              entry(DeviceNames.vniOfVxlan(entry.device()).orElse(0), entry.mac(), entry.vtep()));
+              new Forwarding(
+                  DeviceNames.vniOfVxlan(entry.device()).orElse(0), entry.mac(), entry.vtep()));
         }
         if (!vteps.contains(entry.vtep())) {
           missing.add("INV-NET-2", host, "has an entry for a departed host: " + entry);
@@ -344,13 +377,16 @@ final class Convergence {
     return silent;
   }
 
-  private static String entry(int vni, MacAddress mac, InetAddress vtep) {
-    return vni + " " + mac + " " + vtep.getHostAddress();
+  private record Forwarding(int vni, MacAddress mac, InetAddress vtep) {
+    @Override
+    public String toString() {
+      return vni + " " + mac + " " + vtep.getHostAddress();
+    }
   }
 
   /** INV-SEC-3: of the keys that were replaced none is taken any more, once they had time to go. */
   List<Violation> oldKeys() {
-    Findings missing = new Findings();
+    Unmet missing = new Unmet(MAX_FINDINGS);
     for (FleetHost host : fleet.running()) {
       for (FleetHost peer : fleet.running()) {
         int keys = monitor.acceptedKeys(host, peer.address().ip());
@@ -364,20 +400,32 @@ final class Convergence {
   }
 
   /** INV-NET-1: every two endpoints of a network on different hosts reach each other. */
-  private void frames(List<FleetHost> core, Findings missing) {
+  private void frames(List<FleetHost> core, Unmet missing) {
     for (FleetHost from : core) {
+      Collection<LocalEndpoint> senders = distinctSenders(from);
       for (FleetHost to : core) {
-        HostCore a = from.core();
         HostCore b = to.core();
-        if (from != to && a != null && b != null) {
-          frames(from, a, to, b, missing);
+        if (from != to && b != null && !missing.isFull()) {
+          frames(from, senders, to, b, missing);
         }
       }
     }
   }
 
-  private void frames(FleetHost from, HostCore a, FleetHost to, HostCore b, Findings missing) {
-    for (LocalEndpoint sender : a.localEndpoints()) {
+  /** A walk depends on its sender only through the port's state, so one of each state suffices. */
+  private static Collection<LocalEndpoint> distinctSenders(FleetHost host) {
+    Map<String, LocalEndpoint> byState = new TreeMap<>();
+    for (LocalEndpoint sender : Objects.requireNonNull(host.core()).localEndpoints()) {
+      LinkState port = host.kernel().link(DeviceNames.port(sender.record().id()));
+      byState.putIfAbsent(
+          sender.record().networkId() + " " + port.up() + " " + port.master(), sender);
+    }
+    return byState.values();
+  }
+
+  private void frames(
+      FleetHost from, Collection<LocalEndpoint> senders, FleetHost to, HostCore b, Unmet missing) {
+    for (LocalEndpoint sender : senders) {
       HostKernel.Port port = from.kernel().ports().get(sender.record().id());
       for (LocalEndpoint receiver : b.localEndpoints()) {
         if (!sender.record().networkId().equals(receiver.record().networkId())) {

@@ -3,10 +3,12 @@ package io.weft.simulator.fleet;
 import io.weft.gossip.Member;
 import io.weft.overlay.agent.HostCore;
 import io.weft.security.identity.NodeId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * INV-SYN-2: an endpoint that is gone, and that a host has stopped showing, is never shown there
@@ -42,7 +44,7 @@ final class DeletionMonitor {
     if (looks++ % EVERY != 0) {
       return;
     }
-    Set<String> there = new TreeSet<>();
+    Set<String> there = new LinkedHashSet<>();
     for (FleetHost host : fleet.hosts()) {
       host.disk().local.endpoints().forEach(endpoint -> there.add(endpoint.record().id()));
       Life life = lives.get(host.number);
@@ -81,14 +83,15 @@ final class DeletionMonitor {
   }
 
   private void look(FleetHost host, HostCore core, Set<String> there) {
-    Map<String, NodeId> now = new TreeMap<>();
-    core.endpoints().forEach((owner, list) -> list.forEach(e -> now.put(e.id(), owner)));
-    Set<NodeId> heard = new TreeSet<>();
-    core.members().stream()
-        .filter(member -> member.present() && hasAll(member))
-        .forEach(member -> heard.add(member.id()));
+    Map<String, NodeId> now = new LinkedHashMap<>();
+    core.liveEndpoints()
+        .byHost()
+        .forEach((owner, byId) -> byId.keySet().forEach(id -> now.put(id, owner)));
+    Predicate<NodeId> heard =
+        owner ->
+            core.members().stream().anyMatch(m -> m.id().equals(owner) && m.present() && hasAll(m));
     shownBy(host)
-        .look(now, there, owner -> heard.contains(owner) && isSettled(owner))
+        .look(now, there, owner -> isSettled(owner) && heard.test(owner))
         .ifPresent(
             id ->
                 fleet

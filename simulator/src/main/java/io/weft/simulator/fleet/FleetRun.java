@@ -146,8 +146,8 @@ public final class FleetRun {
     List<Violation> missing = List.of();
     while (!fleet.world().halted() && fleet.world().nowNanos() <= begun + bound() + STAY_NANOS) {
       looking(fleet.world().nowNanos() + LOOK_NANOS);
-      missing = convergence.missing(extent);
       long now = fleet.world().nowNanos();
+      missing = convergence.missing(extent, now > begun + bound());
       if (!missing.isEmpty()) {
         wellSince = -1;
       } else if (wellSince < 0) {

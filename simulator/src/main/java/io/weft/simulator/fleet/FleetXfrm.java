@@ -2,25 +2,32 @@ package io.weft.simulator.fleet;
 
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.esp.ReplayWindow;
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.testing.ModelXfrm;
+import io.weft.vxlan.xfrm.Direction;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
 import io.weft.vxlan.xfrm.SaState;
 import io.weft.vxlan.xfrm.Xfrm;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The model of a host's IPsec, which also knows the keys: the packet walk compares them. */
 final class FleetXfrm implements Xfrm {
+  private record Selector(Direction direction, InetAddress source, InetAddress destination) {}
+
+  private record SaKey(InetAddress destination, int spi) {}
+
+  private final Map<Selector, Policy.Rule> rules = new LinkedHashMap<>();
   private ModelXfrm model = new ModelXfrm();
-  private final Map<String, SaSpec> specs = new TreeMap<>();
+  private final Map<SaKey, SaSpec> specs = new LinkedHashMap<>();
 
   /** Of each association what it has sent, or taken; one that is added again begins anew. */
-  private final Map<String, ReplayWindow> sequences = new TreeMap<>();
+  private final Map<SaKey, ReplayWindow> sequences = new LinkedHashMap<>();
 
   private List<Policy> policies = List.of();
   private final SaListener listener;
@@ -38,6 +45,7 @@ final class FleetXfrm implements Xfrm {
   void clear() {
     model = new ModelXfrm();
     specs.clear();
+    rules.clear();
     sequences.clear();
     policies = List.of();
   }
@@ -55,26 +63,28 @@ final class FleetXfrm implements Xfrm {
   @Override
   public void add(SaSpec sa) {
     model.add(sa);
-    specs.put(key(sa.destination(), sa.keys().spi()), sa);
+    specs.put(new SaKey(sa.destination(), sa.keys().spi()), sa);
     listener.added(sa);
   }
 
   @Override
   public void removeAssociation(InetAddress destination, int spi) {
     model.removeAssociation(destination, spi);
-    specs.remove(key(destination, spi));
-    sequences.remove(key(destination, spi));
+    specs.remove(new SaKey(destination, spi));
+    sequences.remove(new SaKey(destination, spi));
   }
 
   @Override
   public void put(Policy policy) {
     model.put(policy);
+    rules.clear();
     policies = model.policies();
   }
 
   @Override
   public void remove(Policy policy) {
     model.remove(policy);
+    rules.clear();
     policies = model.policies();
   }
 
@@ -83,7 +93,7 @@ final class FleetXfrm implements Xfrm {
 
   /** The association to a destination with this SPI, or null. */
   @Nullable SaSpec association(InetAddress destination, int spi) {
-    return specs.get(key(destination, spi));
+    return specs.get(new SaKey(destination, spi));
   }
 
   /** The number of the next packet that is sent under an association. */
@@ -101,7 +111,29 @@ final class FleetXfrm implements Xfrm {
 
   private ReplayWindow sequence(SaSpec sa) {
     return sequences.computeIfAbsent(
-        key(sa.destination(), sa.keys().spi()), _ -> new ReplayWindow());
+        new SaKey(sa.destination(), sa.keys().spi()), _ -> new ReplayWindow());
+  }
+
+  /** The rule for a packet to the VXLAN port; null means plaintext. */
+  Policy.@Nullable Rule rule(Direction direction, InetAddress source, InetAddress destination) {
+    return rules.computeIfAbsent(new Selector(direction, source, destination), this::lookUp);
+  }
+
+  private Policy.@Nullable Rule lookUp(Selector packet) {
+    IpAddress source = IpAddress.of(packet.source());
+    IpAddress destination = IpAddress.of(packet.destination());
+    Policy.Rule found = null;
+    for (Policy policy : policies) {
+      if (policy.direction() == packet.direction()
+          && policy.source().contains(source)
+          && policy.destination().contains(destination)) {
+        if (policy.rule() instanceof Policy.Protect) {
+          return policy.rule();
+        }
+        found = policy.rule();
+      }
+    }
+    return found;
   }
 
   /** All that is there. */
@@ -112,9 +144,5 @@ final class FleetXfrm implements Xfrm {
   boolean has(InetAddress destination, SecurityAssociation keys) {
     SaSpec spec = association(destination, keys.spi());
     return spec != null && spec.keys().equals(keys);
-  }
-
-  private static String key(InetAddress destination, int spi) {
-    return destination.getHostAddress() + "/" + Integer.toHexString(spi);
   }
 }

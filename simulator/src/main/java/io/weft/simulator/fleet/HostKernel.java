@@ -15,7 +15,6 @@ import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
 import io.weft.vxlan.testing.ModelKernel;
-import io.weft.vxlan.xfrm.Direction;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
 import io.weft.vxlan.xfrm.XfrmReconciler;
@@ -55,6 +54,7 @@ final class HostKernel {
   private long version;
   private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
   private @Nullable KernelState dumped;
+  private @Nullable ForwardingIndex forwarding;
   private long dumpedVersion = -1;
   private final TreeSet<String> keysSeen = new TreeSet<>();
 
@@ -234,32 +234,18 @@ final class HostKernel {
     if (state == null || dumpedVersion != version) {
       state = kernel.dump();
       dumped = state;
+      forwarding = null;
       dumpedVersion = version;
     }
     return state;
   }
 
-  /** Which policy stands for a packet to the VXLAN port; null: none, it goes in clear. */
-  Policy.@Nullable Rule rule(Direction direction, InetAddress source, InetAddress destination) {
-    Policy.Rule found = null;
-    for (Policy policy : xfrm.policies()) {
-      if (policy.direction() == direction
-          && covers(policy.source(), source)
-          && covers(policy.destination(), destination)) {
-        if (policy.rule() instanceof Policy.Protect) {
-          return policy.rule();
-        }
-        found = policy.rule();
-      }
+  ForwardingIndex forwarding() {
+    KernelState state = dump();
+    if (forwarding == null) {
+      forwarding = new ForwardingIndex(state);
     }
-    return found;
-  }
-
-  private static boolean covers(io.weft.vxlan.ip.IpPrefix prefix, InetAddress address) {
-    if (prefix.isIpv6() != (address.getAddress().length == 16)) {
-      return false;
-    }
-    return prefix.length() == 0 || prefix.address().equals(address);
+    return forwarding;
   }
 
   /** INV-NET-5: whether every port hangs on the bridge of its own network, and no other. */

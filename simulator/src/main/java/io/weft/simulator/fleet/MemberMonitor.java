@@ -51,9 +51,8 @@ final class MemberMonitor {
         member.generation() > owner.generation()
             || (member.generation() == owner.generation()
                 && member.incarnation() > owner.incarnation());
-    FleetHost subject = fleet.byId(member.id());
-    boolean lives = subject != null && subject.running();
-    if (ahead && lives && subject != null && newest(subject, member)) {
+    FleetHost subject = ahead ? fleet.byId(member.id()) : null;
+    if (subject != null && subject.running() && newest(subject, member)) {
       fleet
           .findings()
           .violated(

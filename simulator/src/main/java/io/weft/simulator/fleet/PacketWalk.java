@@ -6,10 +6,7 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.EspOverhead;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
-import io.weft.vxlan.kernel.FdbEntry;
-import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.xfrm.Direction;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
@@ -70,27 +67,24 @@ final class PacketWalk {
     if (!device.up() || !bridge.equals(device.master())) {
       return new Lost("host " + from.number + ": " + vxlan + " is down or on no bridge");
     }
-    KernelState state = kernel.dump();
-    List<InetAddress> flood = vteps(state, vxlan, MacAddress.ZERO);
-    @Nullable MacAddress resolved = neighbour(state, vxlan, ip);
-    if (resolved == null && flood.isEmpty()) {
+    ForwardingIndex state = kernel.forwarding();
+    @Nullable MacAddress resolved = state.neighbour(vxlan, ip);
+    if (resolved == null && state.vteps(vxlan, MacAddress.ZERO).isEmpty()) {
       return new Lost("host " + from.number + ": no neighbour entry for " + ip.getHostAddress());
     }
     if (resolved != null && !resolved.equals(mac)) {
       return new Lost(
           "host " + from.number + ": " + ip.getHostAddress() + " resolves to " + resolved);
     }
-    for (BridgeFdbEntry entry : state.bridgeFdb()) {
-      if (entry.mac().equals(mac)
-          && !entry.port().equals(vxlan)
-          && bridge.equals(kernel.link(entry.port()).master())) {
+    for (BridgeFdbEntry entry : state.bridgeEntries(mac)) {
+      if (!entry.port().equals(vxlan) && bridge.equals(kernel.link(entry.port()).master())) {
         return new Lost("host " + from.number + ": the bridge sends it to " + entry.port());
       }
     }
-    List<InetAddress> targets = vteps(state, vxlan, mac);
+    List<InetAddress> targets = state.vteps(vxlan, mac);
     boolean flooded = targets.isEmpty();
     if (flooded) {
-      targets = flood;
+      targets = state.vteps(vxlan, MacAddress.ZERO);
     }
     List<String> lost = new ArrayList<>();
     for (InetAddress vtep : targets) {
@@ -109,25 +103,6 @@ final class PacketWalk {
             : String.join("; ", lost));
   }
 
-  private static List<InetAddress> vteps(KernelState state, String vxlan, MacAddress mac) {
-    List<InetAddress> found = new ArrayList<>();
-    for (FdbEntry entry : state.fdb()) {
-      if (entry.mac().equals(mac) && entry.device().equals(vxlan)) {
-        found.add(entry.vtep());
-      }
-    }
-    return found;
-  }
-
-  private static @Nullable MacAddress neighbour(KernelState state, String device, InetAddress ip) {
-    for (Neighbour entry : state.neighbours()) {
-      if (entry.ip().equals(ip) && entry.device().equals(device)) {
-        return entry.mac();
-      }
-    }
-    return null;
-  }
-
   /** Where a tunnel probe of this size arrives; null if it is lost. */
   @Nullable FleetHost probe(FleetHost from, InetAddress vtep, int bytes) {
     return underlay(from, vtep, DesiredNetwork.PROBE_VNI, MacAddress.ZERO, bytes)
@@ -139,7 +114,7 @@ final class PacketWalk {
   private End underlay(FleetHost from, InetAddress vtep, int vni, MacAddress mac, int innerMtu) {
     HostKernel kernel = from.kernel();
     InetAddress source = kernel.local();
-    Policy.Rule rule = kernel.rule(Direction.OUT, source, vtep);
+    Policy.Rule rule = kernel.xfrm().rule(Direction.OUT, source, vtep);
     String way = "host " + from.number + " to " + vtep.getHostAddress() + ": ";
     if (rule == null) {
       return new InClear(way + "no IPsec policy protects the VXLAN port");
@@ -195,7 +170,8 @@ final class PacketWalk {
         || (inbound.encapsulation() == null) != (sa.encapsulation() == null)) {
       return new Lost(where + "no association for " + sa.keys());
     }
-    if (!(kernel.rule(Direction.IN, packet.source(), kernel.local()) instanceof Policy.Protect)) {
+    if (!(kernel.xfrm().rule(Direction.IN, packet.source(), kernel.local())
+        instanceof Policy.Protect)) {
       return new Lost(where + "the policy blocks the decrypted packet");
     }
     if (vni == DesiredNetwork.PROBE_VNI) {
@@ -207,8 +183,11 @@ final class PacketWalk {
       return new Lost(where + "no device of VNI " + vni);
     }
     for (HostKernel.Port port : kernel.ports().values()) {
+      if (!HostKernel.mac(port).equals(mac)) {
+        continue;
+      }
       LinkState link = kernel.link(DeviceNames.port(port.endpointId()));
-      if (bridge.equals(link.master()) && link.up() && HostKernel.mac(port).equals(mac)) {
+      if (bridge.equals(link.master()) && link.up()) {
         return new Delivered(port.endpointId(), false, packet);
       }
     }
