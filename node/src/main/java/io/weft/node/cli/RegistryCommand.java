@@ -186,6 +186,8 @@ final class RegistryCommand extends CommandGroup {
       }
       lines.add(loss);
       lines.add("- Join tokens become invalid; create new ones.");
+      lines.add(
+          "- Start all surviving agents first: an address that moved since is detached if its former holder is down.");
       lines.add("- No host can lease a new address block until the quarantine ends.");
       if (!view.holdsCaKey()) {
         lines.add(

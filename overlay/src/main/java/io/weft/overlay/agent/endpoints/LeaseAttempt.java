@@ -44,6 +44,7 @@ final class LeaseAttempt {
   private final Set<Lease> tried = new LinkedHashSet<>();
 
   private final Set<String> silent = new TreeSet<>();
+  private @Nullable String busy;
 
   LeaseAttempt(
       Cluster cluster,
@@ -103,6 +104,8 @@ final class LeaseAttempt {
           }
           if (outcome == RangeExchange.Outcome.NO_RESPONSE) {
             silent.add(nameOf(holder));
+          } else if (outcome == RangeExchange.Outcome.BUSY) {
+            busy = nameOf(holder);
           }
           propose();
         });
@@ -156,6 +159,10 @@ final class LeaseAttempt {
         wanted == null
             ? "network '%s' has no free address in %s".formatted(network.name(), network.subnet())
             : wanted + " is not available";
+    if (busy != null) {
+      return "%s: host %s cannot give up addresses right now; try again, or see 'weft status' there"
+          .formatted(subject, busy);
+    }
     if (!silent.isEmpty()) {
       return "%s: %s is leased to %s, which did not respond; retry, or run 'weft node remove' for a permanently lost host"
           .formatted(

@@ -27,6 +27,7 @@ public final class RangeExchange implements Controller {
   enum Outcome {
     RETURNED,
     NONE_FREE,
+    BUSY,
     NO_RESPONSE
   }
 
@@ -79,7 +80,7 @@ public final class RangeExchange implements Controller {
                 send(
                     peer,
                     RegistryMessage.newBuilder().setRangeResponse(response.setReturned(returned))),
-            _ -> {});
+            _ -> send(peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
     cluster
         .context()
         .bus
@@ -90,7 +91,8 @@ public final class RangeExchange implements Controller {
     Pending request = pending.get(response.getId());
     if (request != null && request.holder().equals(peer)) {
       pending.remove(response.getId());
-      request.then().accept(response.getReturned() ? Outcome.RETURNED : Outcome.NONE_FREE);
+      Outcome declined = response.getBusy() ? Outcome.BUSY : Outcome.NONE_FREE;
+      request.then().accept(response.getReturned() ? Outcome.RETURNED : declined);
     }
   }
 
