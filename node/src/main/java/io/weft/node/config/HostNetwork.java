@@ -3,6 +3,7 @@ package io.weft.node.config;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.gateway.HostLinks;
 import io.weft.vxlan.ip.IpPrefix;
@@ -36,7 +37,8 @@ public final class HostNetwork {
   /** The addresses that peers might reach: not loopback, link-local or towards containers. */
   public static List<InterfaceAddress> addresses() {
     try (Kernel kernel = LinuxKernel.open()) {
-      HostLinks links = new HostLinks(kernel.links(), kernel.addresses());
+      HostLinks links =
+          new HostLinks(PersistentMap.index(kernel.links(), LinkState::name), kernel.addresses());
       List<String> uplinks =
           links.uplinks().stream().filter(LinkState::up).map(LinkState::name).toList();
       return links.addresses().stream()

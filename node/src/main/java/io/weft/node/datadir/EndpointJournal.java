@@ -9,26 +9,39 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.security.files.SecretFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The format of {@code endpoints.json} from feature level 2: JSON lines, each under a checksum. The
  * first holds the whole state, and each later one what a save changed. Endpoints refer to label
  * sets by their order of appearance in the file.
+ *
+ * <p>A header holds a length up to which the file is known to be synced. It is updated after each
+ * append, so it may lag but never leads. That tells a torn append from later damage.
  */
 final class EndpointJournal {
   private static final String UPDATE = "update";
-  private static final byte[] MAGIC = ("{\"" + UPDATE + "\":").getBytes(StandardCharsets.US_ASCII);
+  private static final Logger LOG = LoggerFactory.getLogger(EndpointJournal.class);
+  private static final Pattern HEADER = Pattern.compile("\\{\"synced\": *([0-9]{1,10})}\n");
+  private static final int HEADER_BYTES = header(0).length;
+
+  /** Well below what the agent is willing to read. */
+  private static final int MAX_BYTES = 16 << 20;
 
   /** Compacting at a multiple of the state's size keeps the amortized cost of a save constant. */
   private static final int LINES_PER_ENDPOINT = 4;
@@ -52,25 +65,40 @@ final class EndpointJournal {
       return;
     }
     if (before == null
+        || bytes > MAX_BYTES
         || lines > LINES_PER_ENDPOINT * state.byId().size()
         || file.toFile().length() != bytes) {
       compact(state);
     } else if (!state.equals(before)) {
-      byte[] line = line(before, state);
-      Files.write(file, line, StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
-      lines++;
-      bytes += line.length;
+      append(line(before, state));
     }
     saved = state;
+  }
+
+  private static byte[] header(long synced) {
+    return String.format(Locale.ROOT, "{\"synced\":%10d}\n", synced)
+        .getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private void append(byte[] line) throws IOException {
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.seek(bytes);
+      out.write(line);
+      out.getFD().sync();
+      lines++;
+      bytes += line.length;
+      out.seek(0);
+      out.write(header(bytes));
+    }
   }
 
   private void compact(LocalState state) throws IOException {
     labelSets.clear();
     lines = 0;
     byte[] line = line(LocalState.NONE, state);
-    SecretFiles.write(file, line);
     lines = 1;
-    bytes = line.length;
+    bytes = (long) HEADER_BYTES + line.length;
+    SecretFiles.write(file, ByteBuffer.allocate((int) bytes).put(header(bytes)).put(line).array());
   }
 
   private byte[] line(LocalState before, LocalState now) throws IOException {
@@ -105,30 +133,18 @@ final class EndpointJournal {
     return out.toByteArray();
   }
 
-  /**
-   * Reads either format. A last line that is cut short or has a hole is a torn append, on which
-   * nothing was acknowledged. Any other damage is an error.
-   */
+  /** Reads either format. */
   static LocalState read(byte[] bytes) throws IOException {
-    if (Arrays.mismatch(bytes, MAGIC) != MAGIC.length) {
+    Matcher header =
+        HEADER.matcher(
+            new String(bytes, 0, Math.min(bytes.length, HEADER_BYTES), StandardCharsets.US_ASCII));
+    if (!header.matches()) {
       return LocalStateFile.read(bytes);
     }
-    List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
-    boolean torn =
-        lines.size() > 1 && (bytes[bytes.length - 1] != '\n' || lines.getLast().contains("\0\0"));
     List<JsonNode> labelSets = new ArrayList<>();
     Map<String, LocalEndpoint> endpoints = new TreeMap<>();
     LocalState last = LocalState.NONE;
-    for (int i = 0; i < lines.size() - (torn ? 1 : 0); i++) {
-      JsonNode update =
-          LocalStateFile.verified(
-              LocalStateFile.JSON
-                  .reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                  .readTree(lines.get(i)),
-              UPDATE);
-      if (update.path("line").asInt() != i) {
-        throw new IOException("line " + (i + 1) + " is out of sequence");
-      }
+    for (JsonNode update : updates(bytes, Long.parseLong(header.group(1)))) {
       update.path("labelSets").forEach(labelSets::add);
       for (JsonNode endpoint : update.path("endpoints")) {
         ((ObjectNode) endpoint).set("labels", labelSets.get(endpoint.path("labels").asInt()));
@@ -138,5 +154,37 @@ final class EndpointJournal {
       update.path("removed").forEach(id -> endpoints.remove(id.asText()));
     }
     return last.with(List.copyOf(endpoints.values()));
+  }
+
+  private static List<JsonNode> updates(byte[] bytes, long synced) throws IOException {
+    List<JsonNode> updates = new ArrayList<>();
+    int start = HEADER_BYTES;
+    for (int end = start; end < bytes.length; end++) {
+      if (bytes[end] == '\n') {
+        JsonNode update = parse(Arrays.copyOfRange(bytes, start, end));
+        if (update == null || update.path("line").asInt() != updates.size()) {
+          break;
+        }
+        updates.add(update);
+        start = end + 1;
+      }
+    }
+    if (start < synced || updates.isEmpty()) {
+      throw new IOException("missing or corrupt data at byte " + start);
+    }
+    if (start < bytes.length) {
+      LOG.warn("event=torn-endpoint-write-ignored bytes={}", bytes.length - start);
+    }
+    return updates;
+  }
+
+  private static @Nullable JsonNode parse(byte[] line) {
+    try {
+      return LocalStateFile.verified(
+          LocalStateFile.JSON.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(line),
+          UPDATE);
+    } catch (IOException _) {
+      return null;
+    }
   }
 }

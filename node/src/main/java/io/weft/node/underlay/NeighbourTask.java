@@ -19,6 +19,9 @@ final class NeighbourTask implements HostTask {
   private static final Logger LOG = LoggerFactory.getLogger(NeighbourTask.class);
   private static final int INTERVAL_RUNS = 5;
 
+  /** The dump lists every device, so the interval grows by one run for this many endpoints. */
+  private static final int ENDPOINTS_PER_RUN = 40;
+
   /** Entries are allocated on demand, at about 512 bytes each. */
   private static final int MAX_ENTRIES = 1 << 18;
 
@@ -31,7 +34,7 @@ final class NeighbourTask implements HostTask {
   private final Map<Boolean, NeighbourTable> baseline = new HashMap<>();
 
   private List<Problem> problems = List.of();
-  private long runs;
+  private int runsToSkip;
 
   NeighbourTask(Path sysctls) {
     this.sysctls = sysctls;
@@ -39,7 +42,8 @@ final class NeighbourTask implements HostTask {
 
   @Override
   public List<Problem> run(Snapshot state) {
-    if (runs++ % INTERVAL_RUNS == 0) {
+    if (--runsToSkip <= 0) {
+      runsToSkip = INTERVAL_RUNS + state.endpoints().size() / ENDPOINTS_PER_RUN;
       // Each local endpoint may resolve every endpoint of its network.
       long entries =
           state.present().stream()

@@ -68,15 +68,21 @@ class EndpointJournalTest {
     EndpointJournal journal = new EndpointJournal(file());
     LocalState before = state(IntStream.range(1, 5));
     journal.save(before, true);
-    int first = (int) Files.size(file());
+    byte[] first = Files.readAllBytes(file());
     journal.save(state(IntStream.range(1, 6)), true);
     assertThat(Files.readAllLines(file()).getLast()).contains("e5").doesNotContain("e4", "app");
 
     byte[] bytes = Files.readAllBytes(file());
-    for (int length = first; length < bytes.length; length++) {
-      assertThat(EndpointJournal.read(Arrays.copyOf(bytes, length))).isEqualTo(before);
+    for (int length = first.length; length < bytes.length; length += 41) {
+      byte[] cut = Arrays.copyOf(bytes, length);
+      for (byte[] partial : List.of(cut, Arrays.copyOf(cut, bytes.length))) {
+        assertThatThrownBy(() -> EndpointJournal.read(partial), "lost after the sync")
+            .isInstanceOf(IOException.class);
+        System.arraycopy(first, 0, partial, 0, first.length); // a crash leaves the old header
+        assertThat(EndpointJournal.read(partial)).isEqualTo(before);
+      }
     }
-    for (int at = 0; at < bytes.length - 1; at += 7) {
+    for (int at = Files.readAllLines(file()).getFirst().length(); at < bytes.length - 1; at += 7) {
       byte[] damaged = bytes.clone();
       damaged[at] ^= 1;
       assertThatThrownBy(() -> EndpointJournal.read(damaged)).isInstanceOf(IOException.class);

@@ -1,6 +1,7 @@
 package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.attach.WiringException;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
@@ -14,7 +15,6 @@ import io.weft.vxlan.nftables.OwnTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +30,8 @@ public final class HostAccess implements AutoCloseable {
   private final int vxlanPort;
   private final Forwarding forwarding;
   private final OwnTable table = new OwnTable(TABLE);
+  private PersistentMap<String, LinkState> swept = PersistentMap.empty();
+  private HostLinks known = new HostLinks(swept, List.of());
   private @Nullable AccessRules written;
   private @Nullable BridgeFirewall iptables;
 
@@ -110,17 +112,24 @@ public final class HostAccess implements AutoCloseable {
 
   /** Deletes the gateway links of detached endpoints. */
   private HostLinks readWithoutOrphans() {
-    HostLinks links = new HostLinks(host.links(), host.addresses());
-    Map<String, LinkState> cached = host.snapshot().links();
-    List<KernelChange.DeleteLink> orphans =
-        links.gateways().stream()
-            .map(LinkState::name)
-            .filter(name -> !cached.containsKey(DeviceNames.portOfGateway(name)))
-            .filter(name -> host.link(DeviceNames.portOfGateway(name)).isEmpty())
-            .map(KernelChange.DeleteLink::new)
-            .toList();
-    orphans.forEach(host::change);
-    return orphans.isEmpty() ? links : new HostLinks(host.links(), host.addresses());
+    PersistentMap<String, LinkState> now = host.snapshot().links();
+    now.diff(
+        swept,
+        (name, _, _) -> {
+          String gateway =
+              DeviceNames.isPort(name)
+                  ? DeviceNames.gateway(name.substring(DeviceNames.PORT.length()))
+                  : name;
+          LinkState link = now.get(gateway);
+          if (link != null
+              && HostLinks.isGateway(link)
+              && host.link(DeviceNames.portOfGateway(gateway)).isEmpty()) {
+            host.change(new KernelChange.DeleteLink(gateway));
+          }
+        });
+    swept = now;
+    known = known.update(host.snapshot().links(), host.addresses());
+    return known;
   }
 
   /** An accept in Weft's table cannot override a drop in iptables, such as Docker's policy. */

@@ -39,6 +39,7 @@ public final class CachedKernel implements Kernel {
   private final Set<Integer> staleLinks = new LinkedHashSet<>();
   private final EntryCache entries = new EntryCache(names);
   private PersistentMap<String, LinkState> links = PersistentMap.empty();
+  private @Nullable List<InterfaceAddress> addressList;
   private @Nullable String dumpCause = "start";
 
   private CachedKernel(boolean withEntries) {
@@ -94,6 +95,9 @@ public final class CachedKernel implements Kernel {
   @Override
   public List<InterfaceAddress> addresses() {
     refresh();
+    if (addressList != null) {
+      return addressList;
+    }
     List<InterfaceAddress> all = new ArrayList<>();
     addresses.forEach(
         (index, prefixes) -> {
@@ -102,7 +106,8 @@ public final class CachedKernel implements Kernel {
             prefixes.forEach(prefix -> all.add(new InterfaceAddress(name, prefix)));
           }
         });
-    return all;
+    addressList = List.copyOf(all);
+    return addressList;
   }
 
   @Override
@@ -186,10 +191,12 @@ public final class CachedKernel implements Kernel {
   }
 
   private Set<IpPrefix> addressesOf(int index) {
+    addressList = null;
     return addresses.computeIfAbsent(index, _ -> new LinkedHashSet<>());
   }
 
   private void readStaleLinks() {
+    addressList = null;
     List<NetlinkMessage> found = new ArrayList<>();
     for (int index : staleLinks) {
       NetlinkMessage message = kernel.find(LinkCodec.get(index)).orElse(null);
@@ -218,6 +225,7 @@ public final class CachedKernel implements Kernel {
     staleLinks.clear();
     names.clear();
     addresses.clear();
+    addressList = null;
     entries.clear();
     links = PersistentMap.empty();
     for (LinkState link : kernel.links()) {

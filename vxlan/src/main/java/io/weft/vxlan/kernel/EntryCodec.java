@@ -258,7 +258,7 @@ final class EntryCodec {
             family == AF_INET6 && metric == DEFAULT_IPV6_METRIC ? 0 : metric));
   }
 
-  private static int family(InetAddress address) {
+  static int family(InetAddress address) {
     return address instanceof Inet6Address ? AF_INET6 : AF_INET;
   }
 }

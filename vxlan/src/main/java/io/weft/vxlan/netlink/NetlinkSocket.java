@@ -13,7 +13,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 /**
  * A netlink socket in the network namespace of the thread that opened it. It asks and waits for the
@@ -51,12 +54,19 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int NETLINK_EXT_ACK = 11;
   private static final int ERROR_MESSAGE = 1;
 
-  private final Arena arena = Arena.ofShared();
+  /** Most sockets live for one request, and closing a shared arena interrupts every thread. */
+  private static final Queue<Buffers> SPARE = new ArrayBlockingQueue<>(2);
+
+  private static final class Buffers {
+    final Arena arena = Arena.ofShared();
+    final MemorySegment send = arena.allocate(MAX_BATCH_BYTES, 8);
+    final MemorySegment receive = arena.allocate(RECEIVE_BYTES, 8);
+    final MemorySegment peer = arena.allocate(SOCKADDR_NL_BYTES, 8);
+    final MemorySegment peerLength = arena.allocate(JAVA_INT);
+  }
+
   private final int fd;
-  private final MemorySegment sendBuffer = arena.allocate(MAX_BATCH_BYTES, 8);
-  private final MemorySegment receiveBuffer = arena.allocate(RECEIVE_BYTES, 8);
-  private final MemorySegment peer = arena.allocate(SOCKADDR_NL_BYTES, 8);
-  private final MemorySegment peerLength = arena.allocate(JAVA_INT);
+  private final Buffers buffers = Objects.requireNonNullElseGet(SPARE.poll(), Buffers::new);
   private int sequence;
   private boolean closed;
 
@@ -113,7 +123,7 @@ public final class NetlinkSocket implements AutoCloseable {
         if (length + message.length > MAX_BATCH_BYTES) {
           break;
         }
-        MemorySegment.copy(message, 0, sendBuffer, JAVA_BYTE, length, message.length);
+        MemorySegment.copy(message, 0, buffers().send, JAVA_BYTE, length, message.length);
         length += message.length;
         sequence++;
         count++;
@@ -239,19 +249,25 @@ public final class NetlinkSocket implements AutoCloseable {
 
   private void sendOne(MessageWriter request) {
     byte[] message = request.finish(sequence);
-    MemorySegment.copy(message, 0, sendBuffer, JAVA_BYTE, 0, message.length);
+    MemorySegment.copy(message, 0, buffers().send, JAVA_BYTE, 0, message.length);
     send(message.length);
   }
 
-  private void send(int length) {
+  /** After {@link #close} they may be another socket's. */
+  private Buffers buffers() {
     if (closed) {
       throw new IllegalStateException("the netlink socket is closed");
     }
+    return buffers;
+  }
+
+  private void send(int length) {
+    MemorySegment peer = buffers().peer;
     peer.fill((byte) 0);
     peer.set(JAVA_SHORT, 0, (short) Sockets.AF_NETLINK);
     long sent;
     do {
-      sent = Sockets.trySendto(fd, sendBuffer, length, 0, peer);
+      sent = Sockets.trySendto(fd, buffers().send, length, 0, peer);
     } while (sent == -Errno.EINTR);
     if (sent < 0) {
       throw new LibcException("send to netlink", (int) -sent);
@@ -260,6 +276,9 @@ public final class NetlinkSocket implements AutoCloseable {
 
   /** One datagram from the kernel; others' are passed over. */
   private List<NetlinkMessage> receive() {
+    MemorySegment receiveBuffer = buffers().receive;
+    MemorySegment peer = buffers.peer;
+    MemorySegment peerLength = buffers.peerLength;
     while (true) {
       peerLength.set(JAVA_INT, 0, SOCKADDR_NL_BYTES);
       long length =
@@ -314,7 +333,9 @@ public final class NetlinkSocket implements AutoCloseable {
     if (!closed) {
       closed = true;
       Descriptors.close(fd);
-      arena.close();
+      if (!SPARE.offer(buffers)) {
+        buffers.arena.close();
+      }
     }
   }
 }
