@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** The {@code --filter} conditions of a list. As in Docker, values of one key are alternatives. */
 final class ItemFilter implements Predicate<JsonNode> {
   static final String HELP =
-      "Filter by a JSON key, host or label: KEY=VALUE, KEY!=VALUE or label=K[=V]. May be repeated.";
+      "Filter by a JSON key, host or label: KEY=VALUE, KEY!=VALUE or label=K[=V]; name= matches a substring. May be repeated.";
 
   /** A shorter prefix of a hexadecimal ID could be a host name such as "db". */
   static final int MIN_ID_PREFIX = 4;
@@ -41,8 +41,10 @@ final class ItemFilter implements Predicate<JsonNode> {
       boolean negated = !parts.group(2).isEmpty();
       // Negations and labels must all hold, so each is a group of its own.
       String group = negated || field.equals("labels") ? filter : field;
-      conditions.merge(
-          group, item -> matches(field, item.path(field), wanted) != negated, Predicate::or);
+      Predicate<JsonNode> equal = item -> matches(field, item.path(field), wanted);
+      Predicate<JsonNode> partOfName =
+          item -> field.equals("name") && item.path(field).asText().contains(wanted);
+      conditions.merge(group, negated ? equal.negate() : equal.or(partOfName), Predicate::or);
     }
   }
 
@@ -80,7 +82,6 @@ final class ItemFilter implements Predicate<JsonNode> {
     }
     String text = value.asText("");
     return text.equals(wanted)
-        || (field.equals("name") && text.contains(wanted))
         || (type.isId(field) && wanted.length() >= MIN_ID_PREFIX && text.startsWith(wanted))
         || (field.equals(type.hostField) && hostName.apply(text).equals(wanted));
   }

@@ -153,6 +153,27 @@ final class DiagnosticsTest {
   }
 
   @Test
+  void aRedirectedPortNeedsNoListener() throws Exception {
+    try (var _ =
+        fault(
+            () -> in(db),
+            "iptables -t nat -A PREROUTING -p tcp --dport 8080 -j REDIRECT --to-ports 5432",
+            "iptables -t nat -F")) {
+      untilOk("web db tcp/8080");
+    }
+  }
+
+  @Test
+  void udpIsDroppedByARuleWithoutACounter() throws Exception {
+    try (var _ = new Echo(db.netns(), 5353);
+        var _ = new Echo(db.netns(), 535);
+        var _ = drop(() -> lab.hostNamespace(2), "bridge", "udp dport 5353")) {
+      assertBroken("web db udp/5353", "firewall", "udp dport 5353 drop");
+      untilOk("web db udp/535");
+    }
+  }
+
+  @Test
   void theHostDropsInForward() throws Exception {
     try (var _ = drop(() -> lab.hostNamespace(2), "bridge", "tcp dport 5432")) {
       assertBroken(QUERY, "firewall", "tcp dport 5432 drop' in host2");
@@ -207,6 +228,7 @@ final class DiagnosticsTest {
     try (var _ = fault(host, "iptables -I FORWARD -j DROP", "iptables -D FORWARD -j DROP")) {
       assertBroken(query, "firewall", "'iptables -A FORWARD -j DROP' in host3");
     }
+    assertBroken("app 10.99.0.3", "forwarding", "weft expose");
     api.call("detach", "app");
   }
 

@@ -113,6 +113,7 @@ final class ReleasedUpgradeTest {
     assertThat(gated.code()).isEqualTo(5);
     assertThat(gated.err()).contains("requires feature level 2", "on host3");
     assertThat(lab.weft(1, "status").out()).contains("1 (this host supports 2; to upgrade: host3)");
+    assertThat(lab.weft(1, "explain", "e3", "e3").out()).contains("fix: upgrade host3");
   }
 
   @Test

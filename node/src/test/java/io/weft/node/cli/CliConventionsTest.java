@@ -98,6 +98,7 @@ final class CliConventionsTest {
     assertThat(weft(0, "endpoints -q -f network=blue -f network=red")).hasLineCount(3);
     assertThat(weft(0, "endpoints -f label=app -f label=tier=front ls -q")).isEqualTo("ep0\n");
     assertThat(weft(0, "endpoints -f network!=blue -o json")).contains("ep2").doesNotContain("ep0");
+    assertThat(weft(0, "endpoints -q -f name!=we -f name!=db")).isEqualTo("ep0\nep2\n");
     assertThat(weft(0, "leases -q -f host=n1")).isEqualTo("10.32.0.0/24\n");
     assertThat(weft(0, "members -q -f state=failed")).isEmpty();
     assertThat(weft(2, "endpoints -f colour=red")).contains("use one of id, name");

@@ -36,6 +36,12 @@ final class CheckDispatcher {
     return dispatcher;
   }
 
+  static StepView unverifiable(Member host) {
+    return AGENT.failed(
+        "cannot verify the path: " + host.name() + " runs an older version",
+        "upgrade " + host.name());
+  }
+
   static String unreachableHint(Member host) {
     return "check that %s is up and its agent runs, and allow TCP and UDP to %s"
         .formatted(host.name(), host.address());
@@ -54,7 +60,13 @@ final class CheckDispatcher {
     } catch (CompletionException | IOException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       if (cause instanceof ApiException refusal && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
-        return CheckResponse.of(AGENT.met("its checks were skipped: " + refusal.line()));
+        boolean essential =
+            request.kind() == CheckRequest.Kind.PROBE
+                || request.kind() == CheckRequest.Kind.EXPOSED;
+        return CheckResponse.of(
+            essential
+                ? unverifiable(host)
+                : AGENT.met("its checks were skipped: " + refusal.line()));
       }
       return CheckResponse.of(
           new Expectation("link", host.name() + " responds to this host")

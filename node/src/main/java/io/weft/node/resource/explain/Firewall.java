@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,9 @@ final class Firewall {
 
   private Firewall(String place, Set<String> hooks) {
     this.place = place;
-    this.hooks = hooks;
+    this.hooks = new TreeSet<>(hooks);
+    // Local and forwarded packets both pass these.
+    this.hooks.addAll(List.of("prerouting", "postrouting"));
   }
 
   /** Reads the rules of the calling thread's namespace, which the user knows as {@code place}. */

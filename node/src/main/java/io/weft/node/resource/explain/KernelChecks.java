@@ -91,6 +91,12 @@ final class KernelChecks {
             "forwarding", "the host routes between %s and %s".formatted(endpoint.name(), to));
     try (Kernel host = LinuxKernel.open();
         NetworkNamespace own = NetworkNamespace.current()) {
+      if (deviceWith(host, to).isPresent()
+          && host.link(DeviceNames.gateway(endpoint.id())).isPresent()) {
+        return step.failed(
+            "the default route does not lead to the endpoint's own host",
+            "run 'weft expose' for its network, and use that address");
+      }
       if (own.sameAs(namespace) || deviceWith(host, to).isPresent()) {
         return step.met("not needed: one side is the host itself");
       }
@@ -120,6 +126,12 @@ final class KernelChecks {
         }
       }
       return step.met("on, through " + uplink.get());
+    }
+  }
+
+  static boolean isOwn(IpAddress address) {
+    try (Kernel host = LinuxKernel.open()) {
+      return deviceWith(host, address).isPresent();
     }
   }
 

@@ -106,7 +106,8 @@ final class LocalChecks {
                         Firewall.dropRules(
                             self.name(), address.isIpv6(), Set.of("input", "output"))));
         if (self.endpoint() != null) {
-          rules.addAll(Firewall.dropRules(self.host().name(), address.isIpv6(), Set.of("forward")));
+          String hook = overlay == null && KernelChecks.isOwn(address) ? "input" : "forward";
+          rules.addAll(Firewall.dropRules(self.host().name(), address.isIpv6(), Set.of(hook)));
         }
         yield new CheckResponse(List.of(), rules, "");
       }

@@ -116,10 +116,31 @@ final class PathWalk {
   }
 
   private boolean hosts(Target a, Target b) {
-    IpAddress to = b.address(false);
-    return tunnels(a, b)
-        && (port.protocol() == PortRange.Protocol.ICMP
-            || (check(b, Kind.LISTENER, to) && probe(List.of(a, b), to)));
+    if (!tunnels(a, b)) {
+      return false;
+    }
+    if (port.protocol() != PortRange.Protocol.ICMP) {
+      return connects(a, b, b.address(false));
+    }
+    return sameHost(a, b)
+        || steps.stream().anyMatch(step -> step.name().equals("tunnel"))
+        || add(CheckDispatcher.unverifiable(a.host()));
+  }
+
+  private boolean connects(Target a, Target b, IpAddress to) {
+    List<StepView> listener = request(b, Kind.LISTENER, to).steps();
+    // A port that NAT redirects, such as one that Docker publishes, works without a socket.
+    if (port.protocol() == PortRange.Protocol.TCP && failed(listener, "listener")) {
+      List<StepView> probe = request(a, Kind.PROBE, to).steps();
+      if (probe.stream().allMatch(StepView::ok)) {
+        return addAll(a, probe);
+      }
+    }
+    return addAll(b, listener) && probe(List.of(a, b), to);
+  }
+
+  private static boolean failed(List<StepView> results, String name) {
+    return results.stream().anyMatch(step -> step.name().equals(name) && !step.ok());
   }
 
   /** A host stands for its own endpoint on the other side's network. */
@@ -160,8 +181,7 @@ final class PathWalk {
         && check(a, Kind.ROUTE, to)
         && check(b, Kind.ROUTE, from)
         && add(policy(a, new Party(to, b.endpoint())))
-        && check(b, Kind.LISTENER, to)
-        && probe(List.of(a, b), to);
+        && connects(a, b, to);
   }
 
   private boolean outside(Target a, IpAddress to) {
@@ -251,7 +271,7 @@ final class PathWalk {
     // Silence says nothing about UDP, so its counters are always compared.
     if (port.protocol() != PortRange.Protocol.UDP) {
       List<StepView> first = request(source, Kind.PROBE, to).steps();
-      if (first.stream().allMatch(StepView::ok)) {
+      if (!failed(first, "probe")) {
         return addAll(source, first);
       }
     }
@@ -259,20 +279,28 @@ final class PathWalk {
     Set<DropRule> before = new HashSet<>(dropRules(sides, to));
     List<StepView> result = request(source, Kind.PROBE, to).steps();
     List<DropRule> after = dropRules(sides, to);
-    boolean lost = !result.stream().allMatch(StepView::ok);
+    boolean lost = failed(result, "probe");
+    boolean silent = result.stream().anyMatch(s -> s.actual().equals(SocketChecks.UNCONFIRMED));
     // A counter that rose before the probe counts other traffic, so it only makes a suspect.
     Set<String> quiet =
         earlier.stream().filter(before::contains).map(DropRule::text).collect(Collectors.toSet());
     String culprits = list(after, rule -> !before.contains(rule) && quiet.contains(rule.text()));
-    String suspects = list(after, rule -> rule.packets() < 0 || !before.contains(rule));
+    // Without proof of a loss, only a rule about this very port is worth reporting.
+    String aboutPort = ".*\\budp\\b.*dports? (\\{[^}]*|\\S*)\\b" + port.first() + "\\b.*";
+    String suspects =
+        list(
+            after,
+            rule ->
+                (rule.packets() < 0 || !before.contains(rule))
+                    && (lost || (silent && rule.text().matches(aboutPort))));
     var step = new Expectation("firewall", "no firewall drops " + port + " to " + to);
     String hint =
         "remove that rule, or accept this traffic before it; Weft's bridges are named wfb*";
-    if (!culprits.isEmpty() && (lost || port.protocol() == PortRange.Protocol.UDP)) {
+    if (!culprits.isEmpty() && (lost || silent)) {
       return add(step.failed("dropped by " + culprits, hint));
     }
-    return (lost && !suspects.isEmpty())
-        ? add(step.failed("the probe was lost, possibly to " + suspects, hint))
+    return !suspects.isEmpty()
+        ? add(step.failed("no response, possibly dropped by " + suspects, hint))
         : addAll(source, result);
   }
 

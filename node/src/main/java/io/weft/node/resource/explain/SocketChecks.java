@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param place what the user calls that namespace
  */
 record SocketChecks(String place, IpAddress address, PortRange port) {
+  static final String UNCONFIRMED = "sent without error; UDP does not confirm delivery";
+
   private static final int TIMEOUT_MILLIS = 2_000;
   private static final int UDP_TIMEOUT_MILLIS = 500;
   private static final int DISCARD_PORT = 9;
@@ -210,9 +212,7 @@ record SocketChecks(String place, IpAddress address, PortRange port) {
       if (result < 0 && result != -Errno.EAGAIN) {
         throw new IOException(Errno.text((int) -result));
       }
-      return result < 0
-          ? "sent without error; UDP does not confirm delivery"
-          : "reply from " + address;
+      return result < 0 ? UNCONFIRMED : "reply from " + address;
     } finally {
       Descriptors.close(socket);
     }
