@@ -4,11 +4,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -38,15 +41,34 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final Supplier<AdminContent> content;
   private final boolean dashboardEnabled;
   private final boolean localClient;
+  private final Executor worker;
+  private boolean received;
 
-  AdminHandler(Supplier<AdminContent> content, boolean dashboardEnabled, boolean localClient) {
+  AdminHandler(
+      Supplier<AdminContent> content,
+      boolean dashboardEnabled,
+      boolean localClient,
+      Executor worker) {
     this.content = content;
     this.dashboardEnabled = dashboardEnabled;
     this.localClient = localClient;
+    this.worker = worker;
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+    if (received) {
+      return; // one request for each connection bounds the worker's queue
+    }
+    received = true;
+    Executor executor = request.uri().startsWith("/healthz") ? Runnable::run : worker;
+    executor.execute(() -> reply(context, request));
+  }
+
+  private void reply(ChannelHandlerContext context, HttpRequest request) {
+    if (!context.channel().isActive()) {
+      return;
+    }
     FullHttpResponse response;
     try {
       response = respond(request);
@@ -60,7 +82,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     var _ = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
-  private FullHttpResponse respond(FullHttpRequest request) throws IOException {
+  private FullHttpResponse respond(HttpRequest request) throws IOException {
     if (!request.decoderResult().isSuccess()) {
       return text(HttpResponseStatus.BAD_REQUEST, "bad request");
     }
@@ -93,7 +115,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     };
   }
 
-  private FullHttpResponse dashboard(FullHttpRequest request, QueryStringDecoder uri, String name)
+  private FullHttpResponse dashboard(HttpRequest request, QueryStringDecoder uri, String name)
       throws IOException {
     if (!dashboardEnabled) {
       return text(
@@ -145,6 +167,13 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         .set(HttpHeaderNames.CONNECTION, "close")
         .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
     return response;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent && !received) {
+      var _ = context.close();
+    }
   }
 
   @Override

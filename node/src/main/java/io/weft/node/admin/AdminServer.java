@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
@@ -22,6 +23,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,11 @@ public final class AdminServer implements AutoCloseable {
           1, new DefaultThreadFactory("weft-admin", true), NioIoHandler.newFactory());
   private final ChannelGroup listeners = new DefaultChannelGroup(loop.next());
   private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
+
+  // Requests wait for the control loop. Local ones must not queue behind remote ones.
+  private final ExecutorService localRequests = worker("weft-admin-local");
+  private final ExecutorService remoteRequests = worker("weft-admin-remote");
+
   private final WeftConfig.Admin config;
   private final int port;
   private volatile @Nullable AdminContent content;
@@ -65,6 +73,10 @@ public final class AdminServer implements AutoCloseable {
     return port;
   }
 
+  private static ExecutorService worker(String name) {
+    return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
+  }
+
   private int listen(InetAddress address, int wanted) {
     // Java's default dual-stack socket would widen 0.0.0.0 to all IPv6 addresses.
     ChannelFactory<NioServerSocketChannel> sockets =
@@ -78,6 +90,8 @@ public final class AdminServer implements AutoCloseable {
         new ServerBootstrap()
             .group(loop)
             .channelFactory(sockets)
+            // A client may shut down its output before the worker responds.
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -123,7 +137,8 @@ public final class AdminServer implements AutoCloseable {
         .addLast(
             new HttpServerCodec(),
             new HttpObjectAggregator(MAX_BODY_BYTES),
-            new AdminHandler(this::content, config.dashboard(), local));
+            new AdminHandler(
+                this::content, config.dashboard(), local, local ? localRequests : remoteRequests));
   }
 
   private AdminContent content() {
@@ -137,6 +152,8 @@ public final class AdminServer implements AutoCloseable {
   @Override
   public void close() {
     listeners.close().awaitUninterruptibly();
+    localRequests.shutdownNow();
+    remoteRequests.shutdownNow();
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

@@ -11,10 +11,14 @@ import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.HostCore;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the admin port to a running agent. */
 record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies, Dashboard page)
     implements AdminContent {
+  private static final Logger LOG = LoggerFactory.getLogger(AgentAdmin.class);
+
   static AgentAdmin of(AgentApi api, AgentMetrics meters) {
     return new AgentAdmin(
         api.calls(),
@@ -46,8 +50,13 @@ record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies
 
   @Override
   public String metrics() {
-    PolicyStatusView status = policies.getPolicyStatus();
-    meters.policy().update(status.denied(), status.spoofed());
+    try {
+      PolicyStatusView status = policies.getPolicyStatus();
+      meters.policy().update(status.denied(), status.spoofed());
+    } catch (RuntimeException e) {
+      // Keep the last counts: the alerts depend on the other metrics.
+      LOG.debug("event=policy-counters-unavailable", e);
+    }
     return meters.scrape();
   }
 

@@ -7,6 +7,7 @@ import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.WarningView;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.WeftConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * What the running agent, if any, says about itself.
@@ -94,7 +94,17 @@ public record AgentProbe(
 
   /** The host's checks, followed by the agent's. */
   public Diagnosis diagnose(WeftConfig config) {
-    return Diagnosis.of(
-        Stream.concat(Doctor.examine(config, running).checks().stream(), checks.stream()).toList());
+    HostFiles files = new HostFiles(config.dataDir());
+    List<Check> all = new ArrayList<>(Doctor.examine(config, running).checks());
+    if (!running && files.ranBefore()) {
+      all.add(
+          Check.fail(
+              AGENT,
+              "not running, although it has run from " + config.dataDir(),
+              "start it with 'weft up'; if it crashed, its log has the cause"));
+    } else {
+      all.addAll(checks);
+    }
+    return Diagnosis.of(all);
   }
 }

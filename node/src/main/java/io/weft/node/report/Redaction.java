@@ -10,7 +10,12 @@ import java.util.regex.Pattern;
 public final class Redaction {
   private static final String MASK = "[redacted]";
   private static final Pattern SENSITIVE_KEY =
-      Pattern.compile("(?i)secret|passw|pwd|pass\\b|token|key|auth(?!ors?\\b)|credential");
+      Pattern.compile(
+          "(?i)secret|passw|pwd|pass\\b|token|key|auth(?!ors?\\b)|credential|dsn|webhook");
+
+  /** Any URL, {@code user:password@host}, a credential among settings, or a long opaque string. */
+  private static final Pattern SENSITIVE_VALUE =
+      Pattern.compile("://|:\\S+@|[\\w+=]{24}|(" + SENSITIVE_KEY + ")\\w*[\"\\s=:]");
 
   /** A join token's secret, the password in a URL, or a private key. */
   private static final Pattern SECRET =
@@ -27,7 +32,9 @@ public final class Redaction {
 
   /** A label's value, unless it looks like a credential. */
   public static String label(String key, String value) {
-    return SENSITIVE_KEY.matcher(key).find() ? MASK : text(value);
+    return SENSITIVE_KEY.matcher(key).find() || SENSITIVE_VALUE.matcher(value).find()
+        ? MASK
+        : text(value);
   }
 
   /** Masks user events, and the values of all labels except those that {@code needed} accepts. */

@@ -6,17 +6,26 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.config.Settings;
+import io.weft.node.datadir.HostFiles;
 import io.weft.node.doctor.AgentProbe;
 import io.weft.node.resource.diagnostics.DiagnosticsResource;
 import io.weft.node.resource.diagnostics.DiagnosticsView;
+import io.weft.node.resource.policies.PolicyViews;
 import io.weft.overlay.config.EffectiveConfig;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyPeer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -25,7 +34,7 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A zip file that describes one host. It is built from an allowlist, and copies nothing from the
+ * A zip file that describes one host. It is built from an allowlist, and copies only logs from the
  * data directory. A part that cannot be collected is listed in {@code missing.txt}.
  */
 public final class SupportBundle {
@@ -45,6 +54,8 @@ public final class SupportBundle {
           "leases?local=true",
           "services?local=true",
           "ipam/check?local=true");
+
+  private static final int MAX_LOG_BYTES = 1 << 20;
 
   private interface Part {
     void collect() throws IOException;
@@ -88,6 +99,9 @@ public final class SupportBundle {
     }
     AgentProbe agent = AgentProbe.of(client, config.config().socket());
     files.put("config.txt", DiagnosticsResource.describe(config));
+    for (String name : List.of(HostFiles.AGENT_LOG, HostFiles.AGENT_LOG + ".1")) {
+      attempt(name, () -> addLog(config.config().dataDir().resolve(name)));
+    }
     attempt(
         "doctor",
         () ->
@@ -96,6 +110,18 @@ public final class SupportBundle {
                 Json.answer(Json.bytes(agent.diagnose(config.config())), JsonNode.class)
                     .toPrettyString()));
     return agent;
+  }
+
+  /** Without systemd, this is the only record of a crash. */
+  private void addLog(Path log) throws IOException {
+    if (Files.isRegularFile(log)) {
+      try (InputStream in = Files.newInputStream(log)) {
+        in.skipNBytes(Math.max(0, Files.size(log) - MAX_LOG_BYTES));
+        files.put(
+            "host/" + log.getFileName(),
+            new String(in.readNBytes(MAX_LOG_BYTES), StandardCharsets.UTF_8));
+      }
+    }
   }
 
   private void addAgent(AgentProbe agent) {
@@ -107,9 +133,31 @@ public final class SupportBundle {
       return;
     }
     addRoute(agent.client(), "policies?local=true", _ -> true);
-    String policies = files.getOrDefault("agent/policies.json", "");
-    ROUTES.forEach(
-        route -> addRoute(agent.client(), route, key -> policies.contains(Json.line(key))));
+    Set<String> selected = new HashSet<>();
+    attempt(
+        "label values",
+        () ->
+            AgentProbe.promptly(agent.client().local()::policies)
+                .policies()
+                .forEach(policy -> selected.addAll(labelKeys(PolicyViews.policy(policy)))));
+    ROUTES.forEach(route -> addRoute(agent.client(), route, selected::contains));
+  }
+
+  private static Set<String> labelKeys(Policy policy) {
+    List<LabelSelector> selectors = new ArrayList<>(List.of(policy.select()));
+    for (Policy.Rule rule : policy.directions().values().stream().flatMap(List::stream).toList()) {
+      for (PolicyPeer peer : rule.peers()) {
+        if (peer instanceof PolicyPeer.Endpoints endpoints) {
+          selectors.add(endpoints.selector());
+        }
+      }
+    }
+    Set<String> keys = new HashSet<>();
+    for (LabelSelector selector : selectors) {
+      keys.addAll(selector.labels().keySet());
+      selector.expressions().forEach(expression -> keys.add(expression.key()));
+    }
+    return keys;
   }
 
   private void addDiagnostics(ApiClient client) {

@@ -182,7 +182,7 @@ class MonitoringTest {
   @Order(5)
   void theSupportBundleHoldsTheProblemAndNoSecret(@TempDir Path directory) throws Exception {
     String token = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
-    lab.attach(1, "shop", "job", Map.of("dsn", SECRET, "app", token));
+    lab.attach(1, "shop", "job", Map.of("name", SECRET, "app", token));
     assertThat(lab.weft(1, "event", "deploy", SECRET).code()).isZero();
     Path file = directory.resolve("report.zip");
 
@@ -194,7 +194,8 @@ class MonitoringTest {
     Map<String, String> files = unzip(file);
     assertThat(files.get("doctor.json")).contains("hosts-unreachable");
     assertThat(files.get("agent/log.txt")).contains("event=member-failed");
-    assertThat(files.get("agent/endpoints.json")).contains("\"app\" : \"web\"", "dsn");
+    assertThat(files.get("agent/endpoints.json"))
+        .contains("\"app\" : \"web\"", "\"name\" : \"[redacted]\"");
     assertThat(files.get("agent/events.json")).contains("deploy");
     assertThat(files).containsKeys("agent/metrics.txt", "agent/ipam.json", "host/routes.txt");
     String key = Files.readAllLines(lab.data(1).resolve("identity/key.pem")).get(1);

@@ -83,6 +83,7 @@ final class AdminServerTest {
           .write(
               (request + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
                   .getBytes(StandardCharsets.UTF_8));
+      socket.shutdownOutput();
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
           .substring("HTTP/1.1 ".length());
     }
