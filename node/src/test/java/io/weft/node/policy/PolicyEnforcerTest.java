@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.weft.node.policy.PolicyRig.Pod;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
@@ -19,6 +20,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -81,6 +83,49 @@ class PolicyEnforcerTest {
   }
 
   @Test
+  void theNextOwnerOfAnAddressInheritsNeitherConnectionsNorRights() throws IOException {
+    rig.enforce(DB);
+    assertDelivery(db, other, 53, true);
+    assertDelivery(other, db, 53, true);
+    host.apply(host.plan(List.of(web, other)), true);
+    rig.sync();
+    assertDelivery(other, db, 53, false);
+
+    host.restart();
+    EndpointRecord r = web.record();
+    Pod stranger =
+        new Pod(
+            web.node(),
+            web.namespace(),
+            new EndpointRecord(
+                r.id(), "stranger", r.networkId(), r.vni(), r.ips(), r.mac(), new TreeMap<>(), 1));
+    host.apply(host.plan(List.of(db, stranger)), false);
+    assertDelivery(stranger, db, 54, false);
+  }
+
+  @Test
+  void aHostWithoutEndpointsBlocksUnplannedPortsUnderAnEgressPolicy() throws IOException {
+    host.apply(new DesiredPolicy(0, List.of(), false, true), true);
+    assertDelivery(db, web, 53, false);
+    assertThat(host.sh("nft list table inet weft-policy")).contains("!= @gateways drop");
+  }
+
+  @Test
+  void dockersGatewayBridgeIsNoWayIn() {
+    host.sh("ip link add docker_gwbridge up type bridge");
+    for (Pod pod : List.of(db, other)) {
+      int n = rig.pods.indexOf(pod) + 1;
+      host.sh(
+          "ip link add veth%d master docker_gwbridge up type veth peer name eth1 netns %s"
+              .formatted(n, PolicyRig.path(pod.namespace())));
+      pod.sh("ip address add 172.18.0.%d/16 dev eth1; ip link set eth1 up".formatted(n));
+    }
+    other.sh("ping -c1 -w10 172.18.0.1");
+    rig.enforce(DB);
+    other.sh("! ping -c1 -W0.2 172.18.0.1");
+  }
+
+  @Test
   void policyOutlivesEveryProcess() throws IOException {
     List<ProcessHandle> earlier = ProcessHandle.current().children().toList();
     rig.enforce(DB);
@@ -137,6 +182,7 @@ class PolicyEnforcerTest {
         new DesiredPolicy(
             99,
             List.of(new FilterNetwork(n.vni(), false, List.of(), n.ports(), n.addresses())),
+            false,
             false),
         true);
     assertDelivery(other, db, ++nextPort, false);
@@ -146,7 +192,7 @@ class PolicyEnforcerTest {
   void filtersMoveToTheHostWithTheirConnections() throws IOException {
     rig.store(DB);
     DesiredPolicy desired = host.plan(rig.pods);
-    host.apply(new DesiredPolicy(desired.revision(), desired.networks(), true), true);
+    host.apply(new DesiredPolicy(desired.revision(), desired.networks(), true, false), true);
     assertThat(host.sh("nft list tables")).isEmpty();
     try (ServerSocket server = other.namespace().call(() -> new ServerSocket(80));
         Socket outbound = db.namespace().call(() -> new Socket(other.ip(false), 80));

@@ -246,7 +246,7 @@ final class PolicyRig implements AutoCloseable {
     return namespaces.getLast();
   }
 
-  private static String path(NetworkNamespace namespace) {
+  static String path(NetworkNamespace namespace) {
     return "/proc/" + ProcessHandle.current().pid() + "/fd/" + namespace.fd();
   }
 

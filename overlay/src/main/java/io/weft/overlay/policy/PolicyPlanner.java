@@ -8,6 +8,7 @@ import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import java.util.function.UnaryOperator;
  */
 public final class PolicyPlanner {
   private Map<String, NetworkGroups> networks = Map.of();
+  private long revision;
+  private boolean anyEgress;
 
   /**
    * Adds policy to a plan.
@@ -42,11 +45,18 @@ public final class PolicyPlanner {
           .forEach(port -> devices.replaceAll(n -> n.withPorts(n.portsByDevice().without(port))));
     }
     networks = next;
+    if (revision != registry.policyRevision()) {
+      revision = registry.policyRevision();
+      anyEgress =
+          registry.policies().stream()
+              .anyMatch(policy -> policy.directions().containsKey(PolicyDirection.EGRESS));
+    }
     return new DesiredState(plan.desired().localVtep(), devices, plan.desired().tunnels())
         .filtered(
             new DesiredPolicy(
                 planned.isEmpty() ? 0 : registry.policyRevision(),
                 planned,
-                registry.featureLevel() == FeatureLevel.BASE));
+                registry.featureLevel() == FeatureLevel.BASE,
+                anyEgress));
   }
 }

@@ -126,7 +126,10 @@ public record Policy(
     public Stream<IpBlock> blocks() {
       return peers.stream()
           .flatMap(
-              peer -> peer instanceof PolicyPeer.Addresses a ? Stream.of(a.block()) : Stream.of());
+              peer ->
+                  peer instanceof PolicyPeer.Addresses a
+                      ? Stream.of(a.block().closingLinkLocal())
+                      : Stream.of());
     }
 
     /** How many ports, ranges and names it lists. */

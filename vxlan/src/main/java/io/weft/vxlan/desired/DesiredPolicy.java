@@ -8,10 +8,13 @@ import java.util.List;
  * @param revision increases whenever a policy changes; 0 if there has never been one
  * @param rollbackPossible whether the host may yet return to 0.1.0, which would leave stale rules
  *     on the host in force
+ * @param anyEgress whether any network has an egress policy; a gateway device can come up before
+ *     its network is planned here
  */
-public record DesiredPolicy(long revision, List<FilterNetwork> networks, boolean rollbackPossible) {
+public record DesiredPolicy(
+    long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
   /** Of a host without endpoints. */
-  public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true);
+  public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true, false);
 
   /** Copies the list. */
   public DesiredPolicy {

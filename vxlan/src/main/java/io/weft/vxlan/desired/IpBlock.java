@@ -14,9 +14,18 @@ public record IpBlock(IpPrefix cidr, List<IpPrefix> except) {
           new IpBlock(IpPrefix.parse("0.0.0.0/0"), List.of()),
           new IpBlock(IpPrefix.parse("::/0"), List.of()));
 
+  private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
+
   /** Copies the list. */
   public IpBlock {
     except = List.copyOf(except);
+  }
+
+  /** With any exception, also excepts link-local addresses: an excepted endpoint has one too. */
+  public IpBlock closingLinkLocal() {
+    return !except.isEmpty() && cidr.contains(LINK_LOCAL) && !cidr.equals(LINK_LOCAL)
+        ? new IpBlock(cidr, Stream.concat(except.stream(), Stream.of(LINK_LOCAL)).toList())
+        : this;
   }
 
   /** Whether the address is in the block. */

@@ -47,7 +47,7 @@ final class BaseChains {
   /** The ruleset of one of the {@link PolicyTables}; empty if the table is not needed. */
   static Ruleset render(Table table, Layout layout, boolean owned) {
     BaseChains chains = new BaseChains(table, layout, owned);
-    if (table.isBridge() && (owned ? layout.restricted() : !layout.networks().isEmpty())) {
+    if (table.isBridge() && (owned ? layout.restricted() : layout.needsTables())) {
       chains.bridge();
     } else if (!table.isBridge() && layout.stateful()) {
       chains.inet();
@@ -63,6 +63,8 @@ final class BaseChains {
       trackBridged(prerouting);
       egress.enforceIn(hook("forward-egress", FORWARD, FILTER));
       String ingress = hook("forward-ingress", FORWARD, FILTER + 2);
+      // Docker's own rule against traffic between containers goes with a flush.
+      rules.rule(ingress).in(NamedSet.of(SetNames.ISOLATED_GATEWAYS, OIFNAME)).drop();
       new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(ingress);
       layout
           .networks()

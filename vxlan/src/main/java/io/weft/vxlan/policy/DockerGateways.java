@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends egress policy to the second interface that Docker gives a container. Docker does not
- * report it, so it is found as the port of {@link #BRIDGE} that leads into the same namespace as
- * the endpoint's. Until then the port is blocked.
+ * Extends policy to the second interface that Docker gives a container. Docker does not report it,
+ * so it is found as the port of {@link #BRIDGE} that leads into the same namespace as the
+ * endpoint's. Until then any egress policy blocks the port.
  */
 final class DockerGateways implements AutoCloseable {
   static final String BRIDGE = "docker_gwbridge";
@@ -54,7 +54,7 @@ final class DockerGateways implements AutoCloseable {
   }
 
   List<SetElement> elements(DesiredPolicy desired, Layout layout) {
-    LinkState bridge = layout.filtersEgress() ? host.link(BRIDGE).orElse(null) : null;
+    LinkState bridge = layout.stateful() ? host.link(BRIDGE).orElse(null) : null;
     if (bridge == null) {
       close();
       return List.of();
@@ -133,6 +133,9 @@ final class DockerGateways implements AutoCloseable {
         if (gateway != null) {
           Elements.isolate(
               network, port, PolicyDirection.EGRESS, SetElement.device(gateway), found::add);
+          if (!network.selecting(port, PolicyDirection.INGRESS).isEmpty()) {
+            found.add(SetElement.of(SetNames.ISOLATED_GATEWAYS, SetElement.device(gateway)));
+          }
           owners.put(gateway, port.port().deviceName());
         }
       }

@@ -12,16 +12,43 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Translates changes of endpoints into changes of set elements. */
 final class Elements {
   private final SetContents contents = new SetContents();
   private final Map<String, List<SetElement>> extras = new HashMap<>();
   private Map<Integer, FilterNetwork> applied = Map.of();
+  private Map<String, List<SetElement>> inherited = new HashMap<>();
+  private final Set<InetAddress> released = new HashSet<>();
+
+  /** Adds the previous run's peers. Each stays until its address is planned. */
+  void inherit(List<SetElement> peers) {
+    peers.forEach(contents::add);
+    inherited =
+        peers.stream()
+            .collect(Collectors.groupingBy(SetElement::key, HashMap::new, Collectors.toList()));
+  }
+
+  void dropInherited() {
+    inherited.values().forEach(peers -> peers.forEach(contents::remove));
+    inherited = new HashMap<>();
+  }
+
+  /** The addresses that local endpoints under policy have given up since the last call. */
+  Set<InetAddress> takeReleased() {
+    Set<InetAddress> taken = Set.copyOf(released);
+    released.clear();
+    return taken;
+  }
 
   SetContents contents() {
     return contents;
@@ -51,16 +78,7 @@ final class Elements {
 
   private void update(FilterNetwork before, FilterNetwork now) {
     now.addresses()
-        .diff(
-            before.addresses(),
-            (ip, old, owner) -> {
-              if (old != null) {
-                ofAddress(now.vni(), ip, old, contents::remove);
-              }
-              if (owner != null) {
-                ofAddress(now.vni(), ip, owner, contents::add);
-              }
-            });
+        .diff(before.addresses(), (ip, old, owner) -> updateAddress(before, ip, old, owner));
     if (!now.policies().equals(before.policies())) {
       before.ports().values().forEach(port -> ofPort(before, port, contents::remove));
       now.ports().values().forEach(port -> ofPort(now, port, contents::add));
@@ -77,6 +95,26 @@ final class Elements {
                 ofPort(now, port, contents::add);
               }
             });
+  }
+
+  private void updateAddress(
+      FilterNetwork before,
+      InetAddress ip,
+      FilterNetwork.@Nullable Identity old,
+      FilterNetwork.@Nullable Identity owner) {
+    if (old != null) {
+      ofAddress(before.vni(), ip, old, contents::remove);
+      if (!before.policies().isEmpty()
+          && old.localId() != null
+          && (owner == null || !old.localId().equals(owner.localId()))) {
+        released.add(ip);
+      }
+    }
+    if (owner != null) {
+      ofAddress(before.vni(), ip, owner, contents::add);
+      Optional.ofNullable(inherited.remove(SetElement.of("", ip.getAddress()).key()))
+          .ifPresent(stale -> stale.forEach(contents::remove));
+    }
   }
 
   private static void ofAddress(

@@ -7,12 +7,13 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.netlink.NetlinkException;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** Reconciles the host's tables with the desired policy, at a cost that follows the change. */
 final class HostFilter implements AutoCloseable {
-  private static final String INHERITED = "inherited";
 
   private final KernelSupport kernel;
   private final PolicyTables tables;
@@ -21,6 +22,7 @@ final class HostFilter implements AutoCloseable {
   private final PreviousRun previous = new PreviousRun();
   private final Elements elements = new Elements();
   private final Migration migration = new Migration();
+  private List<Integer> zones = List.of();
   private boolean started;
   private boolean resync;
 
@@ -29,7 +31,7 @@ final class HostFilter implements AutoCloseable {
     tables = new PolicyTables(kernel);
     bridges = new BridgeNetfilter(host);
     gateways = new DockerGateways(host);
-    elements.replace(INHERITED, previous.takePeers());
+    elements.inherit(previous.takePeers());
   }
 
   String portOf(String device) {
@@ -61,7 +63,7 @@ final class HostFilter implements AutoCloseable {
               : List.of();
       return new ApplyReport(repaired, repaired, List.of());
     } catch (LibcException | NetlinkException e) {
-      elements.replace(INHERITED, List.of()); // they may be what the kernel rejects
+      elements.dropInherited(); // they may be what the kernel rejects
       return failed(desired, (_, _) -> true, e.getMessage() + "; run 'weft doctor'");
     }
   }
@@ -69,7 +71,7 @@ final class HostFilter implements AutoCloseable {
   private void reconcile(DesiredPolicy desired, boolean settled) {
     elements.update(desired.networks());
     if (settled) {
-      elements.replace(INHERITED, List.of());
+      elements.dropInherited();
     }
     Layout layout =
         new Layout(
@@ -82,7 +84,8 @@ final class HostFilter implements AutoCloseable {
                             !n.policies().isEmpty() || !previous.isolation(n).isEmpty(),
                             n.policies()))
                 .toList(),
-            elements.contents().names(SetNames.PREFIXES));
+            elements.contents().names(SetNames.PREFIXES),
+            desired.anyEgress());
     if (!started && kernel.hostSide()) {
       migration.start(desired, previous, layout.zones());
     }
@@ -97,6 +100,11 @@ final class HostFilter implements AutoCloseable {
       bridges.apply(layout, resync);
     }
     tables.apply(layout, elements.contents());
+    Set<InetAddress> released = elements.takeReleased();
+    if (kernel.hostSide() && !released.isEmpty()) {
+      ConntrackEntries.delete(released, zones);
+    }
+    zones = List.copyOf(layout.zones().values());
     migration.finish(desired, settled);
   }
 

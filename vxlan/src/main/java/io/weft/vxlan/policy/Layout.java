@@ -13,7 +13,8 @@ import java.util.function.BiConsumer;
  *
  * @param prefixSets the sets of allowed addresses that have elements
  */
-record Layout(KernelSupport kernel, List<Network> networks, List<String> prefixSets) {
+record Layout(
+    KernelSupport kernel, List<Network> networks, List<String> prefixSets, boolean anyEgress) {
   private static final int FIRST_ZONE = 0x8000;
   private static final int ZONES = 0x7000;
 
@@ -25,7 +26,11 @@ record Layout(KernelSupport kernel, List<Network> networks, List<String> prefixS
   record Network(int vni, boolean restricted, List<FilterPolicy> policies) {}
 
   boolean restricted() {
-    return networks.stream().anyMatch(Network::restricted);
+    return anyEgress || networks.stream().anyMatch(Network::restricted);
+  }
+
+  boolean needsTables() {
+    return anyEgress || !networks.isEmpty();
   }
 
   /** Whether the host's tables enforce any policy. */
@@ -35,9 +40,10 @@ record Layout(KernelSupport kernel, List<Network> networks, List<String> prefixS
 
   boolean filtersEgress() {
     return stateful()
-        && networks.stream()
-            .flatMap(n -> n.policies().stream())
-            .anyMatch(p -> p.direction() == PolicyDirection.EGRESS);
+        && (anyEgress
+            || networks.stream()
+                .flatMap(n -> n.policies().stream())
+                .anyMatch(p -> p.direction() == PolicyDirection.EGRESS));
   }
 
   /** Conntrack zones by VNI. In a shared zone, one network could forge another's connections. */

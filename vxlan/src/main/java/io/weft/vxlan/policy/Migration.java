@@ -42,7 +42,7 @@ final class Migration {
               filters.add(new Filter(network.vni(), port, revision, trusted));
               Integer zone = zones.get(network.vni());
               if (trusted && zone != null) {
-                ConntrackCopy.outbound(
+                ConntrackEntries.outbound(
                     namespace, ip -> port.identity().equals(network.addresses().get(ip)), zone);
               }
             });

@@ -55,7 +55,7 @@ final class PolicyTables implements AutoCloseable {
    * @param reread also looks for the table, in case a notification was lost
    */
   boolean checkDamage(boolean reread) {
-    boolean inUse = layout != null && !layout.networks().isEmpty();
+    boolean inUse = layout != null && layout.needsTables();
     boolean damaged =
         connection.takeModified()
             || (reread && inUse && TableCounters.read(Table.bridge(PLAIN)).isEmpty());

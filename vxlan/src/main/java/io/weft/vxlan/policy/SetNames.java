@@ -23,6 +23,9 @@ final class SetNames {
   /** Gateway devices whose endpoint is known, or that belong to no endpoint. */
   static final String GATEWAYS = "gateways";
 
+  /** Docker gateway ports of containers that are isolated for ingress. */
+  static final String ISOLATED_GATEWAYS = "gateways-isolated";
+
   /** Devices whose ingress is still filtered inside the endpoint; see {@link Migration}. */
   static final String MIGRATING = "migrating";
 

@@ -5,6 +5,7 @@ import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -13,15 +14,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Copies conntrack entries from an endpoint to the host, which would otherwise take the replies on
- * existing connections for new ones. Numbers are those of {@code nfnetlink_conntrack.h}.
+ * Keeps the host's conntrack entries in step with its endpoints. Numbers are those of {@code
+ * nfnetlink_conntrack.h}.
  */
-final class ConntrackCopy {
+final class ConntrackEntries {
+  private static final Logger LOG = LoggerFactory.getLogger(ConntrackEntries.class);
   private static final int NEW = 0x100;
   private static final int GET = 0x101;
+  private static final int DELETE = 0x102;
   private static final int HEADER_BYTES = 4;
   private static final int NESTED = 0x8000;
   private static final int TUPLE_ORIGINAL = 1;
@@ -30,9 +37,9 @@ final class ConntrackCopy {
   private static final int TIMEOUT = 7;
   private static final int ZONE = 18;
   private static final byte BE_LIBERAL = 0x08;
-  private static final int MAX_DUMP_BYTES = 16 << 20;
+  private static final int MAX_DUMP_BYTES = 32 << 20;
 
-  private ConntrackCopy() {}
+  private ConntrackEntries() {}
 
   /**
    * Copies the connections that the endpoint opened into a zone of the calling thread's namespace.
@@ -55,6 +62,39 @@ final class ConntrackCopy {
       }
       var _ = to.execute(copies); // an entry that exists already is fine
     }
+  }
+
+  /**
+   * Deletes the connections of released addresses, which the next owner would inherit as replies.
+   */
+  static void delete(Set<InetAddress> addresses, List<Integer> zones) {
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
+      List<MessageWriter> deletions = new ArrayList<>();
+      for (NetlinkMessage message :
+          socket.dump(new MessageWriter(GET, Netlink.DUMP).u32(0), MAX_DUMP_BYTES)) {
+        Attributes entry = message.attributes(HEADER_BYTES);
+        int zone = entry.be16(ZONE, 0);
+        if (zones.contains(zone) && ends(entry).anyMatch(addresses::contains)) {
+          deletions.add(
+              new MessageWriter(DELETE, Netlink.ACK)
+                  .u8(message.payload().get(0))
+                  .zeros(3)
+                  .attribute(
+                      TUPLE_ORIGINAL | NESTED, Objects.requireNonNull(entry.octets(TUPLE_ORIGINAL)))
+                  .attributeBe16(ZONE, zone));
+        }
+      }
+      var _ = socket.execute(deletions); // some may have expired since
+    } catch (NetlinkException e) {
+      LOG.warn("event=conntrack-cleanup-failed cause=\"{}\"", e.getMessage());
+    }
+  }
+
+  private static Stream<InetAddress> ends(Attributes entry) {
+    Attributes ips = entry.nested(TUPLE_ORIGINAL).nested(1);
+    return Stream.of(1, 2, 3, 4)
+        .flatMap(type -> Stream.ofNullable(ips.octets(type)))
+        .map(bytes -> IpAddress.ofBytes(bytes).toInetAddress());
   }
 
   private static MessageWriter copy(int family, Attributes entry, int zone) {
