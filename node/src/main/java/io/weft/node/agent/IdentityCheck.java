@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -107,7 +106,7 @@ final class IdentityCheck {
       throws InterruptedException {
     SslContext tls = TlsContexts.anonymous(identity, ANY_MEMBER);
     byte[] request = Sighting.request(identity.id(), new IdentitySigner(identity)).toByteArray();
-    List<Callable<Optional<Sighting>>> queries = new ArrayList<>();
+    List<Callable<Sighting>> queries = new ArrayList<>();
     for (PeerAddress peer : peers) {
       queries.add(
           () -> Sighting.of(JoinReply.parseFrom(JoinClient.ask(peer, tls, request, QUERY_MILLIS))));
@@ -115,7 +114,7 @@ final class IdentityCheck {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       return threads.invokeAll(queries).stream()
           .filter(response -> response.state() == Future.State.SUCCESS)
-          .flatMap(response -> response.resultNow().stream())
+          .map(Future::resultNow)
           .toList();
     }
   }

@@ -46,6 +46,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a host whose agent is stopped the only voter of a new era of the registry, or has it follow
@@ -132,6 +133,16 @@ public final class RegistryRecovery implements Recovery {
         files.saveRegistry(from.head().index(), from.bytes());
       } else if (doIt) {
         write(logs, last, files, identity, from, own, caKey);
+      }
+      if (!follows
+          && (from.state().caExposed()
+              || (own != null
+                  && !revoked(own.state(), from.state()).stream()
+                      .allMatch(from.state()::revoked)))) {
+        LoggerFactory.getLogger("weft")
+            .warn(
+                "event=token-required cause=\"a revoked host may know the CA key, so hosts that this registry"
+                    + " does not list must run 'weft join --renew' before the quarantine ends\"");
       }
       InstanceFile record = new InstanceFile(settings.dataDir());
       if (doIt

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.MembershipView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
@@ -10,6 +11,7 @@ import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.resource.keys.PendingRotationsView;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -96,15 +98,19 @@ final class NodeCommand extends CommandGroup {
     }
 
     private String awaitRotations(ApiClient client, String id) throws InterruptedException {
-      PendingRotationsView pending;
       try {
-        pending = pending(client);
-      } catch (ApiException e) {
-        if (e.kind() != ErrorKind.NOT_FOUND_OR_FALSE) {
-          throw e;
-        }
-        return "this agent is too old to rotate keys itself: run 'weft ca rotate', then 'weft keys rotate --gossip'";
+        return pollRotations(client, id);
+      } catch (ApiException e) { // the revocation itself has succeeded
+        output.note(
+            e.kind() == ErrorKind.NOT_FOUND_OR_FALSE
+                ? "this agent is too old to rotate keys itself: run 'weft ca rotate', then 'weft keys rotate --gossip'"
+                : e.line());
+        return "keys have not been rotated yet";
       }
+    }
+
+    private String pollRotations(ApiClient client, String id) throws InterruptedException {
+      PendingRotationsView pending = pending(client);
       boolean ca = pending.ca();
       if (!ca) { // a CA rotation invalidates all tokens
         client.tokens().tokens().stream()
@@ -124,6 +130,12 @@ final class NodeCommand extends CommandGroup {
       }
       return ca && !pending.ca()
           ? "rotated the CA and the gossip key; earlier tokens and backups are invalid, so run 'weft registry backup'"
+              + "\nhosts with a new certificate (revoke any that you do not know): "
+              + client.members().members().stream()
+                  .filter(m -> !m.id().equals(id) && !m.state().equals("left"))
+                  .map(MemberView::name)
+                  .sorted()
+                  .collect(Collectors.joining(", "))
           : "rotated the gossip key";
     }
 

@@ -95,7 +95,8 @@ final class RevokeTest {
     assertThat(ofClient.code()).as(ofClient.err()).isEqualTo(5);
     assertThat(ofClient.err()).contains("only a voter").contains("host" + voter);
     assertThat(revoke(voter, id(voter)).code()).isEqualTo(5);
-    assertThat(revoke(voter, "nobody").code()).isEqualTo(1);
+    Outcome unknown = revoke(voter, "nobody");
+    assertThat(unknown.code()).as(unknown.err()).isEqualTo(1);
     assertThat(lab.client(voter).members().members())
         .extracting(MemberView::state)
         .containsOnly("alive");

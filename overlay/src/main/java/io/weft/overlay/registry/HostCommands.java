@@ -16,11 +16,9 @@ public final class HostCommands {
 
     @Override
     public boolean permits(Requester from) {
-      // A former voter can issue certificates, so only a recovered registry accepts one without a
-      // token, and only while no such voter is revoked.
-      RegistryView registry = from.registry();
+      // A former voter can issue certificates, so an unknown host normally needs a token.
       return from.is(host)
-          && (registry.host(host).isPresent() || (registry.era() > 0 && !registry.caExposed()));
+          && (from.registry().host(host).isPresent() || from.registry().acceptsUnknownHosts());
     }
 
     @Override

@@ -297,6 +297,11 @@ public final class RegistryState implements RegistryView {
     return data.revocations.caExposed();
   }
 
+  @Override
+  public boolean acceptsUnknownHosts() {
+    return data.revocations.acceptsUnknownHosts();
+  }
+
   /** An older snapshot, plus the tombstones of the hosts that this state has pruned. */
   public byte[] addTombstonesTo(byte[] snapshot) throws MalformedRegistryException {
     RegistryData older = SnapshotCodec.decode(snapshot);

@@ -115,6 +115,9 @@ public interface RegistryView {
   /** Whether a revoked host may be able to issue certificates. */
   boolean caExposed();
 
+  /** Whether a certificate is enough to register, which is so only shortly after a recovery. */
+  boolean acceptsUnknownHosts();
+
   /** Whether the host was revoked or pruned. */
   boolean revoked(NodeId id);
 }

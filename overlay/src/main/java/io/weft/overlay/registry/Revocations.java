@@ -15,6 +15,11 @@ final class Revocations {
   /** Pruning scans all hosts, so it runs only when their number is a multiple of this. */
   private static final int PRUNE_EVERY = 64;
 
+  /**
+   * How long after a recovery's quarantine the hosts that it forgot may register without a token.
+   */
+  private static final long REGISTRATION_MILLIS = 24 * 3_600_000L;
+
   private final RegistryData data;
 
   /** The hosts that have, or may once have had, the current CA's key. */
@@ -44,6 +49,12 @@ final class Revocations {
   boolean caExposed() {
     return required.pending(data.caRotation)
         || data.hosts.values().stream().anyMatch(this::exposesCa);
+  }
+
+  boolean acceptsUnknownHosts() {
+    return data.era > 0
+        && data.timeMillis - REGISTRATION_MILLIS < data.restUntilMillis
+        && !caExposed();
   }
 
   private boolean exposesCa(Host host) {

@@ -84,6 +84,19 @@ class AutomaticRotationTest {
     assertThat(caReplaced()).isFalse();
   }
 
+  @Test
+  void anUpgradeWarnsOfARotationThatItInterrupted() {
+    world.featureLevel = 1;
+    SimHost voter = world.grown(2).get(1);
+    revoke(2);
+    voter.crash();
+    voter.featureLevel = 2;
+    voter.restart();
+    world.until("the level is raised", () -> voter.registry().featureLevel() == 2);
+    world.run(20_000);
+    assertThat(voter.problems()).contains("rotation-pending");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void revokingAVoterRotatesTheCaOnceAllHostsAreBack(int level) {

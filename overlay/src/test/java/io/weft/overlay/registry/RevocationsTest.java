@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,12 +56,25 @@ class RevocationsTest {
     assertThat(log.state.caExposed()).isFalse();
   }
 
-  @Test
-  void aRecoveredRegistryRefusesUnknownHostsOnceAKeyHolderIsRevoked() throws Exception {
+  private void recover() throws Exception {
     log.index = NewEra.after(log.index, 0);
     new NewEra(log.index, host(1), "host1", HASH, GossipEpochs.FOUNDED, new TreeSet<>())
         .begin(log.state.snapshot())
         .forEach(log::done);
+  }
+
+  @Test
+  void aRecoveredRegistryRefusesUnknownHostsAfterADay() throws Exception {
+    recover();
+    log.done(new HostCommands.RegisterHost(host(8), "early"));
+    log.timeMillis += Duration.ofHours(25).toMillis();
+    assertThat(log.refused(new HostCommands.RegisterHost(host(9), "late")).code())
+        .isEqualTo(RefusalCode.UNKNOWN);
+  }
+
+  @Test
+  void aRecoveredRegistryRefusesUnknownHostsOnceAKeyHolderIsRevoked() throws Exception {
+    recover();
     var register = new HostCommands.RegisterHost(host(9), "unknown");
     assertThat(register.permits(new Requester(log.state, host(9)))).isTrue();
     log.done(new HostCommands.RevokeHost(host(2)));

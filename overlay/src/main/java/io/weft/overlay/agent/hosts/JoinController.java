@@ -152,7 +152,9 @@ public final class JoinController implements Controller {
     try {
       JoinRequest request = JoinRequest.parseFrom(bytes);
       if (refused.tooMany(from.ip().getHostAddress())) {
-        reply.accept(refusal(TOO_MANY_REFUSALS));
+        if (!request.hasSighting()) { // a refusal would count as a response
+          reply.accept(refusal(TOO_MANY_REFUSALS));
+        }
         return;
       }
       if (request.hasSighting()) {

@@ -140,6 +140,14 @@ public final class RotationScheduler implements Controller {
                   .formatted(ca ? "CA key" : "gossip key"),
               Objects.requireNonNullElse(
                   ca ? caBlocker() : null, "check progress with 'weft keys'")));
+    } else if (view().caExposed()
+        && (view().featureLevel() > FeatureLevel.BASE || view().caRotation().number() == 0)) {
+      // Not automatic, because an upgrade must not invalidate tokens and backups unasked.
+      report.accept(
+          Problem.warn(
+              "rotation-pending",
+              "a host that was revoked at feature level 1 may know the CA key",
+              "run 'weft ca rotate' on a voter, then 'weft keys rotate --gossip'"));
     }
   }
 }

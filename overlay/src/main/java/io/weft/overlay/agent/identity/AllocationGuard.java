@@ -39,9 +39,9 @@ public final class AllocationGuard implements Controller {
   private boolean caughtUp;
   private boolean probing;
 
-  /** Whether a peer or a quorum has vouched for the replica; else the wait just timed out. */
-  private boolean verified;
-
+  /**
+   * Peers can be as outdated as this host, so a quorum checks what it allocates after a restart.
+   */
   private boolean usedUnverified;
 
   public AllocationGuard(Cluster cluster, InstanceController instances, RollbackDetector rollback) {
@@ -60,8 +60,7 @@ public final class AllocationGuard implements Controller {
   public void start() {
     catchUpNanos = context.inMillis(CATCH_UP_MILLIS);
     confirmNanos = context.inMillis(CONFIRM_MILLIS);
-    verified = !context.options.ranBefore() || context.options.whereOthersMayBe().isEmpty();
-    caughtUp = verified;
+    caughtUp = !context.options.ranBefore() || context.options.whereOthersMayBe().isEmpty();
   }
 
   private boolean holding() {
@@ -89,7 +88,7 @@ public final class AllocationGuard implements Controller {
           .accept(
               new Refusal(Refusal.Kind.NO_QUORUM, "the agent is still starting; retry shortly"));
     } else {
-      usedUnverified |= !verified;
+      usedUnverified = context.options.ranBefore();
       request.proceed().run();
     }
   }
@@ -100,8 +99,7 @@ public final class AllocationGuard implements Controller {
 
   @Override
   public void runDue() {
-    verified = verified || rollback.caughtUp();
-    caughtUp = verified || catchUpNanos <= context.now();
+    caughtUp = caughtUp || rollback.caughtUp() || catchUpNanos <= context.now();
     if (caughtUp && (usedUnverified || instances.instance().restored()) && !probing) {
       probing = true;
       cluster.proposer().probe(this::confirmed, _ -> probing = false);
@@ -112,10 +110,12 @@ public final class AllocationGuard implements Controller {
   }
 
   private void confirmed() {
-    verified = true;
+
     context.bus.publish(new Signal.ReplicaConfirmed());
-    context.saveRegistry();
-    instances.save(instances.instance().confirmed());
+    if (instances.instance().restored()) {
+      context.saveRegistry();
+      instances.save(instances.instance().confirmed());
+    }
   }
 
   @Override

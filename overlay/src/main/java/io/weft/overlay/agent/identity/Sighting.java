@@ -11,7 +11,6 @@ import io.weft.overlay.agent.proto.SightingRequest;
 import io.weft.security.identity.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,19 +47,12 @@ public record Sighting(
     return key != null && key.verifies(STATEMENT, request.getSignature().toByteArray()) ? id : null;
   }
 
-  /** Reads a response; empty if it is a refusal, which is what older builds send. */
-  public static Optional<Sighting> of(JoinReply reply) {
+  /** Reads a response. Older builds send a refusal, which reads as knowing nothing. */
+  public static Sighting of(JoinReply reply) {
     SightingReply seen = reply.getSighting();
     PeerAddress address = seen.getAddress().isEmpty() ? null : PeerAddress.parse(seen.getAddress());
-    return reply.hasSighting()
-        ? Optional.of(
-            new Sighting(
-                seen.getFirsthand(),
-                seen.getAlive(),
-                address,
-                seen.getGeneration(),
-                seen.getEpoch()))
-        : Optional.empty();
+    return new Sighting(
+        seen.getFirsthand(), seen.getAlive(), address, seen.getGeneration(), seen.getEpoch());
   }
 
   JoinReply encode() {

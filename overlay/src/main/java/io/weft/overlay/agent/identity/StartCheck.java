@@ -84,13 +84,16 @@ public final class StartCheck {
         return waitedMillis < TIMEOUT_MILLIS ? new Retry() : running(seen);
       }
     }
-    if (moved && hasPeers && waitedMillis < (sightings.isEmpty() ? TIMEOUT_MILLIS : GRACE_MILLIS)) {
-      return new Retry();
+    boolean unanswered = hasPeers && sightings.isEmpty() && !adopted();
+    if (unanswered && copied() && !Objects.equals(stored.placement().address(), here.address())) {
+      return waitedMillis < TIMEOUT_MILLIS
+          ? new Retry()
+          : new Refuse("no peer responded to confirm that the original is down");
     }
-    if (moved && hasPeers && sightings.isEmpty()) {
-      return new Refuse(
-          "no peer responded to confirm that the original at %s is down"
-              .formatted(stored.placement().address()));
+    // Silence cannot block a directory without a record: all hosts may be upgrading at once.
+    boolean unrecorded = stored.placement().equals(Placement.UNKNOWN);
+    if (((moved && hasPeers) || (unrecorded && unanswered)) && waitedMillis < GRACE_MILLIS) {
+      return new Retry();
     }
     return new Start(next(sightings, moved || adopted(), wallMillis));
   }

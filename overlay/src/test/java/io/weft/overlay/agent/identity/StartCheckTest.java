@@ -64,6 +64,19 @@ class StartCheckTest {
   }
 
   @Test
+  void aCopyMadeBeforeTheFirstStartNeedsAPeer() {
+    StartCheck check =
+        new StartCheck(
+            Instance.unused(new Placement("a", "a1", null)),
+            new Placement("b", "b1", NEW),
+            0,
+            true);
+    assertThat(check.decide(List.of(), 30_000, 77)).isInstanceOf(StartCheck.Refuse.class);
+    assertThat(check.decide(List.of(new Sighting(false, false, null, 0, 0)), 0, 77))
+        .isInstanceOf(StartCheck.Start.class);
+  }
+
+  @Test
   void aDirectoryWithoutARecordStartsUnlessTheHostIsElsewhere() {
     StartCheck upgraded =
         new StartCheck(Instance.UNKNOWN, new Placement("a", "a1", OLD), GENERATION, true);
