@@ -76,7 +76,7 @@ public final class HostNetwork {
             () ->
                 new ApiException(
                     ErrorKind.REFUSED,
-                    "this host's routes cover every automatic subnet; specify one with --subnet"));
+                    "this host's routes and existing networks cover every automatic subnet; specify one with --subnet"));
   }
 
   /** The subnets of a range that {@code weft network create} chooses from. */

@@ -18,6 +18,7 @@ import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -170,8 +171,10 @@ final class NetworkDriver {
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", "eth");
     // Docker adds these before the container starts, but fails if another network has done so.
-    if (control.ownedBy(Owner.Kind.DOCKER).stream()
-        .noneMatch(e -> e.netns().equals(joined.netns()) && !e.owner().equals(joined.owner()))) {
+    if (!EndpointInterface.hasLanInterface(Path.of(joined.netns()))
+        && control.ownedBy(Owner.Kind.DOCKER).stream()
+            .noneMatch(
+                e -> e.netns().equals(joined.netns()) && !e.owner().equals(joined.owner()))) {
       ArrayNode routes = response.putArray("StaticRoutes");
       for (IpPrefix destination : EndpointInterface.DISCOVERY_ROUTES) {
         routes

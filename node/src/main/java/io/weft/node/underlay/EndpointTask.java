@@ -59,7 +59,7 @@ final class EndpointTask implements HostTask {
       if (due && update(endpoint, target)) {
         progress.applied = target;
         progress.failures = 0;
-      } else if (++progress.failures > ATTEMPTS && applied != null && applied.mtu() > mtu) {
+      } else if (++progress.failures > ATTEMPTS && (applied == null || applied.mtu() > mtu)) {
         stale.add(endpoint.record().name());
       }
     }
@@ -69,7 +69,7 @@ final class EndpointTask implements HostTask {
         : List.of(
             Problem.warn(
                 "endpoint-mtu",
-                "cannot lower the MTU of %d endpoints, such as %s: the interface is down or its namespace path is gone"
+                "cannot check or lower the MTU of %d endpoints, such as %s: the interface is down or its namespace path is gone"
                     .formatted(stale.size(), stale.getFirst()),
                 "attach them again"));
   }

@@ -4,6 +4,7 @@ import static io.weft.node.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.AcceptanceLab.Attached;
+import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.testing.Netns;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -129,10 +130,24 @@ final class OrdinaryHostsTest {
   void automaticSubnetsAvoidTheHostsRoutes() throws Exception {
     lab.sh(1, "ip route add 10.32.7.0/24 dev eth0; ip route add 10.33.0.0/16 dev eth0 table 52");
     assertThat(automaticSubnet("office")).isEqualTo("10.34.0.0/16");
-    lab.sh(1, "ip route add 10.32.0.0/11 dev eth0");
+    lab.sh(
+        1,
+        "for to in 35.0.0/16 36.0.0/14 40.0.0/13 50.9.0/24; do ip route add 10.$to dev eth0; done");
     assertThat(automaticSubnet("site")).isEqualTo("172.24.0.0/16");
     until(
         "status warns", () -> lab.client(1).status().toString().contains("network blue overlaps"));
+  }
+
+  @Test
+  void aNamespaceOnARealLanKeepsItsMulticast() throws Exception {
+    Path netns = lab.lab().newEndpointNamespace();
+    try (NetworkNamespace inside = NetworkNamespace.open(netns)) {
+      Netns.sh(
+          inside,
+          "ip link add name parent0 type veth; ip link add name lan0 link parent0 type macvlan");
+      lab.client(1).attach(new AttachRequest("blue", netns.toString(), null, "lan", null, null));
+      assertThat(Netns.sh(inside, "ip route")).contains("10.50.0.0/16").doesNotContain("224.0.0.0");
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.weft.vxlan.attach;
 
+import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -13,6 +14,7 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /** Configures the interface inside an endpoint's namespace. */
 public final class EndpointInterface {
@@ -23,6 +25,9 @@ public final class EndpointInterface {
 
   /** Plus the interface index, so that each network has its own routes and the user's win. */
   private static final int BASE_METRIC = 1000;
+
+  /** A physical device has no kind. */
+  private static final Set<String> LAN_KINDS = Set.of("", "macvlan", "ipvlan", "vlan");
 
   private static final int LINK_LOCAL_LENGTH = 64;
 
@@ -67,6 +72,21 @@ public final class EndpointInterface {
     }
   }
 
+  /** Whether the namespace exists and is on a real LAN, which then keeps its multicast. */
+  public static boolean hasLanInterface(Path netns) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(netns);
+        Kernel inside = LinuxKernel.open(namespace)) {
+      return hasLanInterface(inside);
+    } catch (LibcException _) {
+      return false;
+    }
+  }
+
+  private static boolean hasLanInterface(Kernel inside) {
+    return inside.links().stream()
+        .anyMatch(link -> LAN_KINDS.contains(link.kind()) && !link.name().equals("lo"));
+  }
+
   /** Adds what LAN discovery needs, except in the host's namespace, which has a LAN of its own. */
   static void enableDiscovery(NetworkNamespace namespace, Kernel inside, LinkState link) {
     try (NetworkNamespace host = NetworkNamespace.current()) {
@@ -74,10 +94,12 @@ public final class EndpointInterface {
         return;
       }
     }
-    for (IpPrefix destination : DISCOVERY_ROUTES) {
-      inside.change(
-          new KernelChange.PutRoute(
-              new Route(destination, null, link.name(), BASE_METRIC + link.index())));
+    if (!hasLanInterface(inside)) {
+      for (IpPrefix destination : DISCOVERY_ROUTES) {
+        inside.change(
+            new KernelChange.PutRoute(
+                new Route(destination, null, link.name(), BASE_METRIC + link.index())));
+      }
     }
     MacAddress mac = link.mac();
     if (mac != null

@@ -23,7 +23,13 @@ final class SubnetChoice {
   /** Completes a request that names no subnet. */
   static CreateNetwork complete(CreateNetwork request, CoreClient calls) {
     List<IpPrefix> routes = HostNetwork.routes();
-    IpPrefix range = HostNetwork.automaticRange(routes);
+    if (routes.stream().noneMatch(RegistryLimits.AUTOMATIC_SUBNETS::overlaps)) {
+      return request;
+    }
+    var _ = calls.confirm();
+    List<IpPrefix> taken = new ArrayList<>(routes);
+    calls.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
+    IpPrefix range = HostNetwork.automaticRange(taken);
     List<IpPrefix> routed =
         HostNetwork.subnets(range)
             .filter(subnet -> routes.stream().anyMatch(subnet::overlaps))
@@ -33,9 +39,6 @@ final class SubnetChoice {
       return request.avoiding(routed);
     }
     // The registry chooses only within its own range.
-    var _ = calls.confirm();
-    List<IpPrefix> taken = new ArrayList<>(routed);
-    calls.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
     calls.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
     calls
         .look(HostCore::members)

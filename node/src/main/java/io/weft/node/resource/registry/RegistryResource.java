@@ -19,6 +19,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.RegistryUpdate;
+import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.registry.RegistryChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,25 +114,29 @@ public final class RegistryResource {
                         RegistryChange.all(core.registry()))));
     return new RegistryChangesView(
         told.isEmpty() ? afterIndex : told.getLast().index(),
-        told.stream().map(this::view).toList(),
+        told.stream().map(update -> view(core, update)).toList(),
         freshness.stale(),
         freshness.ageSeconds());
   }
 
-  private RegistryEntryView view(RegistryUpdate news) {
+  private RegistryEntryView view(HostCore core, RegistryUpdate news) {
     return new RegistryEntryView(
         news.index(),
         Instant.ofEpochMilli(news.timeMillis()).toString(),
         news.reset(),
-        news.changes().stream().map(this::view).toList());
+        news.changes().stream().map(change -> view(core, change)).toList());
   }
 
-  private RegistryChangeView view(RegistryChange change) {
+  private RegistryChangeView view(HostCore core, RegistryChange change) {
     String id = change.key();
     return switch (change) {
       case RegistryChange.NetworkIs c ->
           new RegistryChangeView(
-              "network", id, NetworkResource.view(c.network(), options.innerMtu()), null, null);
+              "network",
+              id,
+              NetworkResource.view(c.network(), core.controller(MtuController.class).linkMtu()),
+              null,
+              null);
       case RegistryChange.NetworkGone c -> new RegistryChangeView("network", id, null, null, null);
       case RegistryChange.LeaseIs c ->
           new RegistryChangeView("lease", id, null, IpamResource.view(c.lease()), null);

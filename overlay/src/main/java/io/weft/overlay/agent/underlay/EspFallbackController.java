@@ -6,9 +6,11 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Encapsulation;
 import java.util.List;
@@ -30,11 +32,13 @@ public final class EspFallbackController implements Controller {
 
   private final HostContext context;
   private final NatDetector nats;
+  private final RegistryReplica replica;
   private SortedMap<NodeId, Outage> outages = new TreeMap<>();
 
   public EspFallbackController(Cluster cluster, NatDetector nats) {
     context = cluster.context();
     this.nats = nats;
+    replica = cluster.replica();
   }
 
   @Override
@@ -43,6 +47,9 @@ public final class EspFallbackController implements Controller {
   }
 
   private void measured(List<PathStatus> paths) {
+    if (replica.view().featureLevel() == FeatureLevel.BASE) {
+      return; // an older peer would never withdraw a request for UDP
+    }
     SortedMap<NodeId, Outage> next = new TreeMap<>();
     for (PathStatus path : paths) {
       WatchedPeer peer = path.peer();

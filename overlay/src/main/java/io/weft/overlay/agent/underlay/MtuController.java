@@ -9,6 +9,7 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;
@@ -26,9 +27,6 @@ public final class MtuController implements Controller {
 
   /** How long a restarted agent keeps its predecessor's MTU while it measures the paths. */
   private static final long FORMER_MTU_MILLIS = 30_000;
-
-  /** Older hosts would lower their bridges but not their endpoints, and so drop local traffic. */
-  private static final int PATH_LIMIT_LEVEL = 2;
 
   /** A narrow path is still probed at the size that failed, to notice when it widens. */
   private record Limit(int passes, int failed) {}
@@ -77,7 +75,7 @@ public final class MtuController implements Controller {
   }
 
   private void measured(List<PathStatus> paths) {
-    if (cluster.replica().view().featureLevel() < PATH_LIMIT_LEVEL) {
+    if (isFixed()) {
       return;
     }
     SortedMap<NodeId, Limit> next = new TreeMap<>();
@@ -92,7 +90,15 @@ public final class MtuController implements Controller {
     limits = next;
   }
 
+  /** Older hosts would lower their bridges but not their endpoints, and so drop local traffic. */
+  private boolean isFixed() {
+    return cluster.replica().view().featureLevel() == FeatureLevel.BASE;
+  }
+
   private void update() {
+    if (isFixed()) {
+      return;
+    }
     int mtu = linkMtu;
     String cause = "the underlay interface";
     if (keepsFormerMtu() && formerMtu < mtu) {
@@ -185,6 +191,13 @@ public final class MtuController implements Controller {
               "the underlay interface leaves %d bytes, below the minimum of %d"
                   .formatted(linkMtu, DesiredNetwork.MIN_MTU),
               "raise the underlay MTU"));
+    } else if (linkMtu < context.tunnelMtu) {
+      report.accept(
+          Problem.fail(
+              "mtu-too-small",
+              "the underlay interface leaves %d bytes, but feature level 1 keeps the MTU at %d"
+                  .formatted(linkMtu, context.tunnelMtu),
+              "raise the underlay MTU, or finish the upgrade"));
     }
   }
 }
