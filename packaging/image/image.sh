@@ -16,8 +16,12 @@ base_programs() {
   command -v busybox
   # The agent uses whichever backend the host's Docker does.
   for program in iptables ip6tables; do
-    for backend in '' -nft -legacy; do command -v "$program$backend" || true; done
+    for backend in '' -nft -legacy; do
+      command -v "$program$backend" || continue
+      command -v "$program$backend-save" || true
+    done
   done
+  command -v nft || true # for "weft explain" and "weft report"
   find /usr/lib/xtables /usr/lib64/xtables /usr/lib/*/xtables -name 'lib[xi]*.so' 2>/dev/null || true
 }
 

@@ -19,6 +19,7 @@ import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -62,11 +63,10 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
-      defaultValue = "2m",
       converter = DurationConverter.class,
       description =
-          "How long to wait for the started agent to be ready (default: ${DEFAULT-VALUE}).")
-  private Duration timeout = Duration.ZERO;
+          "How long to wait for the cluster (default: 15s) and then for the agent (default: 2m).")
+  private @Nullable Duration timeout;
 
   @Option(
       names = "--foreground",
@@ -90,13 +90,30 @@ final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     validate();
     Enrollment enrollment =
-        new Enrollment(bootstrap, seeds, seeds.isEmpty() ? null : token.read(), skipChecks);
+        new Enrollment(
+            bootstrap,
+            seeds,
+            seeds.isEmpty() ? null : token.read(),
+            skipChecks,
+            Objects.requireNonNullElse(timeout, Duration.ofSeconds(15)));
     HostConfig host = HostConfig.load(config.file(), config.overrides());
     Supervisor supervisor = supervisor(host);
-    UpView up =
-        new HostUp(host, supervisor, output::note).run(enrollment, network, subnet, timeout);
-    output.print(
-        up, () -> text(up, host.effective().config().admin(), supervisor instanceof Daemon));
+    try {
+      UpView up =
+          new HostUp(host, supervisor, output::note)
+              .run(
+                  enrollment,
+                  network,
+                  subnet,
+                  Objects.requireNonNullElse(timeout, Duration.ofMinutes(2)));
+      output.print(
+          up, () -> text(up, host.effective().config().admin(), supervisor instanceof Daemon));
+    } catch (ApiException e) {
+      if (!(supervisor instanceof Foreground agent && agent.isRunning())) {
+        throw e;
+      }
+      output.note("warning: " + e.line()); // exiting would end a working agent
+    }
     return supervisor instanceof Foreground agent ? agent.awaitExit() : ExitCodes.DONE;
   }
 

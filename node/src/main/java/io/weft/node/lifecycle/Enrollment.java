@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,10 +32,15 @@ import org.jspecify.annotations.Nullable;
  * The part of {@code weft up} that needs no agent: checks the host and makes it a cluster member.
  */
 public record Enrollment(
-    Bootstrap bootstrap, List<String> seeds, @Nullable String token, boolean skipChecks) {
+    Bootstrap bootstrap,
+    List<String> seeds,
+    @Nullable String token,
+    boolean skipChecks,
+    Duration joinTimeout) {
 
   /** Returns false if the host already is a member. */
-  boolean ensure(HostConfig config, Consumer<String> notes) throws IOException {
+  boolean ensure(HostConfig config, Consumer<String> notes)
+      throws IOException, InterruptedException {
     JoinToken parsed = token == null ? null : parse(token);
     if (config.files().initialised()) {
       if (parsed != null) {
@@ -49,12 +55,33 @@ public record Enrollment(
     if (token == null) {
       bootstrap.init(config.file(), config.flags());
     } else {
-      bootstrap.join(config.file(), config.flags(), seeds, token);
+      join(config, token, notes);
     }
     notes.accept(
         Underlay.explain(
             config.settings(), Seeds.of(config.settings(), config.files()).addresses()));
     return true;
+  }
+
+  /** Provisioning runs once, and the seed may be restarting just then. */
+  private void join(HostConfig config, String secret, Consumer<String> notes)
+      throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(joinTimeout);
+    for (boolean first = true; ; first = false) {
+      try {
+        bootstrap.join(config.file(), config.flags(), seeds, secret);
+        return;
+      } catch (ApiException e) {
+        if (e.kind() != ErrorKind.UNREACHABLE || !deadline.pause()) {
+          throw e;
+        }
+        if (first) {
+          notes.accept(
+              "cannot reach the cluster; retrying for up to " + joinTimeout.toSeconds() + " s");
+        }
+        Thread.sleep(Duration.ofSeconds(1));
+      }
+    }
   }
 
   private static JoinToken parse(String text) {

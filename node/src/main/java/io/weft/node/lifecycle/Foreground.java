@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 public final class Foreground implements Supervisor {
   private final AgentLauncher launcher;
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
+  private boolean started;
 
   /** Starts nothing yet. */
   public Foreground(AgentLauncher launcher) {
@@ -17,6 +18,7 @@ public final class Foreground implements Supervisor {
 
   @Override
   public void start(HostConfig config) {
+    started = true;
     Thread.ofPlatform()
         .name("weft-agent")
         .start(
@@ -37,6 +39,11 @@ public final class Foreground implements Supervisor {
   @Override
   public String log() {
     return "this command's output";
+  }
+
+  /** Whether the agent has been started and has not exited. */
+  public boolean isRunning() {
+    return started && !exit.isDone();
   }
 
   /** Returns the agent's exit code, or throws its error. */

@@ -41,7 +41,12 @@ public final class HostDown {
   /** Stops the agent and removes the tunnels. Returns whether an agent was running. */
   public static boolean run(HostConfig config) throws IOException, InterruptedException {
     requireAccess(config);
-    boolean stopped = Systemd.managesThisHost() && Systemd.disable();
+    // Plain "weft down" means this host's agent, whatever its configuration.
+    boolean named = !config.settings().dataDir().equals(Systemd.DATA_DIR);
+    boolean stopped =
+        Systemd.managesThisHost()
+            && !(named && Systemd.runsAnother(config.files()))
+            && Systemd.disable();
     stopped |= terminate(config.files());
     try (NamespaceClaim _ = claimNamespace()) {
       if (stopped || config.files().ranBefore()) {
@@ -51,12 +56,10 @@ public final class HostDown {
     return stopped;
   }
 
-  /** Stops only the agent, as for a restart. */
-  static void stopAgent(HostFiles files) throws IOException, InterruptedException {
-    if (Systemd.managesThisHost()) {
-      Systemd.stop();
-    }
-    terminate(files);
+  /** Stops only the agent, as for a restart. Returns whether it was running. */
+  static boolean stopAgent(HostFiles files) throws IOException, InterruptedException {
+    boolean stopped = Systemd.managesThisHost() && !Systemd.runsAnother(files) && Systemd.stop();
+    return terminate(files) || stopped;
   }
 
   static void requireAccess(HostConfig config) {

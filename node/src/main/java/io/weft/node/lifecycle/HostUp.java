@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,19 +60,19 @@ public final class HostUp {
     HostFiles files = config.files();
     boolean reconfigured = config.changesSavedSettings();
     boolean enrolled = enrollment.ensure(config, notes);
-    if (reconfigured && !enrolled) {
-      HostDown.stopAgent(files);
-      SavedSettings.update(files, config.flags());
+    boolean restarted = reconfigured && !enrolled;
+    if (restarted) {
+      reconfigure(timeout);
     }
-    boolean started = DirectoryLock.holder(files.directory()).isEmpty();
-    if (started) {
-      HostDown.claimNamespace().close();
-      supervisor.start(config);
-    } else if (supervisor instanceof Foreground) {
+    boolean started = restarted || DirectoryLock.holder(files.directory()).isEmpty();
+    if (started && !restarted) {
+      start(config);
+    } else if (!started && supervisor instanceof Foreground) {
       throw new ApiException(
           ErrorKind.REFUSED,
           "the agent is already running: run 'weft down' first, or omit --foreground");
     }
+    boolean enabled = !started && supervisor instanceof Systemd && Systemd.enableIfRunning(files);
     StatusView status = awaitReady(enrolled, timeout);
     enrollment.rememberCa(files);
 
@@ -92,13 +93,48 @@ public final class HostUp {
         status.name(),
         status.cluster(),
         status.address(),
-        started || created,
+        started || enabled || created,
         quorum,
         exists ? name : null,
         token == null ? null : token.token(),
-        token == null ? null : token.expires(),
+        token == null
+            ? null
+            : Instant.parse(token.expires()).truncatedTo(ChronoUnit.SECONDS).toString(),
         token == null ? null : joinCommand(status.address(), token.token()),
         started ? supervisor.log() : null);
+  }
+
+  private void start(HostConfig with) throws IOException, InterruptedException {
+    HostDown.claimNamespace().close();
+    supervisor.start(with);
+  }
+
+  /** Saves the flags and restarts the agent. A mistyped value must not leave the host down. */
+  private void reconfigure(Duration timeout) throws IOException, InterruptedException {
+    HostFiles files = config.files();
+    Path saved = files.directory().resolve(HostFiles.SAVED_SETTINGS);
+    byte[] previous = Files.exists(saved) ? Files.readAllBytes(saved) : new byte[0];
+    boolean wasRunning = HostDown.stopAgent(files);
+    SavedSettings.update(files, config.flags());
+    try {
+      start(config);
+      awaitResponse(Deadline.after(timeout));
+    } catch (ApiException e) {
+      SecretFiles.write(saved, previous);
+      if (wasRunning && !(supervisor instanceof Foreground)) {
+        HostDown.stopAgent(files);
+        HostConfig restored = HostConfig.load(config.file(), config.agentFlags());
+        start(restored);
+        new HostUp(restored, supervisor, notes).awaitResponse(Deadline.after(timeout));
+      }
+      throw new ApiException(e.kind(), e.line() + "; the previous settings are restored", e);
+    }
+  }
+
+  private void awaitResponse(Deadline deadline) throws IOException, InterruptedException {
+    while (!responds()) {
+      pause(deadline, "it does not respond or has not reached its peers");
+    }
   }
 
   /**
@@ -108,9 +144,7 @@ public final class HostUp {
   private StatusView awaitReady(boolean enrolled, Duration timeout)
       throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(timeout);
-    while (!responds()) {
-      pause(deadline, "it does not respond or has not reached its peers");
-    }
+    awaitResponse(deadline);
     Deadline grace = Deadline.after(GRACE);
     while (agent.networks().stale()) {
       if (enrolled) {

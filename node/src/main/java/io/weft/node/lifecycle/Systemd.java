@@ -1,5 +1,7 @@
 package io.weft.node.lifecycle;
 
+import io.weft.node.datadir.DirectoryLock;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.Origin;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the agent as {@code weft.service}, enabled at boot. */
 public final class Systemd implements Supervisor {
+  static final Path DATA_DIR = Path.of("/var/lib/weft");
   private static final String UNIT = "weft.service";
   private static final Path DROP_IN = Path.of("/etc/systemd/system", UNIT + ".d/10-weft-up.conf");
   private static final Path RUN = Path.of("/run");
@@ -42,6 +45,7 @@ public final class Systemd implements Supervisor {
 
   @Override
   public void start(HostConfig config) throws IOException, InterruptedException {
+    failure = null;
     Exec.checked("systemctl", "daemon-reload");
     if (property("LoadState").equals("not-found")) {
       installUnit();
@@ -99,6 +103,12 @@ public final class Systemd implements Supervisor {
         lines.add("BindReadOnlyPaths=" + quote(file.toAbsolutePath()));
       }
     }
+    if (Files.exists(DROP_IN)) { // an earlier run's variables stay, unless they are set again
+      Files.readAllLines(DROP_IN).stream()
+          .filter(line -> line.startsWith("Environment=\""))
+          .filter(line -> !isSetAgain(line.split("[\"=]+", -1)[1], config))
+          .forEach(lines::add);
+    }
     for (EffectiveConfig.Entry entry : config.effective().entries()) {
       if (entry.origin() instanceof Origin.Variable(String name)) {
         lines.add("Environment=" + quote(name + "=" + System.getenv(name)));
@@ -111,7 +121,7 @@ public final class Systemd implements Supervisor {
       lines.add("RuntimeDirectory=" + quote(RUN.relativize(socketDirectory)));
     }
     Path dataDir = config.settings().dataDir().toAbsolutePath().normalize();
-    if (!dataDir.equals(Path.of("/var/lib/weft"))) {
+    if (!dataDir.equals(DATA_DIR)) {
       Collections.addAll(
           lines, "BindPaths=" + quote(dataDir), "[Unit]", "ConditionDirectoryNotEmpty=");
       lines.add(
@@ -128,6 +138,13 @@ public final class Systemd implements Supervisor {
             "# Written by 'weft up', which overwrites edits.", "[Service]", "ProtectHome=tmpfs"));
     Files.createDirectories(DROP_IN.resolve("..").normalize());
     Files.write(DROP_IN, lines);
+  }
+
+  private static boolean isSetAgain(String variable, HostConfig config) {
+    String key = variable.replaceFirst("^WEFT_", "").replace("_", "");
+    return System.getenv(variable) != null
+        || config.flags().keySet().stream()
+            .anyMatch(flag -> flag.replace(".", "").equalsIgnoreCase(key));
   }
 
   /** See "Quoting" in systemd.syntax(7). */
@@ -151,6 +168,25 @@ public final class Systemd implements Supervisor {
   @Override
   public String log() {
     return "journalctl -u weft";
+  }
+
+  /** Whether the unit runs an agent on another data directory. */
+  static boolean runsAnother(HostFiles files) throws IOException, InterruptedException {
+    return property("ActiveState").equals("active") && !runs(files);
+  }
+
+  /** Enables a unit that was started by hand. Returns whether that was a change. */
+  static boolean enableIfRunning(HostFiles files) throws IOException, InterruptedException {
+    if (!runs(files) || property("UnitFileState").equals("enabled")) {
+      return false;
+    }
+    Exec.checked("systemctl", "enable", UNIT);
+    return true;
+  }
+
+  private static boolean runs(HostFiles files) throws IOException, InterruptedException {
+    long pid = Long.parseLong(property("MainPID"));
+    return DirectoryLock.holder(files.directory()).filter(agent -> agent.pid() == pid).isPresent();
   }
 
   /** Stops the unit, and returns whether it was running. */

@@ -123,6 +123,8 @@ class PackagesTest {
     assertThat(two.sh(WEFT + "down -o json")).contains("\"changed\":false");
 
     assertThat(two.sh(WEFT + "up --set admin.port=7999")).doesNotContain("--token");
+    assertThat(two.run(WEFT + "up --set advertise=192.0.2.99").err())
+        .contains("did not start", "192.0.2.99", "previous settings are restored");
     two.sh("curl -sf http://127.0.0.1:7999/metrics");
     awaitFetch(one, "two");
   }
@@ -138,6 +140,8 @@ class PackagesTest {
       assertThat(fresh.run("weft up " + bad).code()).as(bad).isEqualTo(2);
     }
     assertThat(fresh.run("setpriv --bounding-set -net_admin weft up").code()).isEqualTo(4);
+    assertThat(fresh.run("weft up 192.0.2.1:9 --timeout 1s --token " + foreign).code())
+        .isEqualTo(3);
     assertThat(fresh.path("/var/lib/weft")).doesNotExist();
   }
 
