@@ -68,6 +68,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
   private final Map<InetAddress, Sent> told = new HashMap<>();
   private final Thread thread;
+  private final UnfilteredPorts unfiltered = new UnfilteredPorts();
   private final AtomicBoolean woken = new AtomicBoolean();
   private @Nullable Plan current;
   private @Nullable NetlinkWatch watch;
@@ -135,6 +136,7 @@ public final class DataPlaneWorker implements AutoCloseable {
           String error = null;
           try {
             ports.attach(order);
+            unfiltered.created(order.endpointId());
           } catch (RuntimeException e) {
             error = line(e);
           }
@@ -148,6 +150,7 @@ public final class DataPlaneWorker implements AutoCloseable {
           String error = null;
           try {
             ports.detach(endpointId);
+            unfiltered.removed(endpointId);
           } catch (RuntimeException e) {
             error = line(e);
             LOG.warn("event=detach-failed endpoint={} cause=\"{}\"", endpointId, error);
@@ -248,10 +251,11 @@ public final class DataPlaneWorker implements AutoCloseable {
       if (!filtered.found().isEmpty()) {
         tellMended(filtered.found());
       }
+      DesiredState desired = unfiltered.withhold(plan.desired(), filtered.failures());
       ApplyReport report =
           (tunnels
-                  ? plane.apply(plan.desired()).and(ports.reconcileHostAccess())
-                  : plane.applyEndpoints(plan.desired()))
+                  ? plane.apply(desired).and(ports.reconcileHostAccess())
+                  : plane.applyEndpoints(desired))
               .and(filtered.failures());
       keysPending = report.keysPending();
       for (ApplyFailure failure : report.failures()) {
