@@ -154,6 +154,10 @@ final class HostAccessTest {
     other.awaitPing(ROUTER);
     other.assertCannotReach(app, app.address("-4", "weftgw"));
     other.assertCannotReach(Place.of(two), "192.0.2.2");
+    String borrowed = app.address("-4", "weftgw");
+    other.sh("ip address add " + borrowed + "/32 dev lo");
+    other.assertCannotReach(Place.of(hosts.router()), "-I " + borrowed + " " + ROUTER);
+    other.sh("ip address del " + borrowed + "/32 dev lo");
     for (String family : List.of("-4", "-6")) {
       String address = app.address(family, "weftgw");
       routeViaTwo(address);

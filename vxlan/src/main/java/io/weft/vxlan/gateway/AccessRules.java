@@ -3,6 +3,7 @@ package io.weft.vxlan.gateway;
 import static io.weft.vxlan.desired.DeviceNames.EXPOSED;
 import static io.weft.vxlan.desired.DeviceNames.GATEWAY;
 
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.TableChange;
 import java.net.InetAddress;
@@ -31,8 +32,10 @@ record AccessRules(
   private static final String OUTPUT = "output";
   private static final String OUTBOUND = "outbound";
   private static final String INBOUND = "inbound";
+  private static final String SOURCES = "sources";
   private static final String NAT = "postrouting";
   private static final String DROPPED = "dropped";
+  private static final int RAW_PRIORITY = -300;
   private static final int FILTER_PRIORITY = -10;
   private static final int SRCNAT_PRIORITY = 100;
   private static final int LOOPBACK = 1;
@@ -46,6 +49,7 @@ record AccessRules(
     table.chain(FORWARD, TableChange.FORWARD, FILTER_PRIORITY);
     isolateExposed(table);
     if (gateway) {
+      checkSources(table);
       isolateHost(table);
       outbound(table);
       inbound(table);
@@ -59,6 +63,14 @@ record AccessRules(
     // Linux accepts a local address on any interface, but policy filters only this one.
     for (Exposed own : exposed) {
       drop(table.rule(INPUT).to(own.address()).notInBy(own.device()).notInBy(LOOPBACK));
+    }
+  }
+
+  /** Runs before conntrack, so that a forged packet cannot touch another endpoint's connection. */
+  private static void checkSources(TableChange table) {
+    table.chain(SOURCES, TableChange.PREROUTING, RAW_PRIORITY);
+    for (IpPrefix range : List.of(GatewayLink.RANGE_V4, GatewayLink.RANGE_V6)) {
+      drop(table.rule(SOURCES).inByName(GATEWAY).from(range).failsReversePath());
     }
   }
 

@@ -26,6 +26,8 @@ public final class RuleWriter {
   private static final int META_OIFNAME = 7;
   private static final int META_NFPROTO = 15;
   private static final int META_L4PROTO = 16;
+  private static final int FIB_RESULT_OIF = 1;
+  private static final int FIB_SADDR_IIF = 1 | 8;
   private static final int CT_STATE = 0;
   private static final int CT_DIRECTION = 1;
   private static final int CT_RELATED = 4;
@@ -297,6 +299,11 @@ public final class RuleWriter {
   /** Connection tracking cannot assign it to a connection. */
   public RuleWriter invalid() {
     return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_INVALID));
+  }
+
+  /** The route to its source does not use its input device. For the prerouting hook. */
+  public RuleWriter failsReversePath() {
+    return numbers("fib", REG, FIB_RESULT_OIF, FIB_SADDR_IIF).compare(CMP_EQ, hostOrder(0));
   }
 
   /** Holds by chance, for {@code share} of {@code scale} packets. */
