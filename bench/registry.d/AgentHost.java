@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.gossip.PeerAddress;
@@ -15,6 +16,7 @@ import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.dataplane.PortWirer;
 import io.weft.node.events.EventLog;
 import io.weft.node.events.AuditTrail;
+import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
@@ -109,6 +111,7 @@ final class AgentHost {
         new AgentEffects(
             transport,
             engine,
+            new RaftMetrics(new SimpleMeterRegistry()),
             worker,
             files,
             new RegistryWriter(files::saveRegistry, AgentHost::failed),
@@ -116,7 +119,7 @@ final class AgentHost {
             new RegistryWatch(),
             new AuditTrail(AuditLog.open(files.auditLog(), InstantSource.system())),
             inbox::put,
-            () -> System.exit(0),
+            end -> System.exit(0),
             peer -> {});
     ControlLoop loop = new ControlLoop(core, effects, () -> failed("the control loop failed"));
     inbox.open(loop::put);

@@ -17,9 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LauncherNamespaceTest {
   private static final String CHOICE =
       """
-      eval "$(sed -n '/^in_service()/,/^}/p; /^choose_namespace()/,/^}/p' ../weft)"
+      eval "$(sed -n '/^find_command()/,/^}/p; /^in_service()/,/^}/p; /^choose_namespace()/,/^}/p' ../weft)"
       id() { echo 1000; }
       new_user_namespace() { exit 7; }
+      find_command chaos run
       choose_namespace chaos run \
       """;
 
