@@ -40,6 +40,13 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
+      <!-- Guava's classes carry these, and javac warns if it cannot find them. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
