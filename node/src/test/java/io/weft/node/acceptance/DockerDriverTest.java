@@ -122,12 +122,12 @@ class DockerDriverTest {
             assertThat(one.sh("docker exec app ping -c1 -W1 224.0.0.1"))
                 .contains(address(two, "listener")));
 
-    createNetwork(hosts, "lan", "--subnet 10.79.0.0/16");
-    two.sh("docker network connect lan listener; docker network disconnect blue listener");
+    createNetwork(hosts, "second", "--subnet 10.78.0.0/16");
+    two.sh("docker network connect second listener; docker network disconnect blue listener");
     eventually(
         () ->
             assertThat(two.sh("docker exec listener ip route get 224.0.0.251"))
-                .contains("src 10.79."));
+                .contains("src 10.78."));
   }
 
   @Test
