@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.acceptance.WeftProcess.Outcome;
 import io.weft.node.api.view.TokenRequest;
+import io.weft.node.datadir.HostFiles;
 import io.weft.node.lab.LabNetwork;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeIdentity;
@@ -32,6 +33,10 @@ final class ExpiryTest {
 
   private static void returnsAfter(Duration off) throws Exception {
     try (AcceptanceLab lab = AcceptanceLab.withClocks(2)) {
+      // A host accepts expired certificates only from the hosts in its stored replica.
+      AcceptanceLab.until(
+          "host 2 has stored the registry",
+          () -> new HostFiles(lab.data(2)).loadRegistry() != null);
       lab.lab().terminate(1, 2);
       lab.lab().clock(off.toMillis(), 1, 2);
       lab.lab().start(1, 2);
