@@ -33,8 +33,14 @@ final class EndpointTask implements HostTask {
 
   private Map<String, Progress> byEndpoint = Map.of();
 
+  /** The state at the last run, if that left nothing to retry. */
+  private @Nullable Snapshot finished;
+
   @Override
   public List<Problem> run(Snapshot state) {
+    if (state.equals(finished)) {
+      return List.of();
+    }
     Map<Integer, Integer> mtus = new HashMap<>();
     state.present().forEach(network -> mtus.put(network.vni(), network.mtu()));
     Map<String, Progress> next = new HashMap<>();
@@ -64,6 +70,7 @@ final class EndpointTask implements HostTask {
       }
     }
     byEndpoint = next;
+    finished = next.values().stream().allMatch(p -> p.failures == 0) ? state : null;
     return stale.isEmpty()
         ? List.of()
         : List.of(
