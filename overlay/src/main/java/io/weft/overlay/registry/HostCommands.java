@@ -101,7 +101,7 @@ public final class HostCommands {
     }
   }
 
-  /** A host is shut out for good: its identity is refused, its blocks are fenced. */
+  /** Permanently revokes a host: its identity is refused, its blocks are fenced. */
   public record RevokeHost(NodeId host) implements RegistryCommand {
 
     @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the parts of a {@code HostCore} share within one step: the time, where effects go, and that
- * the plan must be made anew.
+ * the plan is stale.
  */
 public final class HostContext {
   public static final long NANOS_PER_MILLI = 1_000_000L;
@@ -84,7 +84,7 @@ public final class HostContext {
     saveRegistry.run();
   }
 
-  /** Ends the process for good; its next start reads from the registry that it has left. */
+  /** Exits permanently; its next start reads from the registry that it has left. */
   public void left() {
     saveRegistry.run();
     out().left();
