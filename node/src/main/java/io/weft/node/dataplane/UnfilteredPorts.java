@@ -33,7 +33,8 @@ final class UnfilteredPorts {
         plan.tunnels(),
         plan.settled(),
         plan.policy(),
-        plan.formerKeys());
+        plan.formerKeys(),
+        plan.forwarding());
   }
 
   private DesiredNetwork withhold(DesiredNetwork network, List<ApplyFailure> failures) {

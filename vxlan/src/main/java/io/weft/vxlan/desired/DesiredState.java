@@ -23,14 +23,15 @@ public record DesiredState(
     List<DesiredTunnel> tunnels,
     Settled settled,
     DesiredPolicy policy,
-    boolean formerKeys) {
+    boolean formerKeys,
+    DesiredForwarding forwarding) {
   /** One that has no policy, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
       List<DesiredTunnel> tunnels,
       Settled settled) {
-    this(localVtep, networks, tunnels, settled, DesiredPolicy.NONE, true);
+    this(localVtep, networks, tunnels, settled, DesiredPolicy.NONE, true, DesiredForwarding.NONE);
   }
 
   /** One that is complete. */
@@ -55,19 +56,35 @@ public record DesiredState(
   public DesiredState settled(Settled hosts) {
     return hosts.equals(settled)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, hosts, policy, formerKeys);
+        : new DesiredState(localVtep, networks, tunnels, hosts, policy, formerKeys, forwarding);
   }
 
   /** The same with this policy. */
   public DesiredState filtered(DesiredPolicy by) {
     return by.equals(policy)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys);
+        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys, forwarding);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
-    return new DesiredState(localVtep, networks, tunnels, settled, policy, false);
+    return new DesiredState(localVtep, networks, tunnels, settled, policy, false, forwarding);
+  }
+
+  /** The same, receiving path probes and relaying these packets. */
+  public DesiredState relaying(List<RelayEntry> relays) {
+    return with(new DesiredForwarding(true, forwarding.onDemand(), relays));
+  }
+
+  /** The same, holding or dropping the frames for peers without an outbound key. */
+  public DesiredState onDemand(boolean hold) {
+    return with(new DesiredForwarding(forwarding.pathProbes(), hold, forwarding.relays()));
+  }
+
+  private DesiredState with(DesiredForwarding next) {
+    return next.equals(forwarding)
+        ? this
+        : new DesiredState(localVtep, networks, tunnels, settled, policy, formerKeys, next);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */
@@ -81,6 +98,7 @@ public record DesiredState(
         && tunnels.equals(other.tunnels)
         && settled.equals(other.settled)
         && formerKeys == other.formerKeys
+        && forwarding.equals(other.forwarding)
         && networks.size() == other.networks.size()
         && IntStream.range(0, networks.size())
             .allMatch(i -> networks.get(i).differsOnlyInEndpoints(other.networks.get(i)));

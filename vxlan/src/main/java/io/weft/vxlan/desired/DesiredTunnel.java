@@ -8,18 +8,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The encrypted path to one peer host.
  *
- * @param peer its underlay address
+ * @param peer its name in forwarding entries: its underlay address, or an alias if the path is not
+ *     home
  * @param udpPort the peer's port for ESP in UDP, 1..65535
  * @param encapsulation how ESP travels
  * @param inbound what we accept from the peer: those that are draining, and last the newest
  * @param outbound what we send with; null until keys are agreed, and then nothing is sent
+ * @param path where its packets go first
  */
 public record DesiredTunnel(
     InetAddress peer,
     int udpPort,
     Encapsulation encapsulation,
     List<SecurityAssociation> inbound,
-    @Nullable SecurityAssociation outbound) {
+    @Nullable SecurityAssociation outbound,
+    TunnelPath path) {
+  /** A tunnel to the peer's home address. */
+  public DesiredTunnel(
+      InetAddress peer,
+      int udpPort,
+      Encapsulation encapsulation,
+      List<SecurityAssociation> inbound,
+      @Nullable SecurityAssociation outbound) {
+    this(peer, udpPort, encapsulation, inbound, outbound, TunnelPath.HOME);
+  }
 
   /** Checks the port, copies the list. */
   public DesiredTunnel {
@@ -33,6 +45,11 @@ public record DesiredTunnel(
 
   /** The same path under other keys. */
   public DesiredTunnel withKeys(List<SecurityAssociation> in, @Nullable SecurityAssociation out) {
-    return new DesiredTunnel(peer, udpPort, encapsulation, in, out);
+    return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path);
+  }
+
+  /** The same keys on another path. */
+  public DesiredTunnel withPath(TunnelPath next) {
+    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, next);
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.vxlan.detached;
 
+import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -119,7 +120,8 @@ final class ControlLink implements AutoCloseable {
         readList(this::readTunnel),
         new Settled(in.readBoolean(), readList(this::readAddress)),
         DesiredPolicy.NONE,
-        in.readBoolean());
+        in.readBoolean(),
+        DesiredForwarding.NONE);
   }
 
   void writeHandover(List<Handover> all) throws IOException {

@@ -27,6 +27,7 @@ final class Setting {
         desired.tunnels(),
         desired.settled(),
         desired.policy(),
-        desired.formerKeys());
+        desired.formerKeys(),
+        desired.forwarding());
   }
 }
