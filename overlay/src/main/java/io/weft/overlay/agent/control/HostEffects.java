@@ -24,6 +24,9 @@ public interface HostEffects {
   /** Sends a sealed datagram; it may be lost. */
   void sendDatagram(PeerAddress to, byte[] bytes);
 
+  /** Sends a sealed path probe from the ESP socket, so that it shares the frames' NAT mapping. */
+  default void sendPathProbe(PeerAddress to, byte[] bytes) {}
+
   /** Opens a link; null expects any member. */
   void dial(long linkId, PeerAddress to, @Nullable NodeId expected);
 

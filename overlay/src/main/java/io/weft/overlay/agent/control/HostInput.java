@@ -40,6 +40,9 @@ public interface HostInput {
   /** A sealed datagram; nothing about its sender is proven yet. */
   record Datagram(PeerAddress from, byte[] bytes) implements HostInput {}
 
+  /** A path probe from the ESP socket, not yet authenticated. */
+  record PathProbe(PeerAddress from, byte[] bytes) implements HostInput {}
+
   /** The transport's answer to a dial. */
   record Dialed(long linkId, NodeId peer) implements HostInput {}
 
