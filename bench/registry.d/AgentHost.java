@@ -97,6 +97,7 @@ final class AgentHost {
             List.of(),
             files.loadRegistry(),
             LocalState.NONE,
+            WeftConfig.Relay.DEFAULT,
             "bench",
             FeatureLevel.SUPPORTED);
     HostCore core =

@@ -144,6 +144,7 @@ public final class AgentStart {
         seeds.former(),
         copy == null ? null : copy.saved(),
         local,
+        settings.relay(),
         WeftVersion.current(),
         settings.registry().maxFeatureLevel());
   }

@@ -133,6 +133,7 @@ final class AgentWarmUp {
             List.of(),
             null,
             LocalState.NONE,
+            WeftConfig.Relay.DEFAULT,
             WeftVersion.current(),
             FeatureLevel.SUPPORTED);
     HostCore core =

@@ -47,6 +47,7 @@ final class ConfigBuilder {
             (String) value("esp.offloads"),
             whole("esp.queues"),
             (Boolean) value("esp.detached")),
+        new WeftConfig.Relay((Boolean) value("relay.enabled"), !text("bind").isEmpty()),
         new WeftConfig.Vxlan(whole("vxlan.port"), whole("floodLimit")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
         new WeftConfig.Registry(millis("registry.quarantine"), whole("maxFeatureLevel")),

@@ -271,6 +271,11 @@ final class Schema {
               "Run the `user` driver's encryptor as a separate process, so traffic keeps flowing while"
                   + " the agent is down. Has no benefit in a container that exits with the agent."),
           key(
+              "relay.enabled",
+              new Flag(),
+              "true",
+              "Forward encrypted traffic between members that have no direct path. A host that declines can still use other relays."),
+          key(
               "vxlan.port",
               port(),
               "7943",

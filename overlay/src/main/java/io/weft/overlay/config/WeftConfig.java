@@ -33,6 +33,7 @@ public record WeftConfig(
     Gossip gossip,
     Admin admin,
     Esp esp,
+    Relay relay,
     Vxlan vxlan,
     Raft raft,
     Registry registry,
@@ -54,6 +55,16 @@ public record WeftConfig(
   /** ESP in UDP, and how the {@code user} driver makes it. */
   public record Esp(
       int port, boolean alwaysUdp, String crypto, String offloads, int queues, boolean detached) {}
+
+  /**
+   * This host's part in relaying.
+   *
+   * @param enabled whether it forwards other hosts' traffic
+   * @param portsForwarded whether {@code bind} is set, so that a NAT does not hide this host
+   */
+  public record Relay(boolean enabled, boolean portsForwarded) {
+    public static final Relay DEFAULT = new Relay(true, false);
+  }
 
   /** VXLAN inside ESP. */
   public record Vxlan(int port, int floodLimit) {}

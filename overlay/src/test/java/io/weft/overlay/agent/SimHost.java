@@ -9,6 +9,7 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
@@ -193,6 +194,7 @@ final class SimHost {
         peers,
         savedRegistry,
         saved,
+        WeftConfig.Relay.DEFAULT,
         "test",
         featureLevel);
   }

@@ -166,6 +166,7 @@ final class HostStart {
         disk.peersAtStart,
         disk.registry,
         disk.local,
+        host.config().relay(),
         "simulated",
         host.config().registry().maxFeatureLevel());
   }

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.control;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.registry.Blob;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param former what {@link HostEffects#savePeers} was given last, or the command that joined
  * @param registry the registry as it was last kept here, or null
  * @param local what {@link HostEffects#saveLocal} was given last
+ * @param relay this host's part in relaying
  * @param version of this program, for whoever asks
  * @param maxFeatureLevel the highest feature level that this host advertises
  */
@@ -57,6 +59,7 @@ public record HostOptions(
     List<KnownPeer> former,
     @Nullable SavedRegistry registry,
     LocalState local,
+    WeftConfig.Relay relay,
     String version,
     int maxFeatureLevel) {
 

@@ -163,6 +163,11 @@ public final class Links {
     return linkOf.containsKey(peer);
   }
 
+  /** The transport's ID of the direct link to the peer, or -1. */
+  public long directLink(NodeId peer) {
+    return core.linkOf(peer);
+  }
+
   /** Ends every link with a peer that is shut out; what still comes on one of them is ignored. */
   public void cut(NodeId peer) {
     step(new LinkInput.Unwant(peer));

@@ -4,6 +4,7 @@ import io.weft.gossip.core.GossipCore;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -14,6 +15,7 @@ public record Cluster(
     HostContext context,
     Directory directory,
     RegistryReplica replica,
+    Routing routing,
     Links links,
     Voters voters,
     Proposer proposer,
@@ -27,12 +29,14 @@ public record Cluster(
             : new RegistryReplica(
                 RegistryState.restore(saved.state().toByteArray()), saved.index());
     Directory directory = new Directory(context.self, gossip);
+    Routing routing = new Routing(context, gossip, replica);
     Links links = new Links(context, replica);
     Voters voters = new Voters(context.self, directory, links, replica);
     return new Cluster(
         context,
         directory,
         replica,
+        routing,
         links,
         voters,
         new Proposer(context, links, voters, replica),

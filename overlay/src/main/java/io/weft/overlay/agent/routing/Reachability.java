@@ -1,0 +1,66 @@
+package io.weft.overlay.agent.routing;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.overlay.agent.proto.ReachabilityRecord;
+import java.util.List;
+
+/**
+ * How a host differs from one that reaches everybody and relays for everybody. Peers are named by
+ * {@link NodeId#prefix}.
+ *
+ * @param natAddress the address of its NAT as peers see it; empty if there is none
+ * @param linked peers through which it can be reached
+ * @param unreachable live peers to which it cannot get a direct link
+ */
+public record Reachability(
+    boolean relay,
+    ByteString natAddress,
+    boolean udpBlocked,
+    List<Long> linked,
+    List<Long> unreachable) {
+  /** The key under which it is gossiped. */
+  public static final String KEY = "reach";
+
+  /** The maximum length of each list. */
+  public static final int MAX_LISTED = 32;
+
+  /** Applies to a host that publishes nothing. */
+  public static final Reachability DEFAULT =
+      new Reachability(true, ByteString.EMPTY, false, List.of(), List.of());
+
+  public Reachability {
+    linked = linked.stream().limit(MAX_LISTED).toList();
+    unreachable = unreachable.stream().limit(MAX_LISTED).toList();
+  }
+
+  public boolean behindNat() {
+    return !natAddress.isEmpty();
+  }
+
+  public byte[] encode() {
+    return ReachabilityRecord.newBuilder()
+        .setDeclinesRelay(!relay)
+        .setNatAddress(natAddress)
+        .setUdpBlocked(udpBlocked)
+        .addAllLinked(linked)
+        .addAllUnreachable(unreachable)
+        .build()
+        .toByteArray();
+  }
+
+  /** A malformed record counts as none. */
+  static Reachability decode(byte[] bytes) {
+    try {
+      ReachabilityRecord record = ReachabilityRecord.parseFrom(bytes);
+      return new Reachability(
+          !record.getDeclinesRelay(),
+          record.getNatAddress(),
+          record.getUdpBlocked(),
+          record.getLinkedList(),
+          record.getUnreachableList());
+    } catch (InvalidProtocolBufferException e) {
+      return DEFAULT;
+    }
+  }
+}
