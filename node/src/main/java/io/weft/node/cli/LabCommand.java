@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
       LabAgentCommands.Cont.class,
       LabAgentCommands.Start.class,
       LabWireCommands.Renumber.class,
+      LabWireCommands.Rebind.class,
       LabAgentCommands.Rejoin.class,
       LabAgentCommands.Clock.class,
       LabDiskCommands.PowerCut.class,
@@ -122,6 +123,8 @@ final class LabCommand extends CommandGroup {
       table.row(h.host(), h.state(), h.pid(), h.address(), h.netns(), h.socket());
     }
     StringBuilder text = new StringBuilder(table.format());
+    view.nats()
+        .forEach(nat -> text.append("nat: " + nat.options() + " at " + nat.address() + "\n"));
     if (!view.cuts().isEmpty()) {
       text.append("cut:");
       view.cuts().forEach(cut -> text.append(' ').append(cut.from()).append("->").append(cut.to()));

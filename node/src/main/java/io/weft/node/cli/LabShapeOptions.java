@@ -2,6 +2,9 @@ package io.weft.node.cli;
 
 import io.weft.node.lab.Families;
 import io.weft.node.lab.LabOptions;
+import io.weft.node.lab.LabTopology;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -63,8 +66,35 @@ final class LabShapeOptions {
       description = "Quarantine period for released or fenced address blocks, such as 10s.")
   private @Nullable String quarantine;
 
+  @Option(
+      names = "--nat",
+      paramLabel = "HOSTS[:OPTIONS]",
+      description =
+          "Put hosts behind one NAT, such as 2,3 or 4:random,double. Options: preserved (default) or random ports, double, no-udp, timeout=TIME (default: 30s). Repeatable.")
+  private List<String> nats = new ArrayList<>();
+
+  @Option(
+      names = "--label",
+      paramLabel = "[HOSTS:]KEY=VALUE",
+      description = "Label hosts, such as 1,2:region=eu. Repeatable.")
+  private List<String> labels = new ArrayList<>();
+
+  @Option(
+      names = "--set",
+      paramLabel = "[HOSTS:]KEY=VALUE",
+      description = "Set an agent configuration key, such as 2:log.level=debug. Repeatable.")
+  private List<String> settings = new ArrayList<>();
+
   LabOptions options(String name) {
     return new LabOptions(
-        name, hosts, driver.name(), underlayMtu, clocks, disks, quarantine, underlay);
+        name,
+        hosts,
+        driver.name(),
+        underlayMtu,
+        clocks,
+        disks,
+        quarantine,
+        underlay,
+        LabTopology.parse(hosts, nats, labels, settings));
   }
 }

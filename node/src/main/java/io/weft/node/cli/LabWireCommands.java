@@ -102,6 +102,17 @@ final class LabWireCommands {
   }
 
   @Command(
+      name = "rebind",
+      description = "Give the NATs of hosts new public addresses, dropping all their mappings.",
+      footer = {"", "Example:", "  weft lab rebind 3"})
+  static final class Rebind extends LabCommand.HostsChange {
+    @Override
+    LabView change(Lab lab, int... numbers) throws IOException {
+      return lab.rebind(numbers);
+    }
+  }
+
+  @Command(
       name = "wire",
       description = {
         "Count underlay packets by type.",

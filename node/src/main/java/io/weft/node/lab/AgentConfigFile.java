@@ -1,5 +1,10 @@
 package io.weft.node.lab;
 
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
 /** The configuration that the agent of a lab's host runs with. */
 final class AgentConfigFile {
   /** Where agents listen for each other; each host has an address of its own. */
@@ -8,6 +13,12 @@ final class AgentConfigFile {
   private AgentConfigFile() {}
 
   static String text(LabFolder folder, int host, LabOptions options) {
+    Map<String, String> settings =
+        new TreeMap<>(options.topology().settings().getOrDefault(host, new TreeMap<>()));
+    String driver = Objects.requireNonNullElse(settings.remove("driver"), options.driver());
+    if (options.quarantine() != null) {
+      settings.putIfAbsent("registry.quarantine", options.quarantine());
+    }
     return """
         # Written by 'weft lab up'.
         cluster: %s
@@ -21,9 +32,11 @@ final class AgentConfigFile {
             host,
             LabFolder.dataBeside(folder.socket(host).toString()),
             folder.socket(host),
-            options.driver(),
-            options.quarantine() == null
-                ? ""
-                : "registry:\n  quarantine: " + options.quarantine() + "\n");
+            driver,
+            settings.entrySet().stream()
+                .map(
+                    setting ->
+                        setting.getKey() + ": '" + setting.getValue().replace("'", "''") + "'\n")
+                .collect(Collectors.joining()));
   }
 }

@@ -250,6 +250,11 @@ public final class Lab {
     return wire.renumber(hosts);
   }
 
+  /** Gives the NATs of these hosts new public addresses, which ends all their mappings. */
+  public LabView rebind(int... hosts) throws IOException {
+    return wire.rebind(hosts);
+  }
+
   /**
    * Listens between the hosts.
    *

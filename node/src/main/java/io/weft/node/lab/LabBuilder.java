@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +49,8 @@ final class LabBuilder {
             List.of(),
             List.of(),
             null,
-            new TreeMap<>());
+            new TreeMap<>(),
+            List.of());
   }
 
   /** Builds it all; the folder exists and is locked. */
@@ -65,16 +67,18 @@ final class LabBuilder {
     progress.begun("init");
     prepareHosts();
     bootstrapFirst();
-    progress.done("init", "host 1 is the first node of a new cluster");
+    progress.done("init", "host " + founder().host() + " is the first node of a new cluster");
     progress.begun("join");
     String token = token();
     joinOthers(token);
     if (options.hosts() > 1) {
       progress.done(
           "join",
-          options.hosts() == 2
-              ? "host 2 has joined by token"
-              : "hosts 2.." + options.hosts() + " have joined by token");
+          founder().host() != 1
+              ? "the other hosts have joined by token"
+              : options.hosts() == 2
+                  ? "host 2 has joined by token"
+                  : "hosts 2.." + options.hosts() + " have joined by token");
     }
     progress.begun("alive");
     LabAgents.awaitAllAlive(folder, hosts);
@@ -83,7 +87,7 @@ final class LabBuilder {
     return state;
   }
 
-  private void buildNetwork() throws IOException {
+  LabState buildNetwork() throws IOException {
     folder.write(state);
     try (NetworkNamespace wire = NetworkNamespace.createPrivate()) {
       LabState.Namespace wireRef = hold(wire, "wire");
@@ -97,24 +101,59 @@ final class LabBuilder {
               List.of(),
               List.of(),
               null,
-              state.lossPercent());
+              state.lossPercent(),
+              List.of());
       folder.write(state);
       LabNetwork.prepareWire(wire);
+      for (NatOptions nat : options.topology().nats()) {
+        state = state.withNat(buildNat(wire, nat));
+      }
       for (int host = 1; host <= options.hosts(); host++) {
         try (NetworkNamespace namespace = NetworkNamespace.createPrivate()) {
           LabState.Namespace held = hold(namespace, "h" + host);
-          LabNetwork.connect(wire, namespace, host, options.underlayMtu(), options.underlay());
+          InetAddress address = connect(wire, namespace, host);
           hosts.add(
               new LabState.Host(
-                  host,
-                  held,
-                  null,
-                  IpText.of(LabNetwork.addresses(host, options.underlay()).getFirst()),
-                  folder.socket(host).toString()));
+                  host, held, null, IpText.of(address), folder.socket(host).toString()));
         }
       }
     }
     write(false);
+    return state;
+  }
+
+  private LabState.Nat buildNat(NetworkNamespace wire, NatOptions nat) throws IOException {
+    int id = nat.hosts().getFirst();
+    try (NetworkNamespace outer = NetworkNamespace.createPrivate()) {
+      LabState.Namespace held = hold(outer, (nat.doubled() ? "carrier" : "nat") + id);
+      String address = IpText.of(NatRouter.connectToWire(wire, outer, nat, options.underlayMtu()));
+      if (!nat.doubled()) {
+        return new LabState.Nat(nat, address, held, held);
+      }
+      try (NetworkNamespace inner = NetworkNamespace.createPrivate()) {
+        NatRouter.connectToCarrier(outer, inner, nat, options.underlayMtu());
+        return new LabState.Nat(nat, address, held, hold(inner, "nat" + id));
+      }
+    }
+  }
+
+  private InetAddress connect(NetworkNamespace wire, NetworkNamespace namespace, int host) {
+    LabState.Nat nat = state.nat(host).orElse(null);
+    if (nat == null) {
+      LabNetwork.connect(wire, namespace, host, options.underlayMtu(), options.underlay());
+      return LabNetwork.addresses(host, options.underlay()).getFirst();
+    }
+    try (NetworkNamespace router = nat.inner().open()) {
+      return NatRouter.connectHost(router, namespace, nat.options(), host, options.underlayMtu());
+    }
+  }
+
+  /** The first host that the others can reach. */
+  private LabState.Host founder() {
+    return hosts.stream()
+        .filter(host -> state.nat(host.host()).isEmpty())
+        .findFirst()
+        .orElseThrow();
   }
 
   private LabState.Namespace hold(NetworkNamespace namespace, String suffix) throws IOException {
@@ -144,27 +183,27 @@ final class LabBuilder {
   }
 
   private void bootstrapFirst() throws IOException {
-    LabState.Host first = hosts.getFirst();
+    LabState.Host first = founder();
     setup.found(first);
     startAgent(first);
-    LabAgents.awaitAnswer(folder, hosts.getFirst());
+    LabAgents.awaitAnswer(folder, founder());
   }
 
   private @Nullable String token() {
     if (options.hosts() == 1) {
       return null;
     }
-    return setup.token(hosts.getFirst(), options.hosts() - 1);
+    return setup.token(founder(), options.hosts() - 1);
   }
 
   private void joinOthers(@Nullable String token) throws IOException {
     if (token == null) {
       return;
     }
-    LabState.Host first = hosts.getFirst();
+    LabState.Host first = founder();
     try (ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_JOINS)) {
       List<CompletableFuture<Void>> joins = new ArrayList<>();
-      for (LabState.Host host : List.copyOf(hosts.subList(1, hosts.size()))) {
+      for (LabState.Host host : hosts.stream().filter(other -> !other.equals(first)).toList()) {
         joins.add(
             CompletableFuture.runAsync(
                 () -> {

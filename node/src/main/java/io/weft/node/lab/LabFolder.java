@@ -218,7 +218,7 @@ final class LabFolder {
 
   /** All namespaces that carry names of this lab, whether they are in its state or not. */
   List<Path> boundNamespaces() throws IOException {
-    Pattern ours = Pattern.compile(Pattern.quote(boundPrefix()) + "(wire|h\\d+)");
+    Pattern ours = Pattern.compile(Pattern.quote(boundPrefix()) + "(wire|(h|nat|carrier)\\d+)");
     try (Stream<Path> files = Files.list(NAMED_NAMESPACES)) {
       return files.filter(file -> ours.matcher(file.getFileName().toString()).matches()).toList();
     } catch (NoSuchFileException e) {

@@ -6,6 +6,7 @@ import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.TableChange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -37,7 +38,7 @@ public final class LabNetwork {
 
   public static final int MAX_MTU = 65_535;
 
-  private static final InetAddress ROUTER4 = literal("10.99.0.254");
+  static final InetAddress ROUTER4 = literal("10.99.0.254");
   private static final InetAddress ROUTER6 = literal("fd99::fe");
 
   private LabNetwork() {}
@@ -62,14 +63,14 @@ public final class LabNetwork {
   static void renumber(
       NetworkNamespace wire,
       NetworkNamespace hostNamespace,
-      int host,
+      String device,
       InetAddress from,
       InetAddress to) {
     wire.run(
         () -> {
           try (RouteMessages messages = new RouteMessages()) {
-            messages.removeOnLink(from, wireDevice(host));
-            messages.routeOnLink(to, wireDevice(host));
+            messages.removeOnLink(from, device);
+            messages.routeOnLink(to, device);
           }
         });
     hostNamespace.run(
@@ -112,9 +113,23 @@ public final class LabNetwork {
 
   static void connect(
       NetworkNamespace wire, NetworkNamespace hostNamespace, int host, int mtu, Families families) {
-    List<InetAddress> routers = families.of(ROUTER4, ROUTER6);
-    List<InetAddress> own = addresses(host, families);
-    String wireDevice = wireDevice(host);
+    connect(
+        wire,
+        wireDevice(host),
+        families.of(ROUTER4, ROUTER6),
+        hostNamespace,
+        addresses(host, families),
+        mtu);
+  }
+
+  /** Connects a namespace to any router, which becomes its default gateway. */
+  static void connect(
+      NetworkNamespace wire,
+      String wireDevice,
+      List<InetAddress> routers,
+      NetworkNamespace hostNamespace,
+      List<InetAddress> own,
+      int mtu) {
     hostNamespace.run(() -> sysctl("net/ipv6/conf/default/accept_dad", "0"));
     wire.run(
         () -> {
@@ -157,31 +172,35 @@ public final class LabNetwork {
       SortedSet<Direction> cuts,
       @Nullable WireProtocol only,
       SortedMap<Integer, Double> lossPercent) {
+    setFaults(wire, new RouterFaults(cuts, List.of(), lossPercent), only);
+  }
+
+  static void setFaults(NetworkNamespace wire, RouterFaults faults, @Nullable WireProtocol only) {
     wire.run(
         () -> {
           SortedSet<WireRules.Cut> deviceCuts = new TreeSet<>();
-          for (Direction cut : cuts) {
+          for (Direction cut : faults.local()) {
             deviceCuts.add(new WireRules.Cut(device(cut.from()), device(cut.to())));
           }
           SortedMap<Integer, Integer> loss = new TreeMap<>();
-          lossPercent.forEach(
-              (host, percent) ->
-                  loss.put(device(host), (int) Math.round(percent * WireRules.LOSS_SCALE / 100)));
-          WireRules.replace(deviceCuts, only, loss).commit();
+          faults
+              .lossPercent()
+              .forEach(
+                  (host, percent) ->
+                      loss.put(
+                          device(host), (int) Math.round(percent * WireRules.LOSS_SCALE / 100)));
+          TableChange rules = WireRules.replace(deviceCuts, only, loss);
+          faults.remote().forEach(cut -> WireRules.add(rules, cut, device(cut.host()), only));
+          rules.commit();
         });
   }
 
   /**
-   * Has the router give these hosts copies of all packets, as a cable would; or again the senders'
-   * own memory, which is faster.
+   * Has the router give these devices copies of all packets, as a cable would; or again the
+   * senders' own memory, which is faster.
    */
-  static void setCopying(NetworkNamespace wire, int hosts, boolean copying) {
-    wire.run(
-        () -> {
-          for (int host = 1; host <= hosts; host++) {
-            ScatterGather.set(wireDevice(host), !copying);
-          }
-        });
+  static void setCopying(NetworkNamespace wire, List<String> devices, boolean copying) {
+    wire.run(() -> devices.forEach(device -> ScatterGather.set(device, !copying)));
   }
 
   /** Whether a failure of {@link #setFaults} means that the kernel cannot do it at all. */
@@ -195,12 +214,12 @@ public final class LabNetwork {
     return RouteMessages.index(wireDevice(host));
   }
 
-  private static String wireDevice(int host) {
+  static String wireDevice(int host) {
     return "h" + host;
   }
 
   /** Writes a setting of the calling thread's network namespace. */
-  private static void sysctl(String name, String value) {
+  static void sysctl(String name, String value) {
     Path file = Path.of("/proc/sys").resolve(name);
     try {
       Files.writeString(file, value);

@@ -24,7 +24,21 @@ public record LabOptions(
     boolean clocks,
     boolean disks,
     @Nullable String quarantine,
-    Families underlay) {
+    Families underlay,
+    LabTopology topology) {
+  /** With identical hosts and no NAT. */
+  public LabOptions(
+      String name,
+      int hosts,
+      String driver,
+      int underlayMtu,
+      boolean clocks,
+      boolean disks,
+      @Nullable String quarantine,
+      Families underlay) {
+    this(name, hosts, driver, underlayMtu, clocks, disks, quarantine, underlay, LabTopology.FLAT);
+  }
+
   /** With the machine's clock for all, and both families. */
   public LabOptions(String name, int hosts, String driver, int underlayMtu) {
     this(name, hosts, driver, underlayMtu, false, false, null, Families.DUAL);
@@ -32,9 +46,9 @@ public record LabOptions(
 
   /** Checks the ranges. */
   public LabOptions {
-    if (hosts < 1 || hosts > LabNetwork.MAX_HOSTS) {
-      throw new ApiException(
-          ErrorKind.USAGE, "a lab has 1 to " + LabNetwork.MAX_HOSTS + " hosts, not " + hosts);
+    checkHostCount(hosts);
+    if (underlay == Families.IPV6 && !topology.nats().isEmpty()) {
+      throw new ApiException(ErrorKind.USAGE, "--nat translates IPv4: use --underlay ipv4 or dual");
     }
     if (underlayMtu < LabNetwork.MIN_MTU || underlayMtu > LabNetwork.MAX_MTU) {
       throw new ApiException(
@@ -50,6 +64,13 @@ public record LabOptions(
       throw new ApiException(
           ErrorKind.REFUSED,
           "--clocks requires libfaketime: install it (for example: apt-get install libfaketime)");
+    }
+  }
+
+  static void checkHostCount(int hosts) {
+    if (hosts < 1 || hosts > LabNetwork.MAX_HOSTS) {
+      throw new ApiException(
+          ErrorKind.USAGE, "a lab has 1 to " + LabNetwork.MAX_HOSTS + " hosts, not " + hosts);
     }
   }
 }

@@ -57,7 +57,7 @@ record LabSetup(LabFolder folder, AgentProgram program) {
 
   private static LabState.Host memberBeside(LabState state, int number) {
     return state.hosts().stream()
-        .filter(host -> host.host() != number)
+        .filter(host -> host.host() != number && state.nat(host.host()).isEmpty())
         .filter(
             host ->
                 host.agent() != null && host.agent().condition() == ProcessRef.Condition.RUNNING)
@@ -66,7 +66,11 @@ record LabSetup(LabFolder folder, AgentProgram program) {
             () ->
                 new ApiException(
                     ErrorKind.NOT_FOUND_OR_FALSE,
-                    "no other agent is running, so host " + number + " would be unable to rejoin"));
+                    "no other agent is running"
+                        + (state.nats().isEmpty() ? "" : " outside a NAT")
+                        + ", so host "
+                        + number
+                        + " would be unable to rejoin"));
   }
 
   /** Runs a command that ends by itself in the namespace of a host. */

@@ -6,6 +6,8 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,22 @@ public record LabState(
     List<Host> hosts,
     List<Direction> cuts,
     @Nullable WireProtocol cutOnly,
-    SortedMap<Integer, Double> lossPercent) {
+    SortedMap<Integer, Double> lossPercent,
+    List<Nat> nats) {
+
+  /** The state file of an older build has no NATs. */
+  public LabState {
+    nats = Objects.requireNonNullElse(nats, List.of());
+  }
+
+  /**
+   * A NAT in front of some hosts.
+   *
+   * @param address its public address
+   * @param outer the router on the wire
+   * @param inner the router of the hosts; the same unless the NAT is double
+   */
+  public record Nat(NatOptions options, String address, Namespace outer, Namespace inner) {}
 
   /**
    * A namespace that something holds.
@@ -113,7 +130,8 @@ public record LabState(
         List.copyOf(nextHosts),
         cuts,
         cutOnly,
-        lossPercent);
+        lossPercent,
+        nats);
   }
 
   LabState with(Host changed) {
@@ -124,10 +142,38 @@ public record LabState(
 
   LabState withCuts(List<Direction> nextCuts, @Nullable WireProtocol only) {
     return new LabState(
-        name, driver, underlayMtu, complete, wire, hosts, List.copyOf(nextCuts), only, lossPercent);
+        name,
+        driver,
+        underlayMtu,
+        complete,
+        wire,
+        hosts,
+        List.copyOf(nextCuts),
+        only,
+        lossPercent,
+        nats);
   }
 
   LabState withLoss(SortedMap<Integer, Double> nextLoss) {
-    return new LabState(name, driver, underlayMtu, complete, wire, hosts, cuts, cutOnly, nextLoss);
+    return new LabState(
+        name, driver, underlayMtu, complete, wire, hosts, cuts, cutOnly, nextLoss, nats);
+  }
+
+  /** Adds or replaces a NAT. */
+  LabState withNat(Nat nat) {
+    List<Nat> all = new ArrayList<>(nats);
+    all.removeIf(other -> other.options().equals(nat.options()));
+    all.add(nat);
+    return new LabState(
+        name, driver, underlayMtu, complete, wire, hosts, cuts, cutOnly, lossPercent, all);
+  }
+
+  Optional<Nat> nat(int host) {
+    return nats.stream().filter(nat -> nat.options().hosts().contains(host)).findFirst();
+  }
+
+  /** The router that a host is connected to. */
+  Namespace router(int host) {
+    return nat(host).map(Nat::inner).orElse(Objects.requireNonNull(wire));
   }
 }

@@ -18,7 +18,11 @@ public record LabView(
     List<Host> hosts,
     List<Direction> cuts,
     @Nullable WireProtocol cutOnly,
-    SortedMap<Integer, Double> lossPercent) {
+    SortedMap<Integer, Double> lossPercent,
+    List<Nat> nats) {
+
+  /** A NAT and its public address. */
+  public record Nat(String address, NatOptions options) {}
 
   /**
    * One host.
@@ -49,7 +53,8 @@ public record LabView(
         state.hosts().stream().map(LabView::host).toList(),
         state.cuts(),
         state.cutOnly(),
-        state.lossPercent());
+        state.lossPercent(),
+        state.nats().stream().map(nat -> new Nat(nat.address(), nat.options())).toList());
   }
 
   private static Host host(LabState.Host host) {

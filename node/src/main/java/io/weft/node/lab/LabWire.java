@@ -14,7 +14,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** The wire between the hosts of a lab that is up: what it loses, its addresses, what passes. */
@@ -54,46 +54,93 @@ final class LabWire {
   }
 
   private LabView faults(UnaryOperator<LabState> change) throws IOException {
-    return store.update(
-        state -> {
-          LabState next = change.apply(state);
-          LabState.Namespace wire = store.wire(state);
-          try (NetworkNamespace namespace = wire.open()) {
-            LabNetwork.setFaults(
-                namespace, new TreeSet<>(next.cuts()), next.cutOnly(), next.lossPercent());
-          } catch (LibcException e) {
-            if (LabNetwork.isUnsupported(e)) {
-              throw new ApiException(
-                  ErrorKind.REFUSED,
-                  "this kernel has no nf_tables (inet, numgen), which partitions and loss need: "
-                      + e.getMessage(),
-                  e);
-            }
-            throw e;
-          }
-          return next;
-        });
+    return store.update(state -> applyFaults(change.apply(state)));
+  }
+
+  private static LabState applyFaults(LabState state) {
+    RouterFaults.of(state)
+        .forEach(
+            (router, faults) -> {
+              try (NetworkNamespace namespace = router.open()) {
+                LabNetwork.setFaults(namespace, faults, state.cutOnly());
+              } catch (LibcException e) {
+                if (LabNetwork.isUnsupported(e)) {
+                  throw new ApiException(
+                      ErrorKind.REFUSED,
+                      "this kernel has no nf_tables (inet, numgen), which partitions and loss need: "
+                          + e.getMessage(),
+                      e);
+                }
+                throw e;
+              }
+            });
+    return state;
   }
 
   LabView renumber(int... hosts) throws IOException {
+    return readdress(
+        hosts,
+        (state, number) -> {
+          LabState.Host host = state.host(number);
+          return state.with(
+              host.withAddress(
+                  nextAddress(
+                      state.router(number),
+                      LabNetwork.wireDevice(number),
+                      host.namespace(),
+                      host.address())));
+        });
+  }
+
+  /** The kernel drops masqueraded connections together with their address. */
+  LabView rebind(int... hosts) throws IOException {
+    return readdress(
+        hosts,
+        (state, number) -> {
+          LabState.Nat nat =
+              state
+                  .nat(number)
+                  .orElseThrow(
+                      () ->
+                          new ApiException(
+                              ErrorKind.USAGE,
+                              "host "
+                                  + number
+                                  + " is not behind a NAT: create the lab with --nat "
+                                  + number));
+          String address =
+              nextAddress(
+                  store.wire(state),
+                  NatRouter.wireDevice(nat.options()),
+                  nat.outer(),
+                  nat.address());
+          return state.withNat(new LabState.Nat(nat.options(), address, nat.outer(), nat.inner()));
+        });
+  }
+
+  private LabView readdress(int[] hosts, BiFunction<LabState, Integer, LabState> change)
+      throws IOException {
     return store.update(
         state -> {
-          LabState.Namespace wire = store.wire(state);
           LabState next = state;
-          try (NetworkNamespace router = wire.open()) {
-            for (int number : hosts) {
-              LabState.Host host = next.host(number);
-              InetAddress from = InetAddress.ofLiteral(host.address());
-              InetAddress to = LabNetwork.nextAddress(from);
-              try (NetworkNamespace namespace = host.namespace().open()) {
-                LabNetwork.renumber(router, namespace, number, from, to);
-              }
-              next = next.with(host.withAddress(IpText.of(to)));
-              folder.write(next);
-            }
+          for (int host : hosts) {
+            next = change.apply(next, host);
+            folder.write(next);
           }
-          return next;
+          // A NAT's cuts match public addresses.
+          return next.nats().isEmpty() ? next : applyFaults(next);
         });
+  }
+
+  private static String nextAddress(
+      LabState.Namespace router, String device, LabState.Namespace owner, String address) {
+    InetAddress from = InetAddress.ofLiteral(address);
+    InetAddress to = LabNetwork.nextAddress(from);
+    try (NetworkNamespace upstream = router.open();
+        NetworkNamespace namespace = owner.open()) {
+      LabNetwork.renumber(upstream, namespace, device, from, to);
+    }
+    return IpText.of(to);
   }
 
   /**
@@ -107,11 +154,20 @@ final class LabWire {
       if (sought.length == 0 || !decryptsInKernel(state, wire)) {
         return listen(wire, sought, millis);
       }
-      LabNetwork.setCopying(wire, state.hosts().size(), true);
+      List<String> devices =
+          state.hosts().stream()
+              .map(
+                  host ->
+                      state
+                          .nat(host.host())
+                          .map(nat -> NatRouter.wireDevice(nat.options()))
+                          .orElse(LabNetwork.wireDevice(host.host())))
+              .toList();
+      LabNetwork.setCopying(wire, devices, true);
       try {
         return listen(wire, sought, millis);
       } finally {
-        LabNetwork.setCopying(wire, state.hosts().size(), false);
+        LabNetwork.setCopying(wire, devices, false);
       }
     }
   }

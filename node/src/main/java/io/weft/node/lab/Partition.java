@@ -32,14 +32,7 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
   public static Partition parse(String text, boolean oneWay, int hosts) {
     List<Set<Integer>> groups = new ArrayList<>();
     for (String group : text.split("/", -1)) {
-      Set<Integer> members = new TreeSet<>();
-      for (String host : group.split(",", -1)) {
-        if (!members.add(hostNumber(host, hosts))) {
-          throw new ApiException(
-              ErrorKind.USAGE, "host " + host.strip() + " appears twice in '" + group + "'");
-        }
-      }
-      groups.add(members);
+      groups.add(group(group, hosts));
     }
     if (groups.size() < 2) {
       throw new ApiException(
@@ -48,6 +41,18 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
     }
     refuseIdle(text, groups);
     return new Partition(groups, oneWay, null);
+  }
+
+  /** Parses host numbers separated by commas. */
+  static Set<Integer> group(String text, int hosts) {
+    Set<Integer> members = new TreeSet<>();
+    for (String host : text.split(",", -1)) {
+      if (!members.add(hostNumber(host, hosts))) {
+        throw new ApiException(
+            ErrorKind.USAGE, "host " + host.strip() + " appears twice in '" + text + "'");
+      }
+    }
+    return members;
   }
 
   /** A host may be in two groups; a group that is all in another most likely holds a slip. */

@@ -2,6 +2,7 @@ package io.weft.node.lab;
 
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.TableChange;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +48,8 @@ final class WireRules {
       change.create().chain(CHAIN, TableChange.FORWARD, 0);
     }
     if (!cuts.isEmpty()) {
-      RuleWriter rule = change.rule(CHAIN);
-      if (only != null) {
-        rule.protocol(only.number());
-      }
-      rule.through(cuts.stream().map(cut -> new int[] {cut.fromDevice(), cut.toDevice()}).toList())
+      rule(change, only)
+          .through(cuts.stream().map(cut -> new int[] {cut.fromDevice(), cut.toDevice()}).toList())
           .drop();
     }
     lossByDevice.forEach(
@@ -60,5 +58,20 @@ final class WireRules {
           change.rule(CHAIN).outBy(device).byChance(share, LOSS_SCALE).drop();
         });
     return change;
+  }
+
+  /** Adds a cut between the host at a device and an address beyond this router. */
+  static void add(
+      TableChange change, RouterFaults.RemoteCut cut, int device, @Nullable WireProtocol only) {
+    change.create().chain(CHAIN, TableChange.FORWARD, 0);
+    if (cut.outbound()) {
+      rule(change, only).inBy(device).to(cut.address()).drop();
+    } else {
+      rule(change, only).outBy(device).from(List.of(cut.address())).drop();
+    }
+  }
+
+  private static RuleWriter rule(TableChange change, @Nullable WireProtocol only) {
+    return only == null ? change.rule(CHAIN) : change.rule(CHAIN).protocol(only.number());
   }
 }

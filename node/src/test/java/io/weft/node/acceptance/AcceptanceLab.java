@@ -14,6 +14,7 @@ import io.weft.node.lab.AgentProgram;
 import io.weft.node.lab.Families;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabOptions;
+import io.weft.node.lab.LabTopology;
 import io.weft.node.lab.Ping;
 import io.weft.node.testing.Netns;
 import io.weft.vxlan.driver.DataPlane;
@@ -95,24 +96,29 @@ final class AcceptanceLab implements AutoCloseable {
 
   /** The agents first run {@code program}; {@link #lab} restarts them with this build. */
   static AcceptanceLab up(int hosts, Families underlay, AgentProgram program) throws IOException {
-    return up(hosts, underlay, program, false);
+    return up(hosts, underlay, program, false, LabTopology.FLAT);
+  }
+
+  static AcceptanceLab up(int hosts, LabTopology topology) throws IOException {
+    return up(hosts, Families.DUAL, WeftProcess.PROGRAM, false, topology);
   }
 
   /** Each agent has a wall clock that can be set. */
   static AcceptanceLab withClocks(int hosts) throws IOException {
     Assumptions.assumeTrue(Lab.canHaveClocks(), "needs libfaketime");
-    return up(hosts, Families.DUAL, WeftProcess.PROGRAM, true);
+    return up(hosts, Families.DUAL, WeftProcess.PROGRAM, true, LabTopology.FLAT);
   }
 
   private static AcceptanceLab up(
-      int hosts, Families underlay, AgentProgram program, boolean clocks) throws IOException {
+      int hosts, Families underlay, AgentProgram program, boolean clocks, LabTopology topology)
+      throws IOException {
     requireNamespaces();
     String name = "acc-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     AcceptanceLab made = new AcceptanceLab(name, hosts);
     made.lab
         .running(program)
         .up(
-            new LabOptions(name, hosts, "auto", MTU, clocks, false, null, underlay),
+            new LabOptions(name, hosts, "auto", MTU, clocks, false, null, underlay, topology),
             (step, detail) -> {},
             false);
     return made;

@@ -17,6 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,10 +38,10 @@ final class CopyingWireTest {
       LabNetwork.connect(wire, two, 2, 1500);
       assumeTrue(isShared(one, two, dir), "this kernel copies the pages of a file that is sent");
 
-      LabNetwork.setCopying(wire, 2, true);
+      LabNetwork.setCopying(wire, List.of("h1", "h2"), true);
       assertThat(isShared(one, two, dir)).isFalse();
 
-      LabNetwork.setCopying(wire, 2, false);
+      LabNetwork.setCopying(wire, List.of("h1", "h2"), false);
       assertThat(isShared(one, two, dir)).isTrue();
     }
   }

@@ -5,6 +5,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.simulator.network.Addressing;
 import io.weft.simulator.network.Fabric;
 import io.weft.simulator.network.FabricTap;
 import io.weft.simulator.network.PathProfile;
@@ -38,7 +39,9 @@ class Environment {
     this.observer = observer;
     SortedMap<Integer, PeerAddress> addresses = new TreeMap<>();
     scenario.hosts().forEach(host -> addresses.put(host.number(), address(host.number())));
-    this.fabric = new Fabric(world, paths(scenario), addresses, new Tap());
+    this.fabric =
+        new Fabric(
+            world, paths(scenario), new Addressing(world, addresses, scenario.nats()), new Tap());
   }
 
   /** Must be called before the first host starts. */
@@ -50,7 +53,7 @@ class Environment {
     return Objects.requireNonNull(monitor);
   }
 
-  static PeerAddress address(int number) {
+  private static PeerAddress address(int number) {
     return PeerAddress.parse("10.0.%d.%d:%d".formatted(number / 250, number % 250, GOSSIP_PORT));
   }
 

@@ -35,7 +35,7 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
   boolean lasts() {
     return switch (fault.kind()) {
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> false;
-      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> false;
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> false;
       default -> true;
     };
   }

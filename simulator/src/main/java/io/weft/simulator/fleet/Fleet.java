@@ -28,7 +28,13 @@ final class Fleet extends Environment {
     this.history = new HistoryRecorder(world()::nowNanos);
     WeftConfig settings = configuration(Map.of());
     for (ScenarioHost spec : scenario.hosts()) {
-      FleetHost host = new FleetHost(this, hosts.values(), spec, address(spec.number()), settings);
+      FleetHost host =
+          new FleetHost(
+              this,
+              hosts.values(),
+              spec,
+              fabric().addressing().address(spec.number()),
+              spec.config().isEmpty() ? settings : configuration(spec.config()));
       hosts.put(spec.number(), host);
       fabric().attach(spec.number(), new HostInbox(host));
     }

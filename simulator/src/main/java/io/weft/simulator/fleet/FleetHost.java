@@ -400,7 +400,7 @@ final class FleetHost implements Machine {
 
   void readdress(PeerAddress to) {
     address = to;
-    environment.fabric().readdress(number, to);
+    environment.fabric().addressing().readdress(number, to);
   }
 
   // --- faults of the process and the disk ---

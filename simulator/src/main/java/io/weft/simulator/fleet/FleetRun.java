@@ -3,6 +3,7 @@ package io.weft.simulator.fleet;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Work;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -118,13 +119,13 @@ public final class FleetRun {
 
   private void begin() {
     RandomGenerator starts = fleet.world().random().stream("start", 0);
-    boolean founded = false;
+    Set<Integer> latecomers = scenario.latecomers();
+    FleetHost founder = fleet.host(scenario.founder().orElseThrow());
     for (FleetHost host : fleet.hosts()) {
-      if (scenario.latecomers().contains(host.number)) {
+      if (latecomers.contains(host.number)) {
         continue;
       }
-      if (!founded) {
-        founded = true;
+      if (host == founder) {
         fleet.world().at(0, host::found);
       } else {
         fleet.world().at(starts.nextLong(START_SPREAD_NANOS), host::join);

@@ -65,7 +65,10 @@ final class Joining {
     List<Machine> members = new ArrayList<>();
     for (Machine other : host.peers()) {
       var core = other.core();
-      if (other.running() && core != null && core.registry().created()) {
+      if (other.running()
+          && core != null
+          && core.registry().created()
+          && host.environment().fabric().addressing().canDial(host.number(), other.number())) {
         members.add(other);
       }
     }

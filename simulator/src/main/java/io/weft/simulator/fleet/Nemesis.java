@@ -11,7 +11,9 @@ import io.weft.simulator.scenario.FaultText;
 import io.weft.simulator.scenario.Protocol;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -211,6 +213,7 @@ final class Nemesis {
       case FaultSpec.Join f -> f.hosts().forEach(h -> join(fleet.host(h)));
       case FaultSpec.DiskCopy f -> f.hosts().forEach(h -> copies.inject(f.kind(), fleet.host(h)));
       case FaultSpec.Wipe f -> f.hosts().forEach(h -> wipe(fleet.host(h)));
+      case FaultSpec.Rebind f -> f.hosts().forEach(this::rebind);
       case FaultSpec.Upgrade f -> upgrade(f);
       case FaultSpec.Address f -> readdress(f);
       case FaultSpec.Random f -> fleet.note("random faults must be expanded before a run");
@@ -290,6 +293,14 @@ final class Nemesis {
           int distance = Math.abs(places.indexOf(from) - places.indexOf(to));
           return Math.min(distance, count - distance) > reach;
         });
+  }
+
+  private void rebind(int host) {
+    if (fabric.addressing().nat(host) == null) {
+      fleet.note("skipped: rebind of host " + host + ", which is not behind a NAT");
+    } else {
+      fabric.rebind(host);
+    }
   }
 
   private void flap(FaultSpec.Flap f) {
@@ -409,7 +420,9 @@ final class Nemesis {
           .after(
               delay,
               () -> {
-                host.configure(fleet.configuration(f.config()));
+                Map<String, String> settings = new TreeMap<>(host.spec.config());
+                settings.putAll(f.config());
+                host.configure(fleet.configuration(settings));
                 if (host.running()) {
                   stopAndStart(host);
                 } else {
@@ -428,7 +441,7 @@ final class Nemesis {
   private void readdress(FaultSpec.Address f) {
     FleetHost host = fleet.host(f.host());
     PeerAddress to = PeerAddress.parse(f.to() + ":" + host.address().port());
-    if (fabric.hostAt(to) != 0) {
+    if (fabric.addressing().hostAt(host.number, to.ip()) != 0) {
       fleet.note("skipped: the address " + f.to() + " is another host's");
       return;
     }

@@ -41,8 +41,7 @@ public final class Fabric {
   private final Latencies[][] latencies;
   private final long[][] busyUntilNanos;
   private final long[] lives;
-  private final PeerAddress[] addresses;
-  private final Map<PeerAddress, Integer> byAddress = new TreeMap<>();
+  private final Addressing addressing;
   private final RandomGenerator[] randoms;
   private final List<FabricLink> links = new ArrayList<>();
   private final List<Map<Long, FabricLink>> linksByHost = new ArrayList<>();
@@ -54,10 +53,8 @@ public final class Fabric {
    * A network.
    *
    * @param paths from host to host, both from 1; index 0 is not used
-   * @param startAddresses by host's number; numbers may have gaps
    */
-  public Fabric(
-      World world, PathProfile[][] paths, Map<Integer, PeerAddress> startAddresses, FabricTap tap) {
+  public Fabric(World world, PathProfile[][] paths, Addressing addressing, FabricTap tap) {
     this.world = world;
     this.tap = tap;
     int size = paths.length;
@@ -67,7 +64,7 @@ public final class Fabric {
     busyUntilNanos = new long[size][size];
     lives = new long[size];
     frozen = new boolean[size];
-    addresses = new PeerAddress[size];
+    this.addressing = addressing;
     randoms = new RandomGenerator[size];
     faults = new PathFaults(size);
     Map<String, Latencies> tables = new TreeMap<>();
@@ -82,7 +79,6 @@ public final class Fabric {
                 key -> new Latencies(path.medianMicros(), path.p99Micros()));
       }
     }
-    startAddresses.forEach(this::readdress);
   }
 
   /** Puts a host into its place. */
@@ -90,25 +86,20 @@ public final class Fabric {
     hosts[number] = host;
   }
 
-  /** Gives a host another address; what is on its way to the old one is lost. */
-  public void readdress(int number, PeerAddress address) {
-    PeerAddress before = addresses[number];
-    if (before != null) {
-      byAddress.remove(before);
+  public Addressing addressing() {
+    return addressing;
+  }
+
+  /** A host's NAT gets a new public address, which silently breaks the links through it. */
+  public void rebind(int host) {
+    addressing.rebind(host);
+    for (FabricLink link : List.copyOf(links)) {
+      if (addressing.translates(host, link.hosts[0])
+          != addressing.translates(host, link.hosts[1])) {
+        link.unmapped = true;
+        cut(link);
+      }
     }
-    addresses[number] = address;
-    byAddress.put(address, number);
-  }
-
-  /** A host's address now. */
-  public PeerAddress address(int number) {
-    return addresses[number];
-  }
-
-  /** Which host has this address; 0 for none. */
-  public int hostAt(PeerAddress address) {
-    Integer number = byAddress.get(address);
-    return number == null ? 0 : number;
   }
 
   /** Blocks a directed path, or takes one such block off. */
@@ -197,10 +188,12 @@ public final class Fabric {
 
   /** Sends a datagram; it may be lost. */
   public void datagram(int from, PeerAddress toAddress, byte[] bytes) {
-    int to = hostAt(toAddress);
-    if (to == 0 || to == from) {
+    Addressing.Arrival arrival =
+        addressing.udp(from, addressing.address(from).port(), toAddress, true);
+    if (arrival == null || arrival.host() == from) {
       return;
     }
+    int to = arrival.host();
     tap.sent(from, to, null, bytes.length);
     PathProfile path = profiles[from][to];
     RandomGenerator random = randoms[from];
@@ -216,27 +209,27 @@ public final class Fabric {
         || lost < faults.loss(path.loss(), from, to)) {
       return;
     }
-    PeerAddress sender = addresses[from];
+
     boolean held = heldBack < faults.reorder(path.reorder(), from, to);
-    deliver(from, sender, to, toAddress, bytes, held ? late : delay);
+    deliver(from, arrival, bytes, held ? late : delay);
     if (doubled < faults.duplicate(path.duplicate(), from, to)) {
-      deliver(from, sender, to, toAddress, bytes, second);
+      deliver(from, arrival, bytes, second);
     }
   }
 
-  private void deliver(
-      int from, PeerAddress sender, int to, PeerAddress toAddress, byte[] bytes, long delay) {
+  private void deliver(int from, Addressing.Arrival arrival, byte[] bytes, long delay) {
+    int to = arrival.host();
     long sentNanos = world.nowNanos();
     world.after(
         delay,
         () -> {
-          if (faults.udpPasses(from, to) && toAddress.equals(addresses[to])) {
+          if (faults.udpPasses(from, to) && arrival.destination().equals(addressing.address(to))) {
             switch (hosts[to].door()) {
               case DEAD, CLOSED -> {}
               case FROZEN, OPEN -> {
                 trace(1, from, to, bytes.length);
                 tap.arrived(from, to, null, world.nowNanos() - sentNanos);
-                hosts[to].datagram(sender, bytes);
+                hosts[to].datagram(arrival.source(), bytes);
               }
             }
           }
@@ -256,17 +249,17 @@ public final class Fabric {
   private void knock(
       int from, long linkId, PeerAddress address, @Nullable NodeId expected, boolean anonymous) {
     long life = lives[from];
-    int to = hostAt(address);
+    int to = addressing.hostAt(from, address.ip());
     if (to == 0 || to == from) {
       world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
       return;
     }
     long there = latency(from, to, HEADER_BYTES);
-    PeerAddress sender = addresses[from];
+    PeerAddress sender = addressing.tcpSource(from, to);
     world.after(
         there,
         () -> {
-          if (!faults.tcpPasses(from, to) || !address.equals(addresses[to])) {
+          if (!faults.tcpPasses(from, to) || !address.equals(addressing.address(to))) {
             world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
             return;
           }
@@ -431,7 +424,7 @@ public final class Fabric {
   private void pathChanged(FabricLink link) {
     int a = link.hosts[FabricLink.DIALLER];
     int b = link.hosts[FabricLink.ACCEPTOR];
-    boolean gone = lives[a] != link.lives[0] || lives[b] != link.lives[1];
+    boolean gone = link.unmapped || lives[a] != link.lives[0] || lives[b] != link.lives[1];
     if (!faults.tcpPasses(a, b) || frozen[a] || frozen[b]) {
       cut(link);
     } else if (link.cut && !gone) {

@@ -39,6 +39,9 @@ final class FabricLink {
   private final Deque<Sent> fromDialler = new ArrayDeque<>();
   private final Deque<Sent> fromAcceptor = new ArrayDeque<>();
 
+  /** A NAT has lost its mapping, so the link never recovers. */
+  boolean unmapped;
+
   boolean cut;
   long cutNanos;
 

@@ -31,6 +31,7 @@ public final class FaultHosts {
       case FaultSpec.Leave f -> f.hosts();
       case FaultSpec.Join f -> f.hosts();
       case FaultSpec.Wipe f -> f.hosts();
+      case FaultSpec.Rebind f -> f.hosts();
       case FaultSpec.DiskCopy f -> f.hosts();
       case FaultSpec.Upgrade f -> f.hosts();
       case FaultSpec.Address f -> List.of(f.host());
@@ -65,6 +66,7 @@ public final class FaultHosts {
       case FaultSpec.Leave f -> new FaultSpec.Leave(f.atMillis(), hosts);
       case FaultSpec.Join f -> new FaultSpec.Join(f.atMillis(), hosts);
       case FaultSpec.DiskCopy f -> new FaultSpec.DiskCopy(f.atMillis(), f.kind(), hosts);
+      case FaultSpec.Rebind f -> new FaultSpec.Rebind(f.atMillis(), hosts);
       case FaultSpec.Wipe f -> new FaultSpec.Wipe(f.atMillis(), hosts);
       case FaultSpec.Upgrade f -> new FaultSpec.Upgrade(f.atMillis(), hosts, f.config());
       case FaultSpec.Address _, FaultSpec.Partition _, FaultSpec.Flap _ -> fault;

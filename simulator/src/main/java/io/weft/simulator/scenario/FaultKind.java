@@ -28,6 +28,7 @@ public enum FaultKind {
   CLONE("clone"),
   MIGRATE("migrate"),
   MTU("mtu"),
+  REBIND("rebind"),
   RANDOM("random");
 
   private final String key;

@@ -42,6 +42,7 @@ final class FaultParser {
           FaultKind.LEAVE,
           FaultKind.JOIN,
           FaultKind.WIPE,
+          FaultKind.REBIND,
           FaultKind.SNAPSHOT,
           FaultKind.RESTORE,
           FaultKind.CLONE,
@@ -222,7 +223,7 @@ final class FaultParser {
         Shape<Double> rate = Shape.decimal(PlaceParser.MIN_DRIFT, PlaceParser.MAX_DRIFT);
         yield new FaultSpec.ClockDrift(at, lasting, hosts(f), f.required("rate", rate, 1.0));
       }
-      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> instant(kind, at, entry, node);
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> instant(kind, at, entry, node);
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
           instant(kind, at, entry, node);
     };
@@ -248,6 +249,7 @@ final class FaultParser {
           new FaultSpec.Join(at, body(node, entry, kind, "hosts").requiredValues("hosts", host));
       case SNAPSHOT, RESTORE, CLONE, MIGRATE ->
           new FaultSpec.DiskCopy(at, kind, hosts(body(node, entry, kind, "hosts")));
+      case REBIND -> new FaultSpec.Rebind(at, hosts(body(node, entry, kind, "hosts")));
       case WIPE -> new FaultSpec.Wipe(at, hosts(body(node, entry, kind, "hosts")));
       case UPGRADE -> {
         Fields f = body(node, entry, kind, "hosts", "config");

@@ -286,6 +286,24 @@ public sealed interface FaultSpec {
     }
   }
 
+  /** The NATs of these hosts get new public addresses and lose all their mappings. */
+  record Rebind(long atMillis, List<Integer> hosts) implements FaultSpec {
+    /** Copies the list. */
+    public Rebind {
+      hosts = List.copyOf(hosts);
+    }
+
+    @Override
+    public long forMillis() {
+      return 0;
+    }
+
+    @Override
+    public FaultKind kind() {
+      return FaultKind.REBIND;
+    }
+  }
+
   /** A graceful leave, after which the agent stops. */
   record Leave(long atMillis, List<Integer> hosts) implements FaultSpec {
     /** Copies the list. */

@@ -58,6 +58,7 @@ public final class FaultText {
       case FaultSpec.Leave f -> hosts(f.hosts(), "");
       case FaultSpec.Join f -> hosts(f.hosts(), "");
       case FaultSpec.DiskCopy f -> hosts(f.hosts(), "");
+      case FaultSpec.Rebind f -> hosts(f.hosts(), "");
       case FaultSpec.Wipe f -> hosts(f.hosts(), "");
       case FaultSpec.Upgrade f ->
           hosts(f.hosts(), ", config: " + ScenarioWriter.config(f.config()));

@@ -2,8 +2,10 @@ package io.weft.simulator.scenario;
 
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
+import io.weft.simulator.network.NatProfile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,6 +29,8 @@ final class PlaceParser {
   private static final long MAX_LATENCY_MICROS = 60_000_000;
   static final int MIN_MTU = 1_400;
   static final int MAX_MTU = 65_000;
+  private static final long NAT_TIMEOUT_MILLIS = 30_000;
+  private static final Shape<Long> NAT_TIMEOUT = Shape.duration(1_000, 3_600_000);
 
   /** Without a 99th percentile of its own, a latency's is so many times its median. */
   private static final int P99_FACTOR = 4;
@@ -35,9 +39,11 @@ final class PlaceParser {
       List.of("latency", "loss", "duplicate", "reorder", "bandwidth", "mtu");
 
   private final Fields top;
+  private final SortedMap<String, String> config;
   private final Fields.Problems problems;
 
-  PlaceParser(Fields top) {
+  PlaceParser(Fields top, SortedMap<String, String> config) {
+    this.config = config;
     this.top = top;
     this.problems = top.problems();
   }
@@ -95,7 +101,10 @@ final class PlaceParser {
     }
     Fields fields =
         Fields.open(
-            node, path, problems, List.of("name", "region", "labels", "clockDrift", "number"));
+            node,
+            path,
+            problems,
+            List.of("name", "region", "labels", "clockDrift", "number", "config"));
     int own = fields.value("number", Shape.whole(1, MAX_HOSTS), number);
     SortedMap<String, String> labels = new TreeMap<>();
     fields.flatten("labels", labels, new TreeMap<>());
@@ -108,7 +117,8 @@ final class PlaceParser {
         fields.value("name", Shape.NAME, "h" + own),
         region.isEmpty() ? null : region,
         labels,
-        fields.value("clockDrift", Shape.decimal(MIN_DRIFT, MAX_DRIFT), 1.0));
+        fields.value("clockDrift", Shape.decimal(MIN_DRIFT, MAX_DRIFT), 1.0),
+        new AgentConfig(problems).read(fields, "config", config));
   }
 
   /**
@@ -178,6 +188,42 @@ final class PlaceParser {
       }
     }
     return links;
+  }
+
+  List<NatProfile> nats(List<ScenarioHost> hosts) {
+    YamlNode node = top.get("nats").orElse(new YamlNode.Nothing(top.line()));
+    List<NatProfile> nats = new ArrayList<>();
+    if (node instanceof YamlNode.Sequence sequence) {
+      Set<Integer> hidden = new TreeSet<>();
+      for (YamlNode item : sequence.items()) {
+        Fields fields =
+            Fields.open(
+                item,
+                "nats[" + nats.size() + "]",
+                problems,
+                List.of("hosts", "ports", "double", "udp", "timeout"));
+        List<Integer> lan = fields.requiredValues("hosts", FaultParser.hostShape(hosts));
+        for (int host : lan) {
+          if (!hidden.add(host)) {
+            fields.wrong(
+                "hosts",
+                "host " + host + " is listed twice; for two NATs in a row, use 'double: true'");
+          }
+        }
+        nats.add(
+            new NatProfile(
+                lan,
+                fields
+                    .value("ports", Shape.choice(List.of("preserved", "random")), "preserved")
+                    .equals("random"),
+                fields.value("double", Shape.FLAG, false),
+                fields.value("udp", Shape.FLAG, true),
+                fields.value("timeout", NAT_TIMEOUT, NAT_TIMEOUT_MILLIS)));
+      }
+    } else if (!(node instanceof YamlNode.Nothing)) {
+      problems.add(node.line(), "nats", "must be a list such as [{hosts: [2, 3], ports: random}]");
+    }
+    return nats;
   }
 
   private List<String> ends(YamlNode item, String path, List<String> places) {

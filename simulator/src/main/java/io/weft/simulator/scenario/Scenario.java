@@ -1,7 +1,10 @@
 package io.weft.simulator.scenario;
 
+import io.weft.simulator.network.NatProfile;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,7 +17,7 @@ import java.util.TreeSet;
  * @param seed the seed when nobody gives another
  * @param durationMillis how long workload and faults go on, in virtual time; the demand for
  *     convergence may last beyond it
- * @param hosts ascending by number, which may have gaps; the first one founds the cluster
+ * @param hosts ascending by number, which may have gaps
  * @param network every path but those of {@code links}
  * @param links later ones win
  * @param config the agent's settings on every host, by flattened keys such as {@code
@@ -29,6 +32,7 @@ public record Scenario(
     List<ScenarioHost> hosts,
     NetworkSpec network,
     List<LinkSpec> links,
+    List<NatProfile> nats,
     SortedMap<String, String> config,
     List<Work> workload,
     List<FaultSpec> faults,
@@ -38,6 +42,7 @@ public record Scenario(
   public Scenario {
     hosts = List.copyOf(hosts);
     links = List.copyOf(links);
+    nats = List.copyOf(nats);
     config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
     workload = List.copyOf(workload);
     faults = List.copyOf(faults);
@@ -46,49 +51,91 @@ public record Scenario(
   /** The same with another name. */
   public Scenario named(String other) {
     return new Scenario(
-        other, seed, durationMillis, hosts, network, links, config, workload, faults, expect);
+        other, seed, durationMillis, hosts, network, links, nats, config, workload, faults, expect);
   }
 
   /** The same with another seed. */
   public Scenario seeded(long other) {
     return new Scenario(
-        name, other, durationMillis, hosts, network, links, config, workload, faults, expect);
+        name, other, durationMillis, hosts, network, links, nats, config, workload, faults, expect);
   }
 
   /** The same with other faults. */
   public Scenario withFaults(List<FaultSpec> others) {
     return new Scenario(
-        name, seed, durationMillis, hosts, network, links, config, workload, others, expect);
+        name, seed, durationMillis, hosts, network, links, nats, config, workload, others, expect);
   }
 
   /** The same with other workload. */
   public Scenario withWorkload(List<Work> others) {
     return new Scenario(
-        name, seed, durationMillis, hosts, network, links, config, others, faults, expect);
+        name, seed, durationMillis, hosts, network, links, nats, config, others, faults, expect);
   }
 
   /** The same with another duration. */
   public Scenario lasting(long millis) {
     return new Scenario(
-        name, seed, millis, hosts, network, links, config, workload, faults, expect);
+        name, seed, millis, hosts, network, links, nats, config, workload, faults, expect);
   }
 
   /** The same with other settings. */
   public Scenario configured(SortedMap<String, String> others) {
     return new Scenario(
-        name, seed, durationMillis, hosts, network, links, others, workload, faults, expect);
+        name, seed, durationMillis, hosts, network, links, nats, others, workload, faults, expect);
   }
 
   /** The same with other hosts; workload, faults and links must know only these. */
   public Scenario withHosts(List<ScenarioHost> others) {
+    List<Integer> numbers = others.stream().map(ScenarioHost::number).toList();
+    List<NatProfile> kept =
+        nats.stream()
+            .map(nat -> nat.retaining(numbers))
+            .filter(nat -> !nat.hosts().isEmpty())
+            .toList();
     return new Scenario(
-        name, seed, durationMillis, others, network, links, config, workload, faults, expect);
+        name, seed, durationMillis, others, network, links, kept, config, workload, faults, expect);
+  }
+
+  /** The same with other NATs. */
+  public Scenario withNats(List<NatProfile> others) {
+    return new Scenario(
+        name,
+        seed,
+        durationMillis,
+        hosts,
+        network,
+        links,
+        others,
+        config,
+        workload,
+        faults,
+        expect);
+  }
+
+  /** The host that founds the cluster: the first that runs from the start, outside any NAT. */
+  public Optional<Integer> founder() {
+    Set<Integer> unfit = latecomers();
+    nats.forEach(nat -> unfit.addAll(nat.hosts()));
+    return hosts.stream()
+        .map(ScenarioHost::number)
+        .filter(host -> !unfit.contains(host))
+        .findFirst();
   }
 
   /** The same across another network. */
   public Scenario across(NetworkSpec other, List<LinkSpec> otherLinks) {
     return new Scenario(
-        name, seed, durationMillis, hosts, other, otherLinks, config, workload, faults, expect);
+        name,
+        seed,
+        durationMillis,
+        hosts,
+        other,
+        otherLinks,
+        nats,
+        config,
+        workload,
+        faults,
+        expect);
   }
 
   /** How the path between two hosts behaves, when no fault is in the way. */
@@ -155,7 +202,7 @@ public record Scenario(
         switch (fault.kind()) {
           case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, MTU, BLOCK -> true;
           case PAUSE, CLOCK_DRIFT, SLOW_DISK, FULL_DISK -> true;
-          case SNAPSHOT, RESTORE, CLONE, MIGRATE -> false;
+          case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> false;
           case CRASH, CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
               false;
         };

@@ -13,17 +13,30 @@ import org.jspecify.annotations.Nullable;
  * @param region what {@link LinkSpec}s may refer to, or null
  * @param labels the member's labels
  * @param clockDrift how fast its clocks run: 1 is right, 1.02 gains 20 ms a second
+ * @param config agent settings that override the scenario's
  */
 public record ScenarioHost(
     int number,
     String name,
     @Nullable String region,
     SortedMap<String, String> labels,
-    double clockDrift) {
+    double clockDrift,
+    SortedMap<String, String> config) {
 
-  /** Copies the labels. */
+  /** With the scenario's settings. */
+  public ScenarioHost(
+      int number,
+      String name,
+      @Nullable String region,
+      SortedMap<String, String> labels,
+      double clockDrift) {
+    this(number, name, region, labels, clockDrift, new TreeMap<>());
+  }
+
+  /** Copies the maps. */
   public ScenarioHost {
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
   }
 
   /** A host named by its number, with nothing special about it. */

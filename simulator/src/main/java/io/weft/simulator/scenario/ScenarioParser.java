@@ -27,6 +27,7 @@ final class ScenarioParser {
           "hosts",
           "network",
           "links",
+          "nats",
           "config",
           "workload",
           "faults",
@@ -77,15 +78,16 @@ final class ScenarioParser {
     long duration =
         top.value(
             "duration", Shape.duration(MIN_DURATION_MILLIS, MAX_MILLIS), DEFAULT_DURATION_MILLIS);
-    PlaceParser places = new PlaceParser(top);
+    AgentConfig agentConfig = new AgentConfig(problems);
+    SortedMap<String, String> config = agentConfig.read(top, "config", new TreeMap<>());
+    PlaceParser places = new PlaceParser(top, config);
     List<ScenarioHost> hosts = places.hosts();
     NetworkSpec network =
         top.get("network")
             .map(n -> places.network(n, "network", NetworkSpec.site(), List.of()))
             .orElse(NetworkSpec.site());
     List<LinkSpec> links = places.links(network, hosts);
-    AgentConfig agentConfig = new AgentConfig(problems);
-    SortedMap<String, String> config = agentConfig.read(top, "config", new TreeMap<>());
+
     List<Work> workload = new WorkParser(top, hosts, duration).workload();
     List<FaultSpec> faults = new FaultParser(top, hosts, duration, config, agentConfig).faults();
     // The lists are in the order of time, whatever the file's; equal times keep the file's.
@@ -99,6 +101,7 @@ final class ScenarioParser {
             hosts,
             network,
             links,
+            places.nats(hosts),
             config,
             workload,
             faults,
@@ -106,6 +109,8 @@ final class ScenarioParser {
     if (!hosts.isEmpty() && scenario.latecomers().size() >= hosts.size()) {
       top.wrong(
           "faults", "at least one host must run from the beginning, but all of them join later");
+    } else if (scenario.founder().isEmpty()) {
+      top.wrong("nats", "at least one host must run from the beginning outside every NAT");
     }
     return new ScenarioResult.Valid(scenario, description);
   }

@@ -1,5 +1,6 @@
 package io.weft.simulator.scenario;
 
+import io.weft.simulator.network.NatProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class ScenarioWriter {
                   return flow(parts);
                 })
             .toList());
+    list("nats", s.nats().stream().map(ScenarioWriter::nat).toList());
     if (!s.config().isEmpty()) {
       line("config", config(s.config()));
     }
@@ -115,10 +117,23 @@ final class ScenarioWriter {
       if (host.clockDrift() != 1) {
         parts.add("clockDrift: " + Shape.plain(host.clockDrift()));
       }
+      if (!host.config().isEmpty()) {
+        parts.add("config: " + config(host.config()));
+      }
       items.add(flow(parts));
       next = host.number() + 1;
     }
     list("hosts", items);
+  }
+
+  private static String nat(NatProfile nat) {
+    return "{hosts: %s, ports: %s, double: %s, udp: %s, timeout: %s}"
+        .formatted(
+            nat.hosts(),
+            nat.randomPorts() ? "random" : "preserved",
+            nat.doubled(),
+            nat.udp(),
+            Shape.millis(nat.timeoutMillis()));
   }
 
   private static String pairs(Map<String, String> pairs) {

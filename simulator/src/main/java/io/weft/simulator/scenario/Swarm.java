@@ -116,6 +116,7 @@ final class Swarm {
         hosts,
         network,
         links,
+        List.of(),
         config,
         workload(duration, count),
         List.of(faults(faultsEnd)),

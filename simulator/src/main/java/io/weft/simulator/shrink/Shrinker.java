@@ -1,6 +1,7 @@
 package io.weft.simulator.shrink;
 
 import io.weft.simulator.fleet.Violation;
+import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.NetworkSpec;
 import io.weft.simulator.scenario.Scenario;
@@ -91,7 +92,7 @@ public final class Shrinker {
     if (candidate.equals(best)) {
       return true;
     }
-    if (!goOn()) {
+    if (!goOn() || candidate.founder().isEmpty()) {
       return false;
     }
     runs++;
@@ -227,6 +228,9 @@ public final class Shrinker {
                 best.links()));
     if (clean) {
       shows(best.across(NetworkSpec.site(), best.links()));
+    }
+    for (NatProfile nat : best.nats()) {
+      shows(best.withNats(best.nats().stream().filter(other -> !other.equals(nat)).toList()));
     }
     List<ScenarioHost> plain =
         best.hosts().stream()

@@ -54,6 +54,7 @@ class FleetRunTest {
         all,
         new NetworkSpec(1_000, 20_000, 0.01, 0.001, 0.01, 1_000_000_000, 1_500),
         List.of(),
+        List.of(),
         new TreeMap<>(),
         workload,
         faults,

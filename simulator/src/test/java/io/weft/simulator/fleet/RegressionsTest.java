@@ -66,19 +66,7 @@ class RegressionsTest {
                 new FaultSpec.Join(33_000, List.of(3))));
     TreeMap<String, String> config = new TreeMap<>();
     config.put("registry.quarantine", "40s");
-    holds(
-        new Scenario(
-            scenario.name(),
-            scenario.seed(),
-            scenario.durationMillis(),
-            scenario.hosts(),
-            scenario.network(),
-            scenario.links(),
-            config,
-            scenario.workload(),
-            scenario.faults(),
-            scenario.expect()),
-        1);
+    holds(scenario.configured(config), 1);
   }
 
   /**

@@ -42,7 +42,8 @@ final class DrawnScenarios {
                   draw.one(List.of("h", "null", "no", "x.y")) + number,
                   draw.chance(0.5) ? null : draw.one(List.of("eu", "on", "us-1")),
                   labels,
-                  draw.chance(0.5) ? 1 : 0.5 + random.nextDouble()));
+                  draw.chance(0.5) ? 1 : 0.5 + random.nextDouble(),
+                  config()));
       hosts.add(number);
     }
     long duration = draw.stepped(1_000, 100_000_000, 1);
@@ -111,6 +112,7 @@ final class DrawnScenarios {
         all,
         network,
         links,
+        List.of(),
         config(),
         work,
         faults,
@@ -198,6 +200,7 @@ final class DrawnScenarios {
       case LEAVE -> new FaultSpec.Leave(at, some());
       case JOIN -> new FaultSpec.Join(at, some());
       case SNAPSHOT, RESTORE, CLONE, MIGRATE -> new FaultSpec.DiskCopy(at, kind, some());
+      case REBIND -> new FaultSpec.Rebind(at, some());
       case WIPE -> new FaultSpec.Wipe(at, some());
       case UPGRADE -> new FaultSpec.Upgrade(at, some(), config());
       case ADDRESS -> new FaultSpec.Address(at, draw.one(hosts), "10.0.0.44");

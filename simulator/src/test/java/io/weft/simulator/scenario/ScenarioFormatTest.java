@@ -226,7 +226,8 @@ class ScenarioFormatTest {
                     FaultKind.MTU,
                     FaultKind.RESTORE,
                     FaultKind.CLONE,
-                    FaultKind.MIGRATE)));
+                    FaultKind.MIGRATE,
+                    FaultKind.REBIND)));
   }
 
   @Test

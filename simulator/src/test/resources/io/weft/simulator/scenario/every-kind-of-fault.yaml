@@ -4,6 +4,7 @@ duration: 120s
 hosts: [{name: h1, region: eu}, {name: h2, region: eu}, {name: h3, region: us}, {name: h4, region: us}, {name: h5, region: us}]
 network: {latency: {median: 1ms, p99: 20ms}, loss: 1%, duplicate: 0.1%, reorder: 1%, bandwidth: 1Gbit, mtu: 1500}
 links: [{between: [eu, us], latency: {median: 80ms, p99: 140ms}}]
+nats: [{hosts: [3, 4]}, {hosts: [5], ports: random, double: true, udp: false, timeout: 5s}]
 config: {gossip: {probeInterval: 1s}}
 workload:
   - {at: 5s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
@@ -36,6 +37,7 @@ faults:
   - {at: 63s, snapshot: {hosts: [4]}}
   - {at: 64s, clone: {hosts: [4]}}
   - {at: 65s, restore: {hosts: [4]}}
+  - {at: 66s, rebind: {hosts: [4]}}
   - {at: 66s, migrate: {hosts: [4]}}
   - {at: 10s, until: 100s, random: {kinds: [partition, bridge, ring, oneWay, flap, crash, pause, clockJump, loss], every: 5s}}
 expect:

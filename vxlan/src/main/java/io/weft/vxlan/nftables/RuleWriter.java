@@ -35,6 +35,7 @@ public final class RuleWriter {
   private static final int CT_REPLY = 1;
   private static final int CT_ZONE = 17;
   private static final int NAT_DNAT = 1;
+  private static final int NAT_RANDOM_FULLY = 16;
   private static final int NETWORK_HEADER = 1;
   private static final int TRANSPORT_HEADER = 2;
   private static final int NFPROTO_IPV4 = 2;
@@ -361,6 +362,12 @@ public final class RuleWriter {
   /** Ends the rule by translating the source to an address of the output device. */
   public void masquerade() {
     numbers("masq");
+    end();
+  }
+
+  /** Like {@link #masquerade}, with a random source port for each connection. */
+  public void masqueradeFullyRandom() {
+    numbers("masq", NAT_RANDOM_FULLY);
     end();
   }
 
