@@ -74,6 +74,7 @@ public final class EncryptorMain {
       System.out.println(READY);
       boolean heard = !System.out.checkError(); // the agent may not have lived so long
       if (heard || !encryptor.published().isEmpty()) {
+        Thread.ofPlatform().name("weft-warm-up").daemon().start(encryptor::warmUp);
         new EncryptorMain(encryptor, folder).run(agents);
       }
     } catch (IOException | RuntimeException e) {

@@ -27,7 +27,7 @@ final class Coalescer {
   private static final int BUFFER_BYTES = AT + 2 * 65_536 + MAX_HEADER_BYTES;
 
   private final TapWriter tap;
-  private final boolean superFrames;
+  private final Offloads offloads;
   private final int vxlanPort;
   private final Drops drops;
   private final NativeBuffer aside;
@@ -38,10 +38,9 @@ final class Coalescer {
   private int length;
   private int packets;
 
-  /** Without {@code superFrames} each packet goes up by itself. */
-  Coalescer(TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
+  Coalescer(TapWriter tap, Offloads offloads, int vxlanPort, Drops drops) {
     this.tap = tap;
-    this.superFrames = superFrames;
+    this.offloads = offloads;
     this.vxlanPort = vxlanPort;
     this.drops = drops;
     aside = new NativeBuffer(MAX_HEADER_BYTES);
@@ -90,8 +89,9 @@ final class Coalescer {
 
   private void begin(TunnelTable.Entrance entrance, int bytes) {
     // A header longer than the payload would be overwritten by the next one's.
-    if (superFrames
+    if (offloads != Offloads.NONE
         && flow.begin(buffer, AT, bytes)
+        && (offloads == Offloads.ALL || flow.isTcp())
         && flow.headerBytes() <= MAX_HEADER_BYTES
         && bytes >= 2 * flow.headerBytes()
         && !flow.isLast(bytes - flow.headerBytes())) {
@@ -113,7 +113,10 @@ final class Coalescer {
     if (packets == 1) {
       tap.plain(entrance, buffer, AT, length);
     } else {
-      flow.finish(buffer, tap.frameOf(AT), AT, length, tap.tunnelBit());
+      // Any kernel carries a plain TCP segmentation header through VXLAN decapsulation. One for UDP
+      // would apply to the outer datagram, so UDP needs the tunnel bit.
+      int tunnelBit = offloads == Offloads.ALL ? tap.tunnelBit() : 0;
+      flow.finish(buffer, tap.frameOf(AT), AT, length, tunnelBit);
       tap.write(entrance, buffer, AT, length);
     }
     length = 0;

@@ -34,12 +34,15 @@ import java.util.concurrent.locks.LockSupport;
  * {@link Receiver} takes trains of datagrams as one (UDP_GRO), {@link Coalescer} opens each to
  * where its payload belongs and writes them to the TAP as one frame. Each packet on the wire stays
  * an ESP packet of its own, so that a lost one is one lost packet, and any other ESP can read it.
- * Where the kernel knows no segmentation inside of tunnels (before Linux 6.17) frames are smaller,
- * and everything else is the same.
+ * Where the kernel knows no segmentation inside of tunnels (before Linux 6.17) outbound frames are
+ * smaller, and everything else is the same.
  */
 final class EncryptorLoop {
   /** How many frames one direction may take before the other gets its turn. */
   private static final int BURST = 16;
+
+  /** Small frames take less time, so a turn reads up to a full batch of them. */
+  private static final int BURST_BYTES = BURST * 64 * 1024;
 
   private static final int BUFFER_BYTES = 68 * 1024;
 
@@ -69,9 +72,12 @@ final class EncryptorLoop {
   private final Segmenter segmenter;
   private final Receiver receiver;
   private final Coalescer coalescer;
+  private final Moderation moderation = new Moderation(System.nanoTime());
   private volatile TunnelTable table = TunnelTable.empty();
   private volatile boolean stopping;
-  private long sentBytes;
+  private long superFrameBytes;
+  private int packets;
+  private boolean backlog;
 
   /**
    * Takes descriptors, owns none of them.
@@ -103,7 +109,7 @@ final class EncryptorLoop {
     segmenter = new Segmenter(batch);
     receiver = new Receiver(socket);
     TapWriter writer = new TapWriter(tap, local, drops);
-    coalescer = new Coalescer(writer, offloads == Offloads.ALL, vxlanPort, drops);
+    coalescer = new Coalescer(writer, offloads, vxlanPort, drops);
   }
 
   void publish(TunnelTable next) {
@@ -133,29 +139,34 @@ final class EncryptorLoop {
     }
     Pace pace = new Pace(System.nanoTime());
     while (!stopping) {
-      long restNanos = System.nanoTime();
-      long breakNanos = first ? pace.breakDue(restNanos) : 0;
-      if (breakNanos > 0) {
-        LockSupport.parkNanos(breakNanos);
-      }
-      int timeout = first && pace.isStreaming(restNanos) ? 0 : -1;
-      int ready = Descriptors.tryPoll(polled.segment(), descriptors.length, timeout);
-      if (ready == 0) {
-        LockSupport.parkNanos(Pace.BREAK_NANOS);
-      } else if (ready < 0 && ready != -Errno.EINTR) {
-        throw new IllegalStateException("poll: " + Errno.name(-ready));
-      }
-      long nowNanos = System.nanoTime();
-      pace.rested(restNanos, nowNanos);
-      sentBytes = 0;
-      if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
-        fromOtherQueues();
-      }
-      // The TAP is read in any case: what has just been written to it is often answered by now.
-      boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
-      boolean _ = onlyTap ? fromTap(table) : turn();
-      pace.sent(sentBytes, nowNanos);
+      awaitAndForward(pace, first);
     }
+  }
+
+  /** Separate from the endless loop, which the JIT compiler would reach much later. */
+  private void awaitAndForward(Pace pace, boolean first) {
+    long restNanos = System.nanoTime();
+    boolean streaming = first && pace.isStreaming(restNanos);
+    long delayNanos = streaming || backlog ? 0 : moderation.delayNanos();
+    LockSupport.parkNanos(Math.max(delayNanos, first ? pace.breakDue(restNanos) : 0));
+    int ready = Descriptors.tryPoll(polled.segment(), polled.size() / 8, streaming ? 0 : -1);
+    if (ready == 0) {
+      LockSupport.parkNanos(Pace.BREAK_NANOS);
+    } else if (ready < 0 && ready != -Errno.EINTR) {
+      throw new IllegalStateException("poll: " + Errno.name(-ready));
+    }
+    long nowNanos = System.nanoTime();
+    pace.rested(restNanos, nowNanos);
+    packets = 0;
+    backlog = false;
+    if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
+      fromOtherQueues();
+    }
+    // The TAP is read in any case: what has just been written to it is often answered by now.
+    boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
+    boolean _ = onlyTap ? fromTap(table) : turn();
+    pace.sent(superFrameBytes, nowNanos);
+    moderation.handled(packets, nowNanos);
   }
 
   /** Passes on some of what waits on both sides, if anything does. */
@@ -166,20 +177,27 @@ final class EncryptorLoop {
   }
 
   private boolean fromTap(TunnelTable now) {
+    superFrameBytes = 0;
     int taken = 0;
-    for (; taken < BURST; taken++) {
+    boolean drained = false;
+    for (; taken < SendBatch.MAX_SEGMENTS && superFrameBytes < BURST_BYTES; taken++) {
       long read = Descriptors.tryRead(tap, outRead, BUFFER_BYTES - READ_AT - Esp.BEHIND_BYTES);
       if (read < 0) {
         if (TapDevice.isTemporary(read)) {
+          drained = true;
           break;
         }
         throw new IllegalStateException(
             "the encryptor's device is gone: " + Errno.name((int) -read));
       }
-      sentBytes += read;
+      if (VnetHeader.type(out, READ_AT) != VnetHeader.NO_SEGMENTS) {
+        superFrameBytes += read;
+      }
       outgoing(now, READ_AT + (int) read);
     }
     batch.flush();
+    packets += taken;
+    backlog |= !drained;
     return taken > 0;
   }
 
@@ -275,6 +293,7 @@ final class EncryptorLoop {
         break;
       }
     }
+    backlog |= taken >= BURST;
     coalescer.flush();
     return taken > 0;
   }
@@ -295,6 +314,7 @@ final class EncryptorLoop {
     int size = Math.max(1, receiver.size(message));
     long nowNanos = System.nanoTime();
     for (int at = 0; at < length; at += size) {
+      packets++;
       datagram(now, receiver.source(message), in, at, Math.min(size, length - at), nowNanos);
     }
   }

@@ -176,6 +176,10 @@ final class InnerFlow {
     return pushed || payload < segmentBytes;
   }
 
+  boolean isTcp() {
+    return tcp;
+  }
+
   /** Bytes up to the payload. */
   int headerBytes() {
     return headerBytes;

@@ -158,6 +158,11 @@ public final class UserEncryptor implements Encryptor {
     routes.follow(tunnels);
   }
 
+  /** See {@link WarmUp}; any thread may call this. */
+  public void warmUp() {
+    WarmUp.run(crypto);
+  }
+
   private String offload() {
     String how =
         queues.getFirst().offloads() == Offloads.ALL
