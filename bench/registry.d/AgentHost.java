@@ -84,6 +84,7 @@ final class AgentHost {
             new TreeMap<>(),
             files.nextGeneration(System.currentTimeMillis()),
             settings.gossip().tuning(),
+            settings.topology(),
             files.loadGossipKeys(),
             DriverKind.USER,
             false,

@@ -37,7 +37,10 @@ public record Member(
   public static final String DEGRADED_CAUSE = "answers over its link only: its UDP seems blocked";
 
   public Member {
-    labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    labels =
+        labels.isEmpty()
+            ? Collections.emptySortedMap()
+            : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
   /** Whether its records count: it is alive, or only suspected. */

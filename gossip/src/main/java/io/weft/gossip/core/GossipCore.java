@@ -12,6 +12,8 @@ import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +55,12 @@ public final class GossipCore {
   private final UserTraffic users;
   private final CatchUp catchUp;
   private final Receiver receiver;
+
+  /** What {@link #members()} returned since the last change. */
+  private @Nullable List<Member> listed;
+
+  private boolean stepping;
+
   private boolean started;
   private boolean silent;
   private boolean leaving;
@@ -152,6 +160,7 @@ public final class GossipCore {
     }
     Turn turn = new Turn(nowNanos, out);
     agenda.nowNanos = nowNanos;
+    stepping = true;
     if (!started) {
       started = true;
       nextGossipNanos = nowNanos;
@@ -183,6 +192,8 @@ public final class GossipCore {
       case GossipInput.Answer a -> users.answer(turn, a);
     }
     runDue(turn);
+    stepping = false;
+    listed = null;
   }
 
   /**
@@ -192,6 +203,7 @@ public final class GossipCore {
    */
   public void assume(List<Known> others) {
     others.forEach(members::assume);
+    listed = null;
     broadcasts.joinedLongAgo();
   }
 
@@ -225,12 +237,14 @@ public final class GossipCore {
 
   /** All members by identity, this node among them, the gone ones too. */
   public List<Member> members() {
-    TreeMap<NodeId, Member> all = new TreeMap<>();
-    for (MemberEntry e : members.others()) {
-      all.put(e.id(), members.view(e));
+    if (listed == null || stepping) {
+      List<Member> all = new ArrayList<>();
+      members.others().forEach(entry -> all.add(members.view(entry)));
+      all.add(members.selfView());
+      all.sort(Comparator.comparing(Member::id));
+      listed = List.copyOf(all);
     }
-    all.put(members.self().id(), members.selfView());
-    return List.copyOf(all.values());
+    return listed;
   }
 
   /** One member. */

@@ -8,6 +8,7 @@ import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Makes messages, fills them up with news, and sends them by datagram or link. */
@@ -36,6 +37,13 @@ final class Outbox {
 
   void linkDown(NodeId peer) {
     links.remove(peer);
+  }
+
+  /** A random linked member that is present, or null. */
+  @Nullable MemberEntry anyLinked(RandomGenerator random) {
+    List<MemberEntry> linked =
+        links.stream().map(members::get).filter(entry -> entry != null && entry.present()).toList();
+    return linked.isEmpty() ? null : linked.get(random.nextInt(linked.size()));
   }
 
   boolean linked(NodeId peer) {

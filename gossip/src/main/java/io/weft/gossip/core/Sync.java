@@ -344,6 +344,11 @@ final class Sync {
     MemberEntry peer = members.roster().any(random);
     if (peer != null) {
       total(turn, peer);
+      // Datagrams repair too little at a time when most members have no link.
+      MemberEntry linked = outbox.linked(peer.id()) ? null : outbox.anyLinked(random);
+      if (linked != null) {
+        total(turn, linked);
+      }
     }
     return peer;
   }

@@ -128,6 +128,7 @@ public final class AgentStart {
         settings.labels(),
         files.nextGeneration(System.currentTimeMillis()),
         settings.gossip().tuning(),
+        settings.topology(),
         files.loadGossipKeys(),
         DriverKind.of(plane.kind().label()).orElseThrow(),
         // Few NATs pass IP protocol 50, which has no ports.

@@ -18,6 +18,7 @@ import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.config.ConfigLoader;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
@@ -120,6 +121,7 @@ final class AgentWarmUp {
             new TreeMap<>(),
             files.nextGeneration(1),
             ConfigLoader.defaults().gossip().tuning(),
+            TopologyConfig.DEFAULTS,
             files.loadGossipKeys(),
             DriverKind.USER,
             false,

@@ -30,9 +30,11 @@ import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.RegistryController;
+import io.weft.overlay.agent.replication.RegistryFeed;
 import io.weft.overlay.agent.replication.ReplicationController;
 import io.weft.overlay.agent.replication.UpgradeController;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.agent.tunnels.OnDemandTunnels;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.underlay.EspFallbackController;
@@ -40,6 +42,7 @@ import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.agent.underlay.SeedController;
 import io.weft.overlay.agent.voters.EngineController;
 import io.weft.overlay.agent.voters.VoterController;
+import io.weft.overlay.agent.voters.VoterLinks;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.KeyExchange;
 import java.util.List;
@@ -70,18 +73,21 @@ final class Controllers {
     var certificates = new CaController(cluster);
     var expiry = new ExpiryController(cluster, certificates);
     var admin = new HostAdminController(cluster);
+    var replication = new ReplicationController(cluster);
     return List.of(
         new UpgradeController(cluster),
         new GossipController(cluster, keyring, gossip, nats),
         new LinkController(cluster.context(), cluster.links(), cluster.replica()),
+        cluster.topology(),
         nats,
         mtu,
         new EspFallbackController(cluster, nats),
         new SeedController(cluster),
+        new OnDemandTunnels(cluster, tunnels),
         tunnels,
         new MembershipController(cluster, gossip),
         new UserEventController(cluster.context(), cluster.directory()::ownLabels),
-        new RpcController(cluster.context(), cluster.links()),
+        new RpcController(cluster.context(), cluster.links(), cluster.topology()),
         new RegistryController(cluster),
         new EvictionController(cluster),
         keys,
@@ -90,8 +96,10 @@ final class Controllers {
         expiry,
         voters,
         new EngineController(cluster, voters),
+        new VoterLinks(cluster),
         cluster.proposer(),
-        new ReplicationController(cluster),
+        replication,
+        new RegistryFeed(cluster, replication, signer),
         new PeerStore(cluster),
         new JoinController(cluster, keys, instances),
         instances,

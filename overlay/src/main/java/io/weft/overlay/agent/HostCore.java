@@ -234,8 +234,14 @@ public final class HostCore {
   public List<WatchedPeer> watchedPeers() {
     return WatchedPeers.of(context, cluster.directory(), controller(PlanController.class).inForce())
         .stream()
+        .filter(peer -> !tunnelIsIdle(peer.id()))
         .map(controller(MtuController.class)::withProbeSize)
         .toList();
+  }
+
+  /** Whether the tunnel to a peer is closed until a frame needs it. */
+  public boolean tunnelIsIdle(NodeId peer) {
+    return controller(TunnelController.class).isIdle(peer);
   }
 
   /** The gossip keys that this host holds. */

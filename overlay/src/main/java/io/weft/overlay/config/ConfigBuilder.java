@@ -37,6 +37,7 @@ final class ConfigBuilder {
         whole("underlayMtu"),
         seeds,
         labels,
+        new TopologyConfig(whole("mesh.fullMeshLimit"), millis("mesh.tunnelIdle")),
         new WeftConfig.Gossip(whole("gossip.port"), gossip()),
         new WeftConfig.Admin(
             whole("admin.port"), text("admin.bind"), (Boolean) value("admin.dashboard")),

@@ -104,6 +104,18 @@ final class Schema {
               FeatureLevel.BASE,
               FeatureLevel.SUPPORTED,
               "Highest feature level that this host advertises. Set it to the cluster's current level to keep a rollback possible during an upgrade."),
+          number(
+              "mesh.fullMeshLimit",
+              "32",
+              1,
+              16_384,
+              "Largest cluster in which every host keeps a link and a tunnel to every other. Above it, both are made on demand."),
+          duration(
+              "mesh.tunnelIdle",
+              "5m",
+              5_000,
+              DAY,
+              "How long an on-demand tunnel stays open without traffic."),
           key("gossip.port", port(), "7940", "UDP and TCP port for gossip and links."),
           duration(
               "gossip.probeInterval",

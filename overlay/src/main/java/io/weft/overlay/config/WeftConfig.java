@@ -30,6 +30,7 @@ public record WeftConfig(
     int underlayMtu,
     List<String> seeds,
     SortedMap<String, String> labels,
+    TopologyConfig topology,
     Gossip gossip,
     Admin admin,
     Esp esp,

@@ -9,6 +9,7 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
@@ -52,6 +53,7 @@ final class SimHost {
   boolean founds;
   int featureLevel;
   boolean alwaysUdp;
+  TopologyConfig topology = TopologyConfig.DEFAULTS;
 
   /** Where its datagrams seem to come from, to the hosts that have no such address. */
   @Nullable PeerAddress nat;
@@ -177,6 +179,7 @@ final class SimHost {
         labels,
         generation,
         GossipConfig.defaults(),
+        topology,
         savedKeys,
         DriverKind.KERNEL,
         alwaysUdp,

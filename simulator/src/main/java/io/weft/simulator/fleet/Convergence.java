@@ -295,7 +295,7 @@ final class Convergence {
               });
       if (!seen.equals(truth)) {
         missing.add("INV-SYN-1", host, "has an incorrect view of the endpoints");
-      } else {
+      } else if (fleet.audits(host)) {
         dns.wrongName(host.number, running, live)
             .ifPresent(name -> missing.add("INV-SYN-1", host, "has wrong DNS records for " + name));
       }
@@ -388,6 +388,9 @@ final class Convergence {
   List<Violation> oldKeys() {
     Unmet missing = new Unmet(MAX_FINDINGS);
     for (FleetHost host : fleet.running()) {
+      if (!fleet.audits(host)) {
+        continue;
+      }
       for (FleetHost peer : fleet.running()) {
         int keys = monitor.acceptedKeys(host, peer.address().ip());
         if (keys > 1) {
@@ -405,11 +408,16 @@ final class Convergence {
       Collection<LocalEndpoint> senders = distinctSenders(from);
       for (FleetHost to : core) {
         HostCore b = to.core();
-        if (from != to && b != null && !missing.isFull()) {
+        if (from != to && b != null && isWalked(from, to) && !missing.isFull()) {
           frames(from, senders, to, b, missing);
         }
       }
     }
+  }
+
+  /** A frame opens an on-demand tunnel, so in a large fleet only some hosts send to all others. */
+  private boolean isWalked(FleetHost from, FleetHost to) {
+    return fleet.audits(from) || to.number == from.number + 1;
   }
 
   /** A walk depends on its sender only through the port's state, so one of each state suffices. */

@@ -54,7 +54,7 @@ final class DeletionMonitor {
     }
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();
-      if (core != null && host.running()) {
+      if (core != null && host.running() && fleet.audits(host)) {
         look(host, core, there);
       }
     }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** All that one run is made of. */
 final class Fleet extends Environment {
+  private static final int MAX_FULLY_AUDITED = 64;
+  private static final int AUDITED = 16;
+
   private final Findings findings;
   private final HistoryRecorder history;
   private final SortedMap<Integer, FleetHost> hosts = new TreeMap<>();
@@ -36,6 +39,7 @@ final class Fleet extends Environment {
               fabric().addressing().address(spec.number()),
               spec.config().isEmpty() ? settings : configuration(spec.config()));
       hosts.put(spec.number(), host);
+      host.kernel().audited(audits(host));
       fabric().attach(spec.number(), new HostInbox(host));
     }
   }
@@ -69,6 +73,16 @@ final class Fleet extends Environment {
       }
     }
     return null;
+  }
+
+  /** Whether checks that cost O(hosts) each must be sampled. */
+  boolean isLarge() {
+    return scenario().hosts().size() > MAX_FULLY_AUDITED;
+  }
+
+  /** Whether this host's views and kernel are checked continuously, not only for convergence. */
+  boolean audits(FleetHost host) {
+    return !isLarge() || host.number % (scenario().hosts().size() / AUDITED) == 1;
   }
 
   List<FleetHost> running() {

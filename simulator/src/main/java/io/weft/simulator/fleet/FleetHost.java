@@ -5,6 +5,8 @@ import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.TrafficInput;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.registry.HostState;
@@ -12,8 +14,10 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.world.World;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -437,6 +441,18 @@ final class FleetHost implements Machine {
   @Override
   public void ask(HostInput input) {
     put(life, input);
+  }
+
+  /** The data plane reports a frame, which opens an on-demand tunnel or keeps it open. */
+  void frameSent(InetAddress vtep) {
+    if (core != null && core.controller(Topology.class).isSparse()) {
+      ask(new TrafficInput.Active(Set.of(vtep)));
+    }
+  }
+
+  /** Whether it has no tunnel to the other because nothing needs one. */
+  boolean tunnelIsIdle(FleetHost to) {
+    return core != null && core.tunnelIsIdle(to.identity());
   }
 
   private void step(HostInput input) {

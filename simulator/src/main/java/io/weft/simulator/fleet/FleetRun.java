@@ -28,6 +28,9 @@ public final class FleetRun {
    */
   private static final long DRAIN_NANOS = 90_000_000_000L;
 
+  /** The final period in which a large fleet's idle cost is measured. */
+  private static final long IDLE_NANOS = 30_000_000_000L;
+
   private final Scenario scenario;
   private final long seed;
   private final Fleet fleet;
@@ -89,6 +92,10 @@ public final class FleetRun {
     }
     addresses.judge();
     keysDrain();
+    if (fleet.isLarge() && fleet.world().nowNanos() <= end - IDLE_NANOS) {
+      looking(end - IDLE_NANOS);
+      monitor.measures().idle(() -> looking(end));
+    }
     looking(end);
     if (!fleet.world().halted()) {
       rivals.judge();
@@ -144,9 +151,12 @@ public final class FleetRun {
   private void converge(Convergence.Extent extent, boolean measured) {
     long begun = fleet.world().nowNanos();
     long wellSince = -1;
+    // A check compares all pairs of hosts.
+    long pause = LOOK_NANOS * Math.max(1, fleet.hosts().size() / 50);
     List<Violation> missing = List.of();
-    while (!fleet.world().halted() && fleet.world().nowNanos() <= begun + bound() + STAY_NANOS) {
-      looking(fleet.world().nowNanos() + LOOK_NANOS);
+    while (!fleet.world().halted()
+        && fleet.world().nowNanos() <= begun + bound() + Math.max(pause, STAY_NANOS)) {
+      looking(fleet.world().nowNanos() + pause);
       long now = fleet.world().nowNanos();
       missing = convergence.missing(extent, now > begun + bound());
       if (!missing.isEmpty()) {

@@ -76,6 +76,9 @@ final class FrameWays {
 
   /** The way between the first two endpoints of one network, if it is open. */
   Optional<Way> open(FleetHost from, FleetHost to) {
+    if (from.tunnelIsIdle(to) || to.tunnelIsIdle(from)) {
+      return Optional.empty();
+    }
     for (HostKernel.Port sender : from.kernel().ports().values()) {
       for (HostKernel.Port receiver : to.kernel().ports().values()) {
         if (sender.order().vni() == receiver.order().vni()) {

@@ -52,6 +52,7 @@ final class HostKernel {
   private final SortedMap<String, Port> ports = new TreeMap<>();
   private int nextNamespace = 1;
   private long version;
+  private boolean audited = true;
   private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
   private @Nullable KernelState dumped;
   private @Nullable ForwardingIndex forwarding;
@@ -81,6 +82,11 @@ final class HostKernel {
 
   private IncrementalReconciler incremental() {
     return new IncrementalReconciler(reconciler, kernel, VxlanFactory.IN_PLACE);
+  }
+
+  /** Whether each reconcile is checked against a full dump. */
+  void audited(boolean on) {
+    audited = on;
   }
 
   /** The process opens the data plane. */
@@ -127,6 +133,9 @@ final class HostKernel {
     checkGuarded();
     ReconcileReport devices = networks.reconcile(desired);
     checkGuarded();
+    if (!audited) {
+      return failures(devices);
+    }
     KernelState after = dump();
     if (devices.converged()) {
       var again = reconciler.plan(desired, kernel.snapshot());

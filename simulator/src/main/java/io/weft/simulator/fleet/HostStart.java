@@ -150,6 +150,7 @@ final class HostStart {
         labels(),
         disk.generation,
         host.config().gossip().tuning(),
+        host.config().topology(),
         disk.gossipKeys,
         DriverKind.KERNEL,
         host.config().esp().alwaysUdp(),

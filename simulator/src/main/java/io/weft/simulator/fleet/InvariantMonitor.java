@@ -206,6 +206,7 @@ final class InvariantMonitor implements HostMonitor {
       case "endpoint-given-up" -> findings.mark("endpoint-given-up");
       case "lease-granted" -> findings.mark("block-leased");
       case "key-rotated" -> findings.mark("tunnel-rekeyed");
+      case "tunnel-idle" -> findings.mark("tunnel-idle");
       case "tunnel-keyed" -> findings.mark("tunnel-up");
       case "gossip-key-removed" -> findings.mark("gossip-key-rotated");
       default -> {}
@@ -226,7 +227,9 @@ final class InvariantMonitor implements HostMonitor {
         host,
         String.join(", ", endpoint.record().ips().stream().map(IpText::of).toList()));
     findings.mark("endpoint-attached");
-    addresses.check();
+    if (!fleet.isLarge()) {
+      addresses.check();
+    }
   }
 
   @Override
@@ -381,6 +384,9 @@ final class InvariantMonitor implements HostMonitor {
     counts.put(host.number + "/" + host.life(), core.gossipCounts());
     boolean recorded = fleet.observer().wantsViews();
     Map<Integer, String> view = new TreeMap<>();
+    if (!recorded && !fleet.audits(host)) {
+      return;
+    }
     for (Member member : core.members()) {
       members.check(host, member);
       FleetHost subject = recorded ? fleet.byId(member.id()) : null;

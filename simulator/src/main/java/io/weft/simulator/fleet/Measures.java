@@ -1,5 +1,7 @@
 package io.weft.simulator.fleet;
 
+import io.weft.gossip.link.PeerLink;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -11,6 +13,7 @@ final class Measures {
   private final SortedMap<String, Long> counts = new TreeMap<>();
   private final SortedMap<String, Long> stoppedAt = new TreeMap<>();
   private final SortedMap<String, Long> firstHeldFailed = new TreeMap<>();
+  private final SortedMap<String, Double> idle = new TreeMap<>();
   private long bytes;
   private long detections;
   private double detectionSeconds;
@@ -82,12 +85,33 @@ final class Measures {
     slowestServingSeconds = Math.max(slowestServingSeconds, seconds);
   }
 
+  /** Measures what the hosts send during this period, and the links that they have after it. */
+  void idle(Runnable period) {
+    long bytesBefore = bytes;
+    long beganNanos = fleet.world().nowNanos();
+    period.run();
+    if (fleet.world().halted()) {
+      return;
+    }
+    double seconds = (fleet.world().nowNanos() - beganNanos) / NANOS_PER_SECOND;
+    var links =
+        fleet.running().stream()
+            .map(FleetHost::core)
+            .filter(Objects::nonNull)
+            .mapToLong(core -> core.links().stream().filter(PeerLink::up).count())
+            .summaryStatistics();
+    idle.put(
+        "idle-bytes-per-host-and-second", (bytes - bytesBefore) / seconds / fleet.hosts().size());
+    idle.put("idle-links-mean", links.getAverage());
+    idle.put("idle-links-most", (double) Math.max(0, links.getMax()));
+  }
+
   void converged(double seconds) {
     convergenceSeconds = seconds;
   }
 
   SortedMap<String, Double> rates() {
-    SortedMap<String, Double> rates = new TreeMap<>();
+    SortedMap<String, Double> rates = new TreeMap<>(idle);
     counts.forEach((name, count) -> rates.put(name, (double) count));
     double seconds = Math.max(1e-9, fleet.world().nowNanos() / NANOS_PER_SECOND);
     rates.put("bytes-per-host-and-second", bytes / seconds / fleet.hosts().size());

@@ -88,6 +88,7 @@ final class PacketWalk {
     }
     List<String> lost = new ArrayList<>();
     for (InetAddress vtep : targets) {
+      from.frameSent(vtep);
       End end = underlay(from, vtep, vni, mac, device.mtu());
       if (end instanceof Delivered there) {
         return new Delivered(there.endpointId(), flooded, there.packet());

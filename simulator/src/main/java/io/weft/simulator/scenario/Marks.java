@@ -35,6 +35,7 @@ public final class Marks {
           "snapshot-restored",
           "suspicion-refuted",
           "traffic-healed",
+          "tunnel-idle",
           "tunnel-rekeyed",
           "tunnel-up");
 

@@ -13,6 +13,7 @@ import io.weft.node.control.HostLookup;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.VoterPolicy;
@@ -84,7 +85,7 @@ public final class VoterResource {
                   engine.voters().stream().filter(v -> v.id().equals(id)).findFirst().orElse(null);
               boolean linked =
                   id.equals(options.identity().id())
-                      || core.links().stream().anyMatch(l -> l.id().equals(id) && l.up());
+                      || core.controller(Topology.class).canReach(id);
               String part = engine.leader().filter(id::equals).isPresent() ? "leader" : role;
               voters.add(
                   new VoterView(id.hex(), part, known == null ? -1 : known.matchIndex(), linked));

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.control;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
@@ -46,6 +47,7 @@ public record HostOptions(
     SortedMap<String, String> labels,
     long generation,
     GossipConfig gossip,
+    TopologyConfig topology,
     GossipKeys gossipKeys,
     DriverKind driver,
     boolean alwaysUdp,

@@ -33,6 +33,12 @@ public interface Signal {
   /** A quorum has updated a replica that may have been restored from a snapshot. */
   record ReplicaConfirmed() implements Signal {}
 
+  /** Opens a link in a sparse mesh, or keeps it open a little longer. */
+  record NeedLink(NodeId peer) implements Signal {}
+
+  /** The mesh changed from full to sparse, or back. */
+  record TopologyChanged() implements Signal {}
+
   /** An input for the gossip core. */
   record ToGossip(GossipInput input) implements Signal {}
 
@@ -45,7 +51,7 @@ public interface Signal {
   /** A peer left, was revoked or was forgotten. */
   record PeerGone(NodeId peer) implements Signal {}
 
-  /** Members or their records changed, and the directory is current. At most once per step. */
+  /** Members or their records changed. Rate-limited by a {@link Coalescer}. */
   record MembersChanged() implements Signal {}
 
   /** The data plane has applied the latest plan. */
@@ -54,6 +60,6 @@ public interface Signal {
   /** The replica applied an entry or a snapshot. */
   record RegistryUpdated(RegistryUpdate update) implements Signal {}
 
-  /** Like {@link RegistryUpdated}, but at most once per step, and also in the first step. */
+  /** Like {@link RegistryUpdated}, but rate-limited, and also in the first step. */
   record RegistryChanged() implements Signal {}
 }

@@ -97,7 +97,7 @@ public final class RangeExchange implements Controller {
   }
 
   private boolean send(NodeId peer, RegistryMessage.Builder message) {
-    return cluster.links().send(peer, Channel.REGISTRY, message.build().toByteArray());
+    return cluster.topology().send(peer, Channel.REGISTRY, message.build().toByteArray());
   }
 
   @Override

@@ -7,13 +7,13 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.keys.CaController;
-import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.CommandResult;
@@ -46,7 +46,7 @@ public final class HostAdminController implements Controller {
   private final HostContext context;
   private final Directory directory;
   private final Voters voters;
-  private final Links links;
+  private final Topology topology;
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final LocalCa localCa;
@@ -56,7 +56,7 @@ public final class HostAdminController implements Controller {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.voters = cluster.voters();
-    this.links = cluster.links();
+    this.topology = cluster.topology();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
     this.localCa = cluster.localCa();
@@ -144,7 +144,7 @@ public final class HostAdminController implements Controller {
   @Nullable String notAllHere() {
     List<NodeId> away =
         replica.view().hosts().stream()
-            .filter(host -> host.state() == HostState.ACTIVE && !isLinked(host.id()))
+            .filter(host -> host.state() == HostState.ACTIVE && !isReachable(host.id()))
             .map(Host::id)
             .toList();
     return away.isEmpty()
@@ -197,8 +197,8 @@ public final class HostAdminController implements Controller {
             .formatted(names(away));
   }
 
-  private boolean isLinked(NodeId id) {
-    return id.equals(context.self) || (isHere(id) && links.isUp(id));
+  private boolean isReachable(NodeId id) {
+    return id.equals(context.self) || (isHere(id) && topology.canReach(id));
   }
 
   private boolean votes(NodeId id) {
@@ -211,7 +211,7 @@ public final class HostAdminController implements Controller {
   }
 
   private @Nullable Member member(NodeId id) {
-    return directory.others().stream().filter(m -> m.id().equals(id)).findFirst().orElse(null);
+    return directory.member(id).orElse(null);
   }
 
   /** Why a host cannot be said to be gone, or null. */

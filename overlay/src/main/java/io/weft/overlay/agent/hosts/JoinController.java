@@ -27,6 +27,7 @@ import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.FeatureLevel;
@@ -43,6 +44,7 @@ import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.TokenSecrets;
 import java.security.cert.CertificateEncodingException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,6 +68,9 @@ public final class JoinController implements Controller {
   /** The most members that a joiner is told of; gossip tells it the rest. */
   static final int MAX_SEEDS = 32;
 
+  /** A joining host dials every seed. */
+  private static final int MAX_SPARSE_SEEDS = 4;
+
   /** A link without a certificate is closed after this time, whatever is under way on it. */
   public static final long JOINER_MILLIS = 30_000;
 
@@ -83,6 +88,7 @@ public final class JoinController implements Controller {
   private final HostContext context;
   private final Directory directory;
   private final Links links;
+  private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
   private final Proposer proposer;
@@ -100,6 +106,7 @@ public final class JoinController implements Controller {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.links = cluster.links();
+    this.topology = cluster.topology();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
@@ -300,14 +307,14 @@ public final class JoinController implements Controller {
   }
 
   private void forward(JoinRequest request, String from, Consumer<JoinReply> reply) {
-    NodeId voter = voters.linkedVoter(1);
+    NodeId voter = voters.reachableVoter(1);
     if (voter == null || forwarded.size() >= MAX_PENDING) {
       reply.accept(refusal("no voter of the cluster can be reached from here; try another host"));
       return;
     }
     long id = nextForwardId++;
     forwarded.put(id, new Pending(voter, from, reply, context.inMillis(FORWARD_MILLIS)));
-    links.send(
+    topology.send(
         voter,
         Channel.REGISTRY,
         RegistryMessage.newBuilder()
@@ -339,8 +346,13 @@ public final class JoinController implements Controller {
   private List<Seed> seeds() {
     List<Seed> seeds = new ArrayList<>();
     seeds.add(seed(context.self, context.options.address()));
-    for (Member member : directory.others()) {
-      if (member.present() && seeds.size() < MAX_SEEDS) {
+    List<Member> others = new ArrayList<>(directory.others());
+    if (topology.isSparse()) {
+      Collections.shuffle(others, context.random);
+    }
+    int limit = topology.isSparse() ? MAX_SPARSE_SEEDS : MAX_SEEDS;
+    for (Member member : others) {
+      if (member.present() && seeds.size() < limit) {
         seeds.add(seed(member.id(), member.address()));
       }
     }

@@ -14,6 +14,7 @@ import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.CaRotation;
@@ -41,6 +42,7 @@ public final class CaController implements Controller {
 
   private final HostContext context;
   private final Links links;
+  private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
   private final Proposer proposer;
@@ -61,6 +63,7 @@ public final class CaController implements Controller {
   public CaController(Cluster cluster) {
     this.context = cluster.context();
     this.links = cluster.links();
+    this.topology = cluster.topology();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
@@ -146,7 +149,7 @@ public final class CaController implements Controller {
     KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.privateKey());
     byte[] request = CertificateRequest.create(keys, own.name()).encoded();
     byte[] certificate = sign(context.self, request);
-    NodeId voter = voters.linkedVoter(++turns);
+    NodeId voter = voters.reachableVoter(++turns);
     if (certificate != null) {
       renewed(certificate);
     } else if (voter != null) {
@@ -252,7 +255,7 @@ public final class CaController implements Controller {
   }
 
   private void send(NodeId to, RegistryMessage.Builder message) {
-    links.send(to, Channel.REGISTRY, message.build().toByteArray());
+    topology.send(to, Channel.REGISTRY, message.build().toByteArray());
   }
 
   @Override

@@ -8,11 +8,11 @@ import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.link.LinkInput;
 import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Coalescer;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.EndpointReader;
@@ -24,12 +24,13 @@ public final class MembershipController implements Controller {
   private final Cluster cluster;
   private final GossipCore gossip;
   private final NameConflicts nameConflicts = new NameConflicts();
-  private boolean changed;
+  private final Coalescer changes;
 
   public MembershipController(Cluster cluster, GossipCore gossip) {
     this.context = cluster.context();
     this.cluster = cluster;
     this.gossip = gossip;
+    this.changes = new Coalescer(context);
   }
 
   @Override
@@ -64,8 +65,7 @@ public final class MembershipController implements Controller {
       return;
     }
     MemberEvents.tell(context, event);
-    changed = true;
-    context.planIsStale();
+    changes.request(false);
     Member member = event.member();
     boolean peer = !member.id().equals(context.self);
     if (peer) {
@@ -80,27 +80,28 @@ public final class MembershipController implements Controller {
   }
 
   private void updateLink(Member member, boolean forgotten) {
-    Links links = cluster.links();
+
     if (forgotten
         || member.state() == MemberState.LEFT
         || cluster.replica().view().revoked(member.id())) {
-      links.step(new LinkInput.Unwant(member.id()));
+      cluster.links().step(new LinkInput.Unwant(member.id()));
       context.bus.publish(new Signal.PeerGone(member.id()));
     } else {
-      links.step(new LinkInput.Want(member.id(), member.address()));
-      if (member.state() == MemberState.ALIVE) {
-        links.step(new LinkInput.Evidence(member.id()));
-      }
+      cluster.topology().memberChanged(member);
     }
   }
 
   @Override
   public void runDue() {
-    if (changed) {
-      changed = false;
+    if (changes.take(cluster.directory().hosts().size())) {
       nameConflicts.tell(context, gossip::members);
-      cluster.directory().refresh();
+      context.planIsStale();
       context.bus.publish(new Signal.MembersChanged());
     }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return changes.nextDeadlineNanos();
   }
 }

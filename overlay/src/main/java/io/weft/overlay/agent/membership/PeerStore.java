@@ -64,7 +64,7 @@ public final class PeerStore implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
-    bus.on(Signal.PeerChanged.class, _ -> changed());
+    bus.on(Signal.MembersChanged.class, _ -> changed());
     bus.on(Signal.RegistryChanged.class, _ -> changed());
   }
 
@@ -80,7 +80,11 @@ public final class PeerStore implements Controller {
       return;
     }
     changed = false;
-    List<Member> others = directory.others();
+    List<Member> others = new ArrayList<>(directory.others());
+    if (others.size() > MAX_KEPT) {
+      // Otherwise every restarting host would dial the same few.
+      others.sort(Comparator.comparing(member -> member.id().compareTo(context.self) < 0));
+    }
     strikeOut(unheard, context.options.former().size(), others, replica.view());
     List<KnownPeer> kept = kept(others, unheard);
     // Most of what happens to members does not move them.

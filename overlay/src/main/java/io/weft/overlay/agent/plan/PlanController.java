@@ -13,6 +13,7 @@ import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.endpoint.EndpointController;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlanController implements Controller {
   private final HostContext context;
   private final Directory directory;
+  private final Topology topology;
   private final RegistryReplica replica;
   private final TunnelController tunnels;
   private final TakeoverController takeover;
@@ -63,6 +65,7 @@ public final class PlanController implements Controller {
     this.takeover = takeover;
     this.context = cluster.context();
     this.directory = cluster.directory();
+    this.topology = cluster.topology();
     this.replica = cluster.replica();
     this.tunnels = tunnels;
     this.moves = new AddressMoves(context, local);
@@ -140,7 +143,10 @@ public final class PlanController implements Controller {
     networks = plan.networks();
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
-    DesiredState desired = takeover.addedTo(policies.addTo(plan, replica.view(), local::netnsOf));
+    DesiredState desired =
+        takeover
+            .addedTo(policies.addTo(plan, replica.view(), local::netnsOf))
+            .onDemand(topology.isSparse());
     if (!desired.equals(last)) {
       context.plan(desired);
       log.planned(context.planVersion(), hostsChanged, last, desired);

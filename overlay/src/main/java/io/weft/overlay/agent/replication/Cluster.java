@@ -7,6 +7,7 @@ import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryState;
 
@@ -17,6 +18,7 @@ public record Cluster(
     RegistryReplica replica,
     Routing routing,
     Links links,
+    Topology topology,
     Voters voters,
     Proposer proposer,
     LocalCa localCa) {
@@ -31,15 +33,17 @@ public record Cluster(
     Directory directory = new Directory(context.self, gossip);
     Routing routing = new Routing(context, gossip, replica);
     Links links = new Links(context, replica);
-    Voters voters = new Voters(context.self, directory, links, replica);
+    Topology topology = new Topology(context, directory, replica, links);
+    Voters voters = new Voters(context.self, directory, links, topology, replica);
     return new Cluster(
         context,
         directory,
         replica,
         routing,
         links,
+        topology,
         voters,
-        new Proposer(context, links, voters, replica),
+        new Proposer(context, links, topology, voters, replica),
         new LocalCa(context, directory, replica));
   }
 }

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.CommandResult;
@@ -90,6 +91,7 @@ public final class Proposer implements Controller {
 
   private final HostContext context;
   private final Links links;
+  private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
   private final TreeMap<Blob, Request> requests = new TreeMap<>();
@@ -103,10 +105,12 @@ public final class Proposer implements Controller {
   private final TreeMap<Long, Forwarded> forwarded = new TreeMap<>();
   private long nextRequestId = 1;
 
-  Proposer(HostContext context, Links links, Voters voters, RegistryReplica replica) {
+  Proposer(
+      HostContext context, Links links, Topology topology, Voters voters, RegistryReplica replica) {
     this.replica = replica;
     this.context = context;
     this.links = links;
+    this.topology = topology;
     this.voters = voters;
   }
 
@@ -215,7 +219,7 @@ public final class Proposer implements Controller {
       return;
     }
     long id = nextRequestId++;
-    NodeId voter = voters.engineFollows() ? null : voters.linkedVoter(request.attempts);
+    NodeId voter = voters.engineFollows() ? null : voters.reachableVoter(request.attempts);
     if (voters.engineFollows() || (voter == null && voters.engineServes())) {
       attempts.put(id, new Attempt(key, null));
       request.sent = true;
@@ -228,7 +232,7 @@ public final class Proposer implements Controller {
     }
     attempts.put(id, new Attempt(key, voter));
     request.sent = true;
-    links.send(
+    topology.send(
         voter,
         Channel.REGISTRY,
         RegistryMessage.newBuilder()

@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.replication;
 
 import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Coalescer;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
@@ -9,18 +10,23 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.CommandOutcome;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryCommand;
 
 /** Takes operators' registry requests, and announces what the registry has applied. */
 public final class RegistryController implements Controller {
   private final HostContext context;
   private final Cluster cluster;
-  private boolean changed = true;
+  private final Coalescer changes;
 
   public RegistryController(Cluster cluster) {
     this.context = cluster.context();
     this.cluster = cluster;
+    changes = new Coalescer(context);
+    changes.request(true);
   }
 
   @Override
@@ -51,17 +57,28 @@ public final class RegistryController implements Controller {
   }
 
   private void updated(RegistryUpdate update) {
-    changed = true;
-    if (update.isOfAddresses()) {
+    changes.request(
+        update.reset() || update.changes().stream().anyMatch(RegistryController::isDeparture));
+    if (update.reset()) {
       context.planIsStale();
+    } else if (update.isOfAddresses()) {
+      context.endpointsChanged();
     }
+  }
+
+  private static boolean isDeparture(RegistryChange change) {
+    return change instanceof RegistryChange.HostIs(Host host) && host.state() != HostState.ACTIVE;
   }
 
   @Override
   public void runDue() {
-    if (changed) {
-      changed = false;
+    if (changes.take(cluster.directory().hosts().size())) {
       context.bus.publish(new Signal.RegistryChanged());
     }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return changes.nextDeadlineNanos();
   }
 }

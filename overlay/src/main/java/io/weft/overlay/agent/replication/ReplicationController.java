@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.replication;
 
-import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -8,7 +7,6 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.Entries;
 import io.weft.overlay.agent.proto.Entry;
 import io.weft.overlay.agent.proto.RegistryMessage;
@@ -16,6 +14,7 @@ import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.NewEra;
@@ -43,11 +42,8 @@ public final class ReplicationController implements Controller {
   /** The most members that this voter serves. */
   static final int MAX_WATCHERS = 4096;
 
-  /** The most entries in one message. */
-  static final int MAX_BATCH = 32;
-
   private final HostContext context;
-  private final Links links;
+  private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
   private final LocalCa localCa;
@@ -81,6 +77,7 @@ public final class ReplicationController implements Controller {
   private long policyRevision;
   private long renewNanos;
   private long askAgainNanos;
+  private long fedUntilNanos = Long.MIN_VALUE;
   private int turns;
 
   /** The era that somebody told of last and had no proof for. */
@@ -91,12 +88,12 @@ public final class ReplicationController implements Controller {
 
   public ReplicationController(Cluster cluster) {
     this.context = cluster.context();
-    this.links = cluster.links();
+    this.topology = cluster.topology();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
     this.localCa = cluster.localCa();
 
-    this.hashes = new StateHashCheck(context, links, voters, replica);
+    this.hashes = new StateHashCheck(context, cluster.links(), voters, replica);
   }
 
   @Override
@@ -229,20 +226,8 @@ public final class ReplicationController implements Controller {
       send(watcher, RegistryMessage.newBuilder().setSnapshot(first));
       return replica.index();
     }
-    List<RegistryReplica.Entry> entries = news.get();
-    for (int from = 0; from < entries.size(); from += MAX_BATCH) {
-      List<RegistryReplica.Entry> batch =
-          entries.subList(from, Math.min(entries.size(), from + MAX_BATCH));
-      Entries.Builder message = Entries.newBuilder().setAfterIndex(batch.getFirst().afterIndex());
-      for (RegistryReplica.Entry entry : batch) {
-        message.addEntry(
-            Entry.newBuilder()
-                .setIndex(entry.index())
-                .setTimeMillis(entry.timeMillis())
-                .setCommand(ByteString.copyFrom(entry.command())));
-      }
-      send(watcher, RegistryMessage.newBuilder().setEntries(message));
-    }
+    EntryBatches.of(news.get())
+        .forEach(batch -> send(watcher, RegistryMessage.newBuilder().setEntries(batch)));
     return replica.index();
   }
 
@@ -265,7 +250,7 @@ public final class ReplicationController implements Controller {
   }
 
   private void send(NodeId to, RegistryMessage.Builder message) {
-    links.send(to, Channel.REGISTRY, message.build().toByteArray());
+    topology.send(to, Channel.REGISTRY, message.build().toByteArray());
   }
 
   /** A member wants to be told; only a voter tells. */
@@ -306,6 +291,24 @@ public final class ReplicationController implements Controller {
       return;
     }
     replica.isCurrent(context.now());
+    apply(message);
+  }
+
+  /** The {@link RegistryFeed} keeps the replica current, so no watch is needed until then. */
+  void fedUntil(long nanos) {
+    fedUntilNanos = nanos;
+    replica.isCurrent(context.now());
+  }
+
+  /** Resumes watching, unless another neighbour fills the gap first. */
+  void feedHasGap() {
+    if (fedUntilNanos > context.now()) {
+      fedUntilNanos = context.now();
+      renewNanos = Math.min(renewNanos, context.inMillis(REPEAT_MILLIS));
+    }
+  }
+
+  void apply(Entries message) {
     for (Entry entry : message.getEntryList()) {
       if (NewEra.of(entry.getIndex()) != NewEra.of(replica.index())) {
         return; // a later era begins here only with a state that the CA has signed
@@ -402,15 +405,15 @@ public final class ReplicationController implements Controller {
     }
     if (renewNanos <= context.now()) {
       NodeId later = voters.ofLaterEra(follows ? turns : turns / 2);
-      if (follows && later == null) {
+      if ((follows || fedUntilNanos > context.now()) && later == null) {
         source = null;
-        renewNanos = context.inMillis(RENEW_MILLIS);
+        renewNanos = follows ? context.inMillis(RENEW_MILLIS) : fedUntilNanos;
         return;
       }
       turns++;
       // By turns: a member may say that it is of a later era, and not be.
       boolean ofLater = later != null && (follows || turns % 2 == 1);
-      NodeId next = ofLater ? later : voters.linkedVoter(turns);
+      NodeId next = ofLater ? later : voters.reachableVoter(turns);
       if (!Objects.equals(next, source)) {
         incoming.reset();
       }

@@ -58,12 +58,13 @@ public final class StateHashCheck {
     if (publishNanos <= context.now() && voters.leads() && isComparable()) {
       publishNanos = context.inMillis(PUBLISH_MILLIS);
       byte[] message =
-          RegistryMessage.newBuilder()
-              .setStateHashes(StateHashes.newBuilder().addHashes(checkpoint).addHashes(current()))
-              .build()
-              .toByteArray();
+          RegistryMessage.newBuilder().setStateHashes(published()).build().toByteArray();
       links.up().forEach(peer -> links.send(peer, Channel.REGISTRY, message));
     }
+  }
+
+  StateHashes published() {
+    return StateHashes.newBuilder().addHashes(checkpoint).addHashes(current()).build();
   }
 
   public void compare(NodeId from, StateHashes message) {

@@ -5,6 +5,7 @@ import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.NewEra;
@@ -25,16 +26,19 @@ public final class Voters {
 
   private final Directory directory;
   private final Links links;
+  private final Topology topology;
   private final NodeId self;
   private final RegistryReplica replica;
   private EngineStatus status = EngineStatus.STOPPED;
   private boolean leaving;
 
-  Voters(NodeId self, Directory directory, Links links, RegistryReplica replica) {
+  Voters(
+      NodeId self, Directory directory, Links links, Topology topology, RegistryReplica replica) {
     this.replica = replica;
     this.self = self;
     this.directory = directory;
     this.links = links;
+    this.topology = topology;
   }
 
   public void engineChanged(EngineStatus newStatus) {
@@ -101,11 +105,11 @@ public final class Voters {
     return role.equals("follower") || role.equals("leader");
   }
 
-  /** A linked voter: the leader at first, then by turns; null when none is linked. */
-  public @Nullable NodeId linkedVoter(int attempt) {
+  /** A reachable voter: the leader at first, then in turn; null if there is none. */
+  public @Nullable NodeId reachableVoter(int attempt) {
     List<NodeId> candidates = new ArrayList<>();
     for (var entry : voterHosts().entrySet()) {
-      if (links.isUp(entry.getKey())) {
+      if (topology.canReach(entry.getKey())) {
         if (entry.getValue().registryRole().equals("leader")) {
           candidates.addFirst(entry.getKey());
         } else {
@@ -119,14 +123,15 @@ public final class Voters {
   }
 
   /**
-   * A linked voter of a later era than this host knows of, by what it says; null when there is
+   * A reachable voter of a later era than this host knows of, by what it says; null when there is
    * none. By turns: one may say so that is not, or that has not got the CA's key to prove it.
    */
   @Nullable NodeId ofLaterEra(int turn) {
     long known = NewEra.of(replica.index());
     List<NodeId> found = new ArrayList<>();
     for (var entry : voterHosts().entrySet()) {
-      if (NewEra.of(entry.getValue().registryIndex()) > known && links.isUp(entry.getKey())) {
+      if (NewEra.of(entry.getValue().registryIndex()) > known
+          && topology.canReach(entry.getKey())) {
         found.add(entry.getKey());
       }
     }
@@ -139,15 +144,15 @@ public final class Voters {
    */
   public SortedMap<NodeId, HostRecord> voterHosts() {
     TreeMap<NodeId, HostRecord> found = new TreeMap<>();
-    for (Member member : directory.others()) {
-      HostRecord host = directory.host(member.id());
-      if (host != null
-          && member.state() != MemberState.LEFT
-          && isVoterRole(host.registryRole())
-          && NewEra.of(host.registryIndex()) >= NewEra.of(replica.index())) {
-        found.put(member.id(), host);
-      }
-    }
+    directory
+        .hosts()
+        .forEach(
+            (id, host) -> {
+              if (isVoterRole(host.registryRole())
+                  && NewEra.of(host.registryIndex()) >= NewEra.of(replica.index())) {
+                found.put(id, host);
+              }
+            });
     return found;
   }
 
@@ -182,10 +187,8 @@ public final class Voters {
     List<String> names = new ArrayList<>();
     for (NodeId id : ids) {
       // A link over a cut seems to be up for longer than its peer seems alive.
-      boolean silent =
-          directory.others().stream()
-              .anyMatch(m -> m.id().equals(id) && m.state() != MemberState.ALIVE);
-      if (!id.equals(self) && (silent || !links.isUp(id))) {
+      boolean silent = directory.member(id).filter(m -> m.state() != MemberState.ALIVE).isPresent();
+      if (!id.equals(self) && (silent || !topology.canReach(id))) {
         names.add(directory.nameOf(id));
       }
     }
@@ -195,6 +198,6 @@ public final class Voters {
 
   /** Whether the registry can be written from here, as far as this host knows. */
   public boolean quorumInReach() {
-    return engineFollows() || (!engineServes() && linkedVoter(1) != null);
+    return engineFollows() || (!engineServes() && reachableVoter(1) != null);
   }
 }

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Rpc;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -42,15 +43,17 @@ public final class RpcController implements Controller {
 
   private final HostContext context;
   private final Links links;
+  private final Topology topology;
 
   /** In deadline order. */
   private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
 
   private Consumer<Request> handler = _ -> {};
 
-  public RpcController(HostContext context, Links links) {
+  public RpcController(HostContext context, Links links, Topology topology) {
     this.context = context;
     this.links = links;
+    this.topology = topology;
   }
 
   @Override
@@ -86,7 +89,7 @@ public final class RpcController implements Controller {
 
   private boolean send(NodeId peer, Rpc.Builder rpc, byte[] payload) {
     var message = RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload)));
-    return links.send(peer, Channel.REGISTRY, message.build().toByteArray());
+    return topology.send(peer, Channel.REGISTRY, message.build().toByteArray());
   }
 
   private void receive(NodeId peer, Rpc rpc) {

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,19 +41,16 @@ public final class Directory {
     this.gossip = gossip;
   }
 
-  /** Reads the host records anew; a member that is forgotten, or has left, loses its own. */
-  public void refresh() {
-    TreeMap<NodeId, HostRecord> known = new TreeMap<>();
-    for (Member member : others()) {
-      byte[] bytes = gossip.record(member.id(), HostRecord.KEY).orElse(null);
-      HostRecord parsed = bytes == null ? null : parse(RecordCodec.host(bytes));
-      HostRecord host = parsed != null ? parsed : hosts.get(member.id());
-      if (host != null && member.state() != MemberState.LEFT) {
-        known.put(member.id(), host);
-      }
+  /** A member that is forgotten, or has left, loses its host record. */
+  private void readHost(NodeId id) {
+    if (member(id).filter(member -> member.state() != MemberState.LEFT).isEmpty()) {
+      hosts.remove(id);
+      return;
     }
-    hosts.clear();
-    hosts.putAll(known);
+    gossip
+        .record(id, HostRecord.KEY)
+        .map(bytes -> parse(RecordCodec.host(bytes)))
+        .ifPresent(host -> hosts.put(id, host));
   }
 
   /** From now on as if there were no such member: nothing that it says of itself counts. */
@@ -81,6 +79,16 @@ public final class Directory {
     return gossip.members().stream()
         .filter(m -> !m.id().equals(self) && !expelled.contains(m.id()))
         .toList();
+  }
+
+  /** One of {@link #others}. */
+  public Optional<Member> member(NodeId id) {
+    return id.equals(self) || expelled.contains(id) ? Optional.empty() : gossip.member(id);
+  }
+
+  /** This host as a member. */
+  public Member self() {
+    return gossip.self();
   }
 
   /** All members but this host, by id; those that are expelled too. */
@@ -137,6 +145,10 @@ public final class Directory {
   public void handle(GossipEvent event) {
     if (!expelled.contains(event.member().id())) {
       endpoints.handle(event);
+      if (!(event instanceof GossipEvent.RecordChanged record)
+          || record.key().equals(HostRecord.KEY)) {
+        readHost(event.member().id());
+      }
     }
   }
 

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.planner.Finding;
 import io.weft.overlay.planner.PeerKeys;
 import io.weft.overlay.records.DriverKind;
@@ -79,6 +80,8 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   private final HostContext context;
   private final Directory directory;
   private final Links links;
+  private final Topology topology;
+  private final DrainingKeys draining = new DrainingKeys();
   private final RegistryReplica replica;
   private final TunnelKeyCore core;
   private final TreeMap<NodeId, Tunnel> tunnels = new TreeMap<>();
@@ -90,6 +93,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** Addresses of the peers whose associations the data plane has yet to put to work. */
   private Set<InetAddress> keysPending = Set.of();
 
+  private Set<NodeId> wanted = Set.of();
   private boolean installed;
   private long appliedVersion;
   private long plannedVersion;
@@ -99,6 +103,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.links = cluster.links();
+    this.topology = cluster.topology();
     this.replica = cluster.replica();
     this.core =
         new TunnelKeyCore(
@@ -110,12 +115,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   @Override
   public void subscribe(Bus bus) {
-    bus.on(
-        Signal.LinkUp.class,
-        l -> {
-          directory.refresh();
-          refresh(l.peer());
-        });
+    bus.on(Signal.LinkUp.class, l -> refresh(l.peer()));
     bus.on(Signal.LinkDown.class, l -> refresh(l.peer()));
     bus.on(Signal.PeerGone.class, g -> gone(g.peer()));
     bus.on(
@@ -147,7 +147,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     }
     // Keys for an address that the peer has left would be dropped here once it sends on them.
     boolean linked = links.isUp(peer) && directory.isAt(peer, host.vtep());
-    if (tunnel == null && !linked) {
+    if (tunnel == null && (!linked || isIdle(peer))) {
       return;
     }
     if (tunnel == null) {
@@ -161,6 +161,28 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     }
   }
 
+  /** Sets the peers that get a tunnel in a sparse mesh. */
+  void want(Set<NodeId> peers) {
+    wanted = new TreeSet<>(peers);
+  }
+
+  /** Whether the tunnel is closed only because nothing needs it. */
+  public boolean isIdle(NodeId peer) {
+    return topology.isSparse() && !wanted.contains(peer);
+  }
+
+  /** Stops sending at once, so that further frames are held, but receives a little longer. */
+  void close(NodeId peer) {
+    PeerKeys keys = keys(peer);
+    Tunnel tunnel = tunnels.get(peer);
+    if (tunnel != null) {
+      tunnel.outbound = null;
+      gone(peer);
+      draining.add(peer, keys, context.inMillis(DrainingKeys.DRAIN_MILLIS));
+      context.event("tunnel-idle", directory.nameOf(peer), "closed until it is needed again");
+    }
+  }
+
   private boolean isClear(@Nullable HostRecord host) {
     return context.options.driver() == DriverKind.CLEAR
         || (host != null && host.driver() == DriverKind.CLEAR);
@@ -169,11 +191,15 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** Whether frames can go to the peer: there are keys, or it is known that none are needed. */
   boolean isOpen(NodeId peer) {
     HostRecord host = directory.host(peer);
-    return host != null && (isClear(host) || keys(peer).outbound() != null);
+    boolean onDemand = isIdle(peer) && topology.canReach(peer);
+    return host != null && (isClear(host) || onDemand || keys(peer).outbound() != null);
   }
 
   /** The peer has left, or is forgotten, or moved: its keys are of no use any more. */
   void gone(NodeId peer) {
+    if (draining.remove(peer)) {
+      context.planIsStale();
+    }
     if (tunnels.containsKey(peer)) {
       step(new TunnelKeyInput.PeerGone(peer));
       tunnels.remove(peer);
@@ -261,7 +287,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     registry.hosts().stream()
         .filter(host -> host.state() == HostState.ACTIVE)
         .map(Host::id)
-        .filter(id -> !id.equals(context.self) && !isClear(directory.host(id)))
+        .filter(id -> !id.equals(context.self) && !isIdle(id) && !isClear(directory.host(id)))
         .forEach(unlinked::add);
     replaced.forEach(keys -> unlinked.remove(keys.peer()));
     return new TunnelRotation(core.rotations() + 1, replaced, List.copyOf(unlinked));
@@ -277,7 +303,10 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   @Override
   public void runDue() {
-    if (nextDeadlineNanos() <= context.now()) {
+    if (draining.expire(context.now())) {
+      context.planIsStale();
+    }
+    if (core.nextDeadlineNanos() <= context.now()) {
       step(new TunnelKeyInput.Timer());
     }
   }
@@ -288,7 +317,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   @Override
   public long nextDeadlineNanos() {
-    return core.nextDeadlineNanos();
+    return Math.min(core.nextDeadlineNanos(), draining.nextDeadlineNanos());
   }
 
   public List<TunnelKeyStatus> statuses() {
@@ -297,9 +326,11 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   public PeerKeys keys(NodeId peer) {
     Tunnel tunnel = tunnels.get(peer);
-    return tunnel == null
-        ? PeerKeys.NONE
-        : new PeerKeys(tunnel.madeFor, List.copyOf(tunnel.inbound.values()), tunnel.outbound);
+    return draining.addTo(
+        peer,
+        tunnel == null
+            ? PeerKeys.NONE
+            : new PeerKeys(tunnel.madeFor, List.copyOf(tunnel.inbound.values()), tunnel.outbound));
   }
 
   /** The plan of this step was made, as this version (or it was the same as the one before). */

@@ -1,0 +1,239 @@
+package io.weft.overlay.agent.topology;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.link.LinkInput;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.HostState;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides which links this host needs: all in a full mesh; in a sparse one, those to its {@link
+ * Rings} neighbours, those that a controller keeps, and those recently demanded.
+ *
+ * <p>A host that stops needing a link releases it, and the peer closes it unless it needs it
+ * itself. The two ends therefore need not agree on the members or the configuration.
+ */
+public final class Topology implements Controller {
+  /** How long a demand lasts; longer than any request waits for its response. */
+  static final long DEMAND_MILLIS = 30_000;
+
+  static final int MAX_RINGS = 3;
+  private static final int HOSTS_PER_RING = 8;
+
+  /** How long messages wait for a link. The peer then counts as unreachable until it opens. */
+  private static final long CONNECT_MILLIS = 10_000;
+
+  private static final int MAX_QUEUED = 1024;
+  private static final String NEIGHBOURS = "neighbours";
+
+  private record Connecting(long untilNanos, List<Runnable> queued) {}
+
+  private final HostContext context;
+  private final Directory directory;
+  private final RegistryReplica replica;
+  private final Links links;
+  private final Map<String, SortedSet<NodeId>> kept = new TreeMap<>();
+
+  /** When each demand expires, earliest first. */
+  private final LinkedHashMap<NodeId, Long> demands = new LinkedHashMap<>();
+
+  private final Map<NodeId, Connecting> connecting = new TreeMap<>();
+  private long members;
+  private long registered;
+  private boolean sparse;
+
+  public Topology(HostContext context, Directory directory, RegistryReplica replica, Links links) {
+    this.context = context;
+    this.directory = directory;
+    this.replica = replica;
+    this.links = links;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.MembersChanged.class, _ -> membersChanged());
+    bus.on(Signal.RegistryChanged.class, _ -> registryChanged());
+    bus.on(Signal.NeedLink.class, need -> demand(need.peer()));
+    bus.on(Signal.LinkUp.class, up -> linkUp(up.peer()));
+    bus.on(Signal.LinkDown.class, down -> update(down.peer()));
+    bus.on(Signal.Greeted.class, greeted -> demand(greeted.peer()));
+    bus.onMessage(BodyCase.RELEASE_LINK, (peer, _) -> released(peer));
+  }
+
+  /** Whether links and tunnels are made on demand. */
+  public boolean isSparse() {
+    return sparse;
+  }
+
+  /** Empty in a full mesh. */
+  public Set<NodeId> neighbours() {
+    return Collections.unmodifiableSet(kept.getOrDefault(NEIGHBOURS, Collections.emptySortedSet()));
+  }
+
+  /** Replaces the set of peers whose links are kept for this purpose. */
+  public void keep(String purpose, Collection<NodeId> peers) {
+    SortedSet<NodeId> now = new TreeSet<>(peers);
+    Set<NodeId> before = Objects.requireNonNullElse(kept.put(purpose, now), Set.of());
+    now.stream().filter(peer -> !before.contains(peer)).forEach(this::update);
+    before.stream().filter(peer -> !now.contains(peer)).forEach(this::demand);
+  }
+
+  /** Opens a link if necessary, and keeps it for {@link #DEMAND_MILLIS}. */
+  public void demand(NodeId peer) {
+    if (sparse && demands.putLast(peer, context.inMillis(DEMAND_MILLIS)) == null) {
+      update(peer);
+    }
+  }
+
+  /** Whether a link is open, or can be expected to open on demand. */
+  public boolean canReach(NodeId peer) {
+    Connecting attempt = connecting.get(peer);
+    return links.isUp(peer)
+        || (sparse
+            && directory.member(peer).filter(Member::present).isPresent()
+            && (attempt == null || context.now() < attempt.untilNanos()));
+  }
+
+  /** Sends now, or once a link has opened on demand. Returns false if neither is possible. */
+  public boolean send(NodeId peer, Channel channel, byte[] bytes) {
+    demand(peer);
+    if (links.isUp(peer) || !canReach(peer)) {
+      return links.send(peer, channel, bytes);
+    }
+    List<Runnable> queued =
+        connecting
+            .computeIfAbsent(
+                peer, _ -> new Connecting(context.inMillis(CONNECT_MILLIS), new ArrayList<>()))
+            .queued();
+    return queued.size() < MAX_QUEUED && queued.add(() -> links.send(peer, channel, bytes));
+  }
+
+  /** Must see every change of a member that has not left. */
+  public void memberChanged(Member member) {
+    // A joining host learns of all members at once, and must count them before it dials.
+    if (needs(member.id()) && replica.view().created()) {
+      links.step(new LinkInput.Want(member.id(), member.address()));
+    }
+    if (member.state() == MemberState.ALIVE) {
+      links.step(new LinkInput.Evidence(member.id()));
+    }
+  }
+
+  private void registryChanged() {
+    boolean first = registered == 0;
+    registered = replica.view().hosts().stream().filter(h -> h.state() == HostState.ACTIVE).count();
+    if (first || sparse != exceedsLimit()) {
+      reconcile(true);
+    }
+  }
+
+  private void membersChanged() {
+    reconcile(!replica.view().created());
+  }
+
+  private boolean exceedsLimit() {
+    int limit = context.options.topology().fullMeshLimit();
+    return replica.view().created()
+        ? replica.view().featureLevel() > FeatureLevel.BASE && Math.max(members, registered) > limit
+        : context.options.maxFeatureLevel() > FeatureLevel.BASE && members > limit;
+  }
+
+  private void reconcile(boolean everyLink) {
+    List<Member> others = directory.others();
+    members = 1 + others.stream().filter(m -> m.state() != MemberState.LEFT).count();
+    boolean switched = sparse != exceedsLimit();
+    sparse = exceedsLimit();
+    int rings =
+        Math.clamp(context.options.topology().fullMeshLimit() / HOSTS_PER_RING, 1, MAX_RINGS);
+    keep(NEIGHBOURS, sparse ? Rings.neighbours(directory.self(), others, rings) : Set.of());
+    if (switched) {
+      links.up().forEach(this::demand);
+      context.planIsStale();
+      context.bus.publish(new Signal.TopologyChanged());
+    }
+    if (switched || everyLink) {
+      others.forEach(member -> want(member.id()));
+    }
+    if (switched && sparse) {
+      links.core().links().forEach(link -> update(link.id()));
+    }
+  }
+
+  private boolean needs(NodeId peer) {
+    return !sparse
+        || demands.containsKey(peer)
+        || kept.values().stream().anyMatch(peers -> peers.contains(peer));
+  }
+
+  private void want(NodeId peer) {
+    if (needs(peer) && !replica.view().revoked(peer)) {
+      directory
+          .member(peer)
+          .filter(member -> member.state() != MemberState.LEFT)
+          .ifPresent(member -> links.step(new LinkInput.Want(peer, member.address())));
+    }
+  }
+
+  private void update(NodeId peer) {
+    if (!sparse) {
+      return;
+    }
+    if (needs(peer)) {
+      want(peer);
+    } else if (!links.isUp(peer)) {
+      links.step(new LinkInput.Unwant(peer));
+    } else {
+      var release = RegistryMessage.newBuilder().setReleaseLink(true);
+      links.send(peer, Channel.REGISTRY, release.build().toByteArray());
+    }
+  }
+
+  private void released(NodeId peer) {
+    if (!needs(peer)) {
+      links.step(new LinkInput.Unwant(peer));
+    }
+  }
+
+  private void linkUp(NodeId peer) {
+    Connecting attempt = connecting.remove(peer);
+    if (attempt != null && context.now() < attempt.untilNanos()) {
+      attempt.queued().forEach(Runnable::run);
+    }
+  }
+
+  @Override
+  public void runDue() {
+    while (nextDeadlineNanos() <= context.now()) {
+      NodeId peer = demands.pollFirstEntry().getKey();
+      connecting.remove(peer);
+      update(peer);
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return demands.isEmpty() ? Long.MAX_VALUE : demands.firstEntry().getValue();
+  }
+}
