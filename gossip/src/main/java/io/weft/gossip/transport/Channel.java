@@ -9,7 +9,9 @@ public enum Channel {
   REGISTRY(3),
   TUNNEL(4),
   /** The only one that a peer without a certificate may use. */
-  JOIN(5);
+  JOIN(5),
+  /** ESP packets, where UDP is blocked. */
+  FRAMES(7);
 
   private final int code;
 
@@ -30,6 +32,7 @@ public enum Channel {
       case 3 -> REGISTRY;
       case 4 -> TUNNEL;
       case 5 -> JOIN;
+      case 7 -> FRAMES;
       default -> null;
     };
   }

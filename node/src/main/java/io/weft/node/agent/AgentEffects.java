@@ -93,6 +93,11 @@ final class AgentEffects implements HostEffects {
   }
 
   @Override
+  public void sendPathProbe(PeerAddress to, byte[] bytes) {
+    dataPlane.sendPathProbe(to, bytes);
+  }
+
+  @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
     transport.dial(linkId, to, expected);
   }

@@ -20,6 +20,7 @@ import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.AddressMonitor;
 import io.weft.node.dataplane.DataPlaneWorker;
+import io.weft.node.dataplane.LinkCarrier;
 import io.weft.node.dataplane.PathMessages;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dataplane.PortWirer;
@@ -282,6 +283,8 @@ final class AgentProcess implements AutoCloseable {
           monitor.close();
           clear(worker, wiring, ports, plane, underlay.advertised(), files);
         };
+    LinkCarrier carrier = new LinkCarrier(transport, plane, inbox);
+    worker.listen(carrier::send);
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
@@ -289,7 +292,7 @@ final class AgentProcess implements AutoCloseable {
     opened(health).start();
     admin.serve(AgentAdmin.of(api, meters));
     flows.start(emit);
-    transport.start(inbox);
+    transport.start(carrier);
     monitor.start();
     health.add(monitor::problems);
     opened(new SeedResolver(settings, options.address(), seeds.configured(), loop::put));

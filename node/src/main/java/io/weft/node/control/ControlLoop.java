@@ -77,10 +77,19 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   public void put(HostInput input) {
-    if (input instanceof Datagram datagram && !backlog.admit(datagram.bytes())) {
+    byte[] datagram = datagramOf(input);
+    if (datagram != null && !backlog.admit(datagram)) {
       return;
     }
     enqueue(new Work.Step(input));
+  }
+
+  private static byte @Nullable [] datagramOf(HostInput input) {
+    return switch (input) {
+      case Datagram gossip -> gossip.bytes();
+      case HostInput.PathProbe probe -> probe.bytes();
+      default -> null;
+    };
   }
 
   /** Asks the core something between two steps. */
@@ -137,8 +146,9 @@ public final class ControlLoop implements AutoCloseable {
     List<HostInput> inputs = new ArrayList<>();
     Work next = first;
     while (next instanceof Work.Step step) {
-      if (step.input() instanceof Datagram datagram) {
-        backlog.taken(datagram.bytes());
+      byte[] datagram = datagramOf(step.input());
+      if (datagram != null) {
+        backlog.taken(datagram);
       }
       inputs.add(step.input());
       next = inputs.size() < MAX_TOGETHER ? queue.poll() : null;

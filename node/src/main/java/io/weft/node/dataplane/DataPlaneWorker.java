@@ -2,8 +2,10 @@ package io.weft.node.dataplane;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.input.InputText;
@@ -18,6 +20,7 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,6 +72,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   private final Map<InetAddress, Sent> told = new HashMap<>();
   private final Thread thread;
   private final UnfilteredPorts unfiltered = new UnfilteredPorts();
+  private final TunnelActivity activity = new TunnelActivity();
   private final AtomicBoolean woken = new AtomicBoolean();
   private @Nullable Plan current;
   private @Nullable NetlinkWatch watch;
@@ -128,6 +132,26 @@ public final class DataPlaneWorker implements AutoCloseable {
   public void plan(long version, DesiredState desired) {
     next.set(new Plan(version, desired));
     work.add(() -> {});
+  }
+
+  /** Turns the packet path's probes and demand into inputs, and passes on its packets for links. */
+  public void listen(Consumer<SidebandMessage.Frames> links) {
+    plane.listen(
+        message -> {
+          switch (message) {
+            case SidebandMessage.Frames frames -> links.accept(frames);
+            case SidebandMessage.Demand demand ->
+                inputs.accept(new TrafficInput.Demand(demand.peer()));
+            case SidebandMessage.Probe probe ->
+                inputs.accept(
+                    new HostInput.PathProbe(PeerAddress.of(probe.remote()), probe.payload()));
+          }
+        });
+  }
+
+  /** Sends a datagram from the ESP port, on the caller's thread. */
+  public void sendPathProbe(PeerAddress to, byte[] payload) {
+    plane.inject(new SidebandMessage.Probe(to.socketAddress(), payload));
   }
 
   public void wire(WireOrder order) {
@@ -201,7 +225,11 @@ public final class DataPlaneWorker implements AutoCloseable {
         if (!pass(tick)) {
           continue;
         }
-        tellCarried();
+        List<TunnelStats> tunnels = plane.tunnels();
+        tellCarried(tunnels);
+        if (tick && current != null && current.desired().forwarding().onDemand()) {
+          reportActive(tunnels);
+        }
         Optional<String> broken = plane.failure();
         if (broken.isPresent()) {
           failed.accept(broken.get());
@@ -302,9 +330,22 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
   }
 
+  private void reportActive(List<TunnelStats> tunnels) {
+    Map<InetAddress, Long> frames = new HashMap<>();
+    for (TunnelStats tunnel : tunnels) {
+      frames.put(
+          tunnel.peer(),
+          tunnel.txPackets() + tunnel.rxPackets() - plane.probeLink().packets(tunnel.peer()));
+    }
+    Set<InetAddress> active = activity.sample(frames);
+    if (!active.isEmpty()) {
+      inputs.accept(new TrafficInput.Active(active));
+    }
+  }
+
   /** The key exchange wants to know how much went under a key. */
-  private void tellCarried() {
-    for (TunnelStats tunnel : plane.tunnels()) {
+  private void tellCarried(List<TunnelStats> tunnels) {
+    for (TunnelStats tunnel : tunnels) {
       Sent now = new Sent(tunnel.txPackets(), tunnel.txBytes());
       Sent before = told.getOrDefault(tunnel.peer(), now); // what a former run sent does not count
       if (now.packets() > before.packets()) {

@@ -103,7 +103,7 @@ final class SimulatedEffects implements HostEffects {
    */
   static int weight(Channel channel, byte[] bytes) {
     return switch (channel) {
-      case GOSSIP, RAFT, TUNNEL -> bytes.length;
+      case GOSSIP, RAFT, TUNNEL, FRAMES -> bytes.length;
       case JOIN -> JOIN_WEIGHT;
       case REGISTRY -> {
         try {

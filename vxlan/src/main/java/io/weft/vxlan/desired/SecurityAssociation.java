@@ -46,14 +46,31 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int proce
    */
   public SecurityAssociation ofProcessor(int processor) {
     Objects.checkIndex(processor, processors);
-    byte[] info = ("weft esp processor " + processor).getBytes(StandardCharsets.US_ASCII);
+    return derive(spi + 1 + processor, "weft esp processor " + processor);
+  }
+
+  /**
+   * The SA that replaces this one while a tunnel of IP protocol 50 needs UDP. The kernel cannot
+   * change an SA's encapsulation, and a second SA needs its own key (INV-SEC-2).
+   */
+  public SecurityAssociation inUdp() {
+    return derive(udpSpi(spi), "weft esp in udp");
+  }
+
+  /** The SPI of {@link #inUdp}. Negotiated SPIs never have the top bit set. */
+  public static int udpSpi(int spi) {
+    return spi | Integer.MIN_VALUE;
+  }
+
+  private SecurityAssociation derive(int derivedSpi, String label) {
+    byte[] info = label.getBytes(StandardCharsets.US_ASCII);
     try {
       byte[] made =
           KDF.getInstance("HKDF-SHA256")
               .deriveData(
                   HKDFParameterSpec.ofExtract().addIKM(key32).addSalt(salt4).thenExpand(info, 36));
       return new SecurityAssociation(
-          spi + 1 + processor, Arrays.copyOf(made, 32), Arrays.copyOfRange(made, 32, 36));
+          derivedSpi, Arrays.copyOf(made, 32), Arrays.copyOfRange(made, 32, 36));
     } catch (GeneralSecurityException e) {
       throw new AssertionError("every JDK has HKDF-SHA256", e);
     }

@@ -5,8 +5,10 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.Settled;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.user.DropCause;
 import io.weft.vxlan.user.Encryptor.PeerStats;
 import io.weft.vxlan.user.Encryptor.Report;
@@ -15,6 +17,7 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ControlLink implements AutoCloseable {
 
-  /** To be raised when the form of the greeting or of the handover changes. */
+  /** To be raised when the form of the greeting or of the handover changes, except at its end. */
   static final int HANDOVER_VERSION = 1;
 
   /** What is wanted of the encryptor. */
@@ -53,6 +56,9 @@ final class ControlLink implements AutoCloseable {
    * @param inside the descriptor by which it holds its private namespace
    */
   record Greeting(int inside, String description) {}
+
+  /** What an encryptor leaves to its successor. */
+  record HandoverState(List<Handover> tunnels, DesiredForwarding forwarding) {}
 
   @FunctionalInterface
   private interface Reader<T> {
@@ -107,35 +113,100 @@ final class ControlLink implements AutoCloseable {
   /** As far as an encryptor cares: without networks and filters. */
   void writeState(DesiredState state) throws IOException {
     writeAddress(state.localVtep());
-    writeList(state.tunnels(), this::writeTunnel);
+    writeList(
+        state.tunnels(),
+        tunnel -> {
+          writeTunnel(tunnel);
+          writePath(tunnel.path());
+        });
     out.writeBoolean(state.settled().byDefault());
     writeList(state.settled().exceptions(), this::writeAddress);
     out.writeBoolean(state.formerKeys());
+    writeForwarding(state.forwarding());
   }
 
   DesiredState readState() throws IOException {
     return new DesiredState(
         readAddress(),
         List.of(),
-        readList(this::readTunnel),
+        readList(() -> readTunnel().withPath(readPath())),
         new Settled(in.readBoolean(), readList(this::readAddress)),
         DesiredPolicy.NONE,
         in.readBoolean(),
-        DesiredForwarding.NONE);
+        readForwarding());
   }
 
-  void writeHandover(List<Handover> all) throws IOException {
+  void writeHandover(HandoverState state) throws IOException {
     writeList(
-        all,
+        state.tunnels(),
         one -> {
           writeTunnel(one.tunnel());
           out.writeLong(one.sent());
           writeList(one.received(), out::writeLong);
         });
+    writeForwarding(state.forwarding());
+    for (Handover one : state.tunnels()) {
+      writePath(one.tunnel().path());
+    }
   }
 
-  List<Handover> readHandover() throws IOException {
-    return readList(() -> new Handover(readTunnel(), in.readLong(), readList(in::readLong)));
+  HandoverState readHandover() throws IOException {
+    List<Handover> atHome =
+        readList(() -> new Handover(readTunnel(), in.readLong(), readList(in::readLong)));
+    try {
+      DesiredForwarding forwarding = readForwarding();
+      List<Handover> tunnels = new ArrayList<>();
+      for (Handover one : atHome) {
+        tunnels.add(new Handover(one.tunnel().withPath(readPath()), one.sent(), one.received()));
+      }
+      return new HandoverState(tunnels, forwarding);
+    } catch (EOFException _) {
+      return new HandoverState(atHome, DesiredForwarding.NONE); // a build without relays
+    }
+  }
+
+  private void writeForwarding(DesiredForwarding forwarding) throws IOException {
+    out.writeBoolean(forwarding.pathProbes());
+    out.writeBoolean(forwarding.onDemand());
+    writeList(
+        forwarding.relays(),
+        entry -> {
+          writeHop(entry.from());
+          out.writeInt(entry.spi());
+          writeHop(entry.to());
+        });
+  }
+
+  private DesiredForwarding readForwarding() throws IOException {
+    return new DesiredForwarding(
+        in.readBoolean(),
+        in.readBoolean(),
+        readList(() -> new RelayEntry(readHop(), in.readInt(), readHop())));
+  }
+
+  private void writePath(TunnelPath path) throws IOException {
+    out.writeBoolean(path instanceof TunnelPath.Hop);
+    if (path instanceof TunnelPath.Hop hop) {
+      writeHop(hop);
+    }
+  }
+
+  private TunnelPath readPath() throws IOException {
+    return in.readBoolean() ? readHop() : TunnelPath.HOME;
+  }
+
+  private void writeHop(TunnelPath.Hop hop) throws IOException {
+    out.writeBoolean(hop instanceof TunnelPath.Udp);
+    switch (hop) {
+      case TunnelPath.Udp udp -> writeSocketAddress(udp.address());
+      case TunnelPath.Link link -> out.writeUTF(link.node());
+    }
+  }
+
+  private TunnelPath.Hop readHop() throws IOException {
+    return in.readBoolean()
+        ? new TunnelPath.Udp(new InetSocketAddress(readAddress(), in.readInt()))
+        : new TunnelPath.Link(in.readUTF());
   }
 
   private void writeTunnel(DesiredTunnel tunnel) throws IOException {

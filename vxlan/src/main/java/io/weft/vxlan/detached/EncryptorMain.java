@@ -1,7 +1,8 @@
 package io.weft.vxlan.detached;
 
-import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.esp.AeadProvider;
+import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.NativeHeap;
 import io.weft.vxlan.ffi.Processes;
 import io.weft.vxlan.kernel.KernelException;
@@ -108,19 +109,20 @@ public final class EncryptorMain {
   }
 
   private void serve(ControlLink agent) throws IOException {
-    FormerKeys former = new FormerKeys(encryptor.published());
+    FormerKeys former = new FormerKeys(encryptor.published(), encryptor.forwarded().relays());
     agent.writeGreeting(new ControlLink.Greeting(encryptor.inside().fd(), encryptor.description()));
     agent.flush();
     while (!handedOver) {
       switch (agent.readRequest()) {
         case APPLY -> {
-          agent.writeText(publish(former.addedTo(agent.readState(), encryptor::hasReceived)));
+          agent.writeText(publish(agent.readState(), former));
           plannedNanos = System.nanoTime();
         }
         case REPORT -> agent.writeReport(encryptor.report());
         case HAND_OVER -> {
           handedOver = true;
-          agent.writeHandover(encryptor.handOver());
+          agent.writeHandover(
+              new ControlLink.HandoverState(encryptor.handOver(), encryptor.forwarded()));
         }
       }
       agent.flush();
@@ -128,11 +130,12 @@ public final class EncryptorMain {
   }
 
   /** Why they are refused; null when they are not. */
-  private @Nullable String publish(List<DesiredTunnel> next) {
+  private @Nullable String publish(DesiredState desired, FormerKeys former) {
     try {
-      encryptor.publish(next);
+      encryptor.publish(
+          former.addedTo(desired, encryptor::hasReceived), former.forwarding(desired));
       return null;
-    } catch (IllegalArgumentException | KernelException e) {
+    } catch (IllegalArgumentException | KernelException | LibcException e) {
       return String.valueOf(e.getMessage());
     }
   }

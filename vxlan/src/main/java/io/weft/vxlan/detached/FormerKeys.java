@@ -1,7 +1,9 @@
 package io.weft.vxlan.detached;
 
+import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -11,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The keys that a former agent has left, and that peers still use (INV-NET-4). They stay until new
@@ -20,9 +24,25 @@ import java.util.function.IntPredicate;
  */
 final class FormerKeys {
   private List<DesiredTunnel> left;
+  private final List<RelayEntry> relays;
 
-  FormerKeys(List<DesiredTunnel> tunnels) {
+  FormerKeys(List<DesiredTunnel> tunnels, List<RelayEntry> relays) {
     left = tunnels;
+    this.relays = new ArrayList<>(relays);
+  }
+
+  /** The desired forwarding, plus the former relay entries whose SPI no plan has named yet. */
+  DesiredForwarding forwarding(DesiredState desired) {
+    DesiredForwarding planned = desired.forwarding();
+    if (relays.isEmpty()) {
+      return planned;
+    }
+    Set<Integer> named = planned.relays().stream().map(RelayEntry::spi).collect(Collectors.toSet());
+    relays.removeIf(entry -> !desired.formerKeys() || named.contains(entry.spi()));
+    return new DesiredForwarding(
+        planned.pathProbes(),
+        planned.onDemand(),
+        Stream.concat(planned.relays().stream(), relays.stream()).toList());
   }
 
   /**
@@ -55,7 +75,12 @@ final class FormerKeys {
       if (outbound != null || !inbound.isEmpty()) {
         needed.add(former.withKeys(inbound, outbound));
         inbound.addAll(now.inbound());
-        all.put(now.peer(), now.withKeys(inbound, outbound == null ? now.outbound() : outbound));
+        // Only the relays on the former path know the former SPI.
+        all.put(
+            now.peer(),
+            outbound == null
+                ? now.withKeys(inbound, now.outbound())
+                : now.withKeys(inbound, outbound).withPath(former.path()));
       }
     }
     left = needed;

@@ -1,5 +1,6 @@
 package io.weft.vxlan.detached;
 
+import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
@@ -29,7 +30,8 @@ final class Succession {
           NetworkNamespace.open(former.resolve("fd/" + link.readGreeting().inside()));
       link.writeRequest(ControlLink.Request.HAND_OVER);
       link.flush();
-      return UserEncryptor.succeed(settings, crypto, inside, link.readHandover());
+      ControlLink.HandoverState left = link.readHandover();
+      return UserEncryptor.succeed(settings, crypto, inside, left.tunnels(), left.forwarding());
     }
   }
 
@@ -45,6 +47,12 @@ final class Succession {
     DesiredTunnel nowhere =
         new DesiredTunnel(real.local(), 1, Encapsulation.ESP_IN_UDP, List.of(), noKey);
     List<Handover> nothing = List.of(new Handover(nowhere, 0, List.of()));
-    UserEncryptor.succeed(aside, crypto, NetworkNamespace.createPrivate(), nothing).close();
+    UserEncryptor.succeed(
+            aside,
+            crypto,
+            NetworkNamespace.createPrivate(),
+            nothing,
+            new DesiredForwarding(true, false, List.of()))
+        .close();
   }
 }

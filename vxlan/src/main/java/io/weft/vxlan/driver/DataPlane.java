@@ -1,6 +1,7 @@
 package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.relay.SidebandMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /**
  * One host's data plane: what carries overlay frames to its peers. It works in the network
@@ -72,6 +74,12 @@ public interface DataPlane extends AutoCloseable {
 
   /** Packets of the agent's own through the tunnels, to find out whether they carry frames. */
   ProbeLink probeLink();
+
+  /** Sets the receiver of probes, packets for TLS links and demand. It must not block. */
+  default void listen(Consumer<SidebandMessage> agent) {}
+
+  /** Sends a probe, or delivers packets from a TLS link. Thread-safe; drops rather than blocks. */
+  default void inject(SidebandMessage message) {}
 
   /**
    * Packets that were not passed on since this was opened, or since the host was started, by cause;

@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.ffi.Descriptors;
+import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netns.NetworkNamespace;
@@ -15,7 +16,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.nio.ByteOrder;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +48,11 @@ public final class ProbeLink {
   private static final int POLLFD_EVENTS = 4;
   private static final int POLLFD_RETURNED = 6;
 
+  private static final int SOL_PACKET = 263;
+  private static final int PACKET_ADD_MEMBERSHIP = 1;
+  private static final int PACKET_MR_PROMISC = 1;
+  private static final int PACKET_MREQ_BYTES = 16;
+
   private final Arena arena = Arena.ofShared();
   private final MemorySegment in = arena.allocate(BUFFER_BYTES, 8);
   private final MemorySegment out = arena.allocate(BUFFER_BYTES, 8);
@@ -56,16 +61,17 @@ public final class ProbeLink {
   private final MemorySegment count = arena.allocate(JAVA_LONG);
   private final int socket;
   private final int wake;
-  private volatile Map<MacAddress, InetAddress> peers = Map.of();
+  private final ProbeStations stations;
   private volatile int bridge;
 
-  private ProbeLink(int socket, MacAddress own) {
+  private ProbeLink(int socket, ProbeStations stations) {
+    this.stations = stations;
     this.socket = socket;
     wake = Descriptors.eventfd(0, Descriptors.EFD_NONBLOCK | Descriptors.EFD_CLOEXEC);
     target.set(JAVA_SHORT, 0, (short) Sockets.AF_PACKET);
     target.set(WIRE_SHORT, SOCKADDR_PROTOCOL, ETHERTYPE);
     target.set(JAVA_BYTE, SOCKADDR_LENGTH, (byte) MacAddress.BYTES);
-    MemorySegment.copy(own.octets(), 0, out, JAVA_BYTE, MacAddress.BYTES, MacAddress.BYTES);
+
     out.set(WIRE_SHORT, 2 * MacAddress.BYTES, ETHERTYPE);
     awaitInput(0, socket);
     awaitInput(1, wake);
@@ -77,22 +83,32 @@ public final class ProbeLink {
   }
 
   /** Opens one in that namespace; it reaches nobody yet. */
-  static ProbeLink open(NetworkNamespace in, MacAddress own) {
+  static ProbeLink open(NetworkNamespace in, ProbeStations stations) {
     int type = Sockets.SOCK_RAW | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC;
     int protocol = Short.toUnsignedInt(Short.reverseBytes(ETHERTYPE));
     // Not bound to a device: it outlives the bridge, and nothing else there gets such frames.
     int socket = in.call(() -> Sockets.socket(Sockets.AF_PACKET, type, protocol));
-    return new ProbeLink(socket, own);
+    return new ProbeLink(socket, stations);
   }
 
   /**
-   * From now on these peers are reached, and heard.
+   * Attaches to the bridge, promiscuously: a peer may address this host by an alias.
    *
    * @param bridgeIndex the kernel's number for the bridge; 0: there is none, and nobody is reached
    */
-  void reaches(int bridgeIndex, Map<MacAddress, InetAddress> byMac) {
+  void attach(int bridgeIndex) {
+    if (bridgeIndex != 0 && bridgeIndex != bridge) {
+      NativeBuffer request = new NativeBuffer(PACKET_MREQ_BYTES);
+      request.putHost32(0, bridgeIndex);
+      request.putHost16(Integer.BYTES, PACKET_MR_PROMISC);
+      Sockets.setsockopt(socket, SOL_PACKET, PACKET_ADD_MEMBERSHIP, request.segment());
+    }
     bridge = bridgeIndex;
-    peers = Map.copyOf(byMac);
+  }
+
+  /** How many packets were sent to and received from a peer. Thread-safe. */
+  public long packets(InetAddress peer) {
+    return stations.packets(peer);
   }
 
   /**
@@ -109,6 +125,7 @@ public final class ProbeLink {
     target.set(JAVA_INT, SOCKADDR_INDEX, index);
     MemorySegment.copy(mac, 0, target, JAVA_BYTE, SOCKADDR_MAC, mac.length);
     MemorySegment.copy(mac, 0, out, JAVA_BYTE, 0, mac.length);
+    MemorySegment.copy(stations.sending(peer).octets(), 0, out, JAVA_BYTE, mac.length, mac.length);
     MemorySegment.copy(packet, 0, out, JAVA_BYTE, HEADER_BYTES, packet.length);
     long _ = Sockets.trySendto(socket, out, (long) HEADER_BYTES + packet.length, 0, target);
   }
@@ -134,7 +151,7 @@ public final class ProbeLink {
       }
       if (length > HEADER_BYTES) {
         byte[] mac = in.asSlice(MacAddress.BYTES, MacAddress.BYTES).toArray(JAVA_BYTE);
-        InetAddress from = peers.get(MacAddress.of(mac));
+        InetAddress from = stations.received(MacAddress.of(mac));
         if (from != null) {
           return new Packet(
               from, in.asSlice(HEADER_BYTES, length - HEADER_BYTES).toArray(JAVA_BYTE));

@@ -21,9 +21,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +47,7 @@ final class ProbeNetwork implements AutoCloseable {
   private final Kernel kernel;
   private final Reconciler reconciler;
   private final ProbeLink link;
+  private final ProbeStations senders;
   private List<InetAddress> reached = List.of();
 
   /**
@@ -59,6 +58,7 @@ final class ProbeNetwork implements AutoCloseable {
   ProbeNetwork(DataPlaneConfig config, Kernel sockets) {
     local = config.local();
     own = mac(config.advertised());
+    senders = new ProbeStations(own);
     this.sockets = sockets;
     reconciler = new Reconciler(config.vxlanPort(), NetworkApplier.DONT_FRAGMENT);
     space = NetworkNamespace.createPrivate();
@@ -66,7 +66,7 @@ final class ProbeNetwork implements AutoCloseable {
     try {
       opened = LinuxKernel.open(space);
       kernel = opened;
-      link = ProbeLink.open(space, own);
+      link = ProbeLink.open(space, senders);
     } catch (RuntimeException | Error e) {
       if (opened != null) {
         opened.close();
@@ -96,6 +96,7 @@ final class ProbeNetwork implements AutoCloseable {
 
   /** Reaches the peers of these tunnels and no others; says what failed. */
   List<ApplyFailure> apply(List<DesiredTunnel> tunnels) {
+    senders.update(tunnels);
     TreeSet<InetAddress> wanted = new TreeSet<>(AddressOrder.BY_OCTETS);
     tunnels.forEach(tunnel -> wanted.add(tunnel.peer()));
     List<InetAddress> peers = List.copyOf(wanted);
@@ -104,9 +105,7 @@ final class ProbeNetwork implements AutoCloseable {
     }
     try {
       ReconcileReport report = reconciler.reconcile(kernel, (k, spec) -> create(spec), of(peers));
-      Map<MacAddress, InetAddress> byMac = new HashMap<>();
-      peers.forEach(peer -> byMac.put(mac(peer), peer));
-      link.reaches(peers.isEmpty() ? 0 : station(), byMac);
+      link.attach(peers.isEmpty() ? 0 : station());
       if (report.failures().isEmpty()) {
         reached = peers;
       }

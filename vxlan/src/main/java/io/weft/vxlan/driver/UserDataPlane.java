@@ -16,8 +16,10 @@ import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanSpec;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.user.Encryptor;
 import io.weft.vxlan.user.Encryptor.PeerStats;
+import io.weft.vxlan.user.Sideband;
 import io.weft.vxlan.user.Tuning;
 import io.weft.vxlan.user.UserEncryptor;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +52,8 @@ final class UserDataPlane implements DataPlane {
   private final ProbeNetwork probes;
   private volatile @Nullable DesiredState last;
   private volatile int mtu;
+  private volatile Consumer<SidebandMessage> agent = _ -> {};
+  private volatile @Nullable Sideband sideband;
   private boolean closed;
 
   private UserDataPlane(DataPlaneConfig config, String why, Encryptor encryptor, Kernel host) {
@@ -151,6 +156,14 @@ final class UserDataPlane implements DataPlane {
   @Override
   public ApplyReport apply(DesiredState planned) {
     DesiredState desired = Setting.local(config, planned);
+    if (sideband == null && Sideband.isNeeded(desired.tunnels(), desired.forwarding())) {
+      sideband =
+          new Sideband(
+              encryptor.inside(),
+              config.vxlanPort(),
+              Sideband.End.AGENT,
+              message -> agent.accept(message));
+    }
     // Keys first: when a device comes up, its peers can be heard and answered at once.
     encryptor.apply(desired);
     last = desired;
@@ -166,6 +179,19 @@ final class UserDataPlane implements DataPlane {
   @Override
   public ProbeLink probeLink() {
     return probes.link();
+  }
+
+  @Override
+  public void listen(Consumer<SidebandMessage> receiver) {
+    agent = receiver;
+  }
+
+  @Override
+  public void inject(SidebandMessage message) {
+    Sideband open = sideband;
+    if (open != null) {
+      open.send(message);
+    }
   }
 
   @Override
@@ -238,6 +264,9 @@ final class UserDataPlane implements DataPlane {
     if (!encryptor.goesOnAlone()) {
       // Not left to the kernel, which takes a namespace down only some time later.
       networks.deleteVxlanDevices();
+    }
+    if (sideband != null) {
+      sideband.close();
     }
     probes.close();
     encryptor.close();

@@ -15,6 +15,9 @@ public final class Esp {
 
   public static final int ICV_BYTES = 16;
 
+  /** Anything shorter is not ESP. */
+  public static final int MIN_BYTES = HEADER_BYTES + ICV_BYTES;
+
   /** Pad length and next header. */
   public static final int TRAILER_BYTES = 2;
 

@@ -55,6 +55,11 @@ public final class SocketAddresses {
         : one.get(WORD, 8) == other.get(WORD, 8) && one.get(WORD, 16) == other.get(WORD, 16);
   }
 
+  /** Whether two have the same address family. */
+  public static boolean sameFamily(MemorySegment one, MemorySegment other) {
+    return one.get(ValueLayout.JAVA_SHORT, 0) == other.get(ValueLayout.JAVA_SHORT, 0);
+  }
+
   /** Whether two have the same port. */
   public static boolean samePort(MemorySegment one, MemorySegment other) {
     return one.get(PORT, 2) == other.get(PORT, 2);

@@ -24,8 +24,12 @@ public final class Whereabouts {
   /** Less than Linux's NAT keeps a mapping (30 s), several times the pause between probes. */
   static final long STAY_NANOS = TimeUnit.SECONDS.toNanos(25);
 
+  /** How long the other end may take to leave a relay as well. */
+  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final MemorySegment home;
   private final MemorySegment elsewhere;
+  private boolean pinned;
   private long heardAtHomeNanos;
   private long heardElsewhereNanos;
   private volatile @Nullable InetSocketAddress away;
@@ -36,6 +40,20 @@ public final class Whereabouts {
     this.home = SocketAddresses.encode(arena, home.getAddress(), home.getPort());
     elsewhere = arena.allocate(this.home.byteSize(), 8);
     heardAtHomeNanos = nowNanos - QUIET_NANOS;
+  }
+
+  /** A next hop that never roams. */
+  public static Whereabouts pinned(InetSocketAddress hop) {
+    Whereabouts where = new Whereabouts(hop, 0);
+    where.pinned = true;
+    return where;
+  }
+
+  /**
+   * For a tunnel back from a relay, whose last packets would otherwise draw both ends there again.
+   */
+  public static Whereabouts returned(InetSocketAddress home, long nowNanos) {
+    return new Whereabouts(home, nowNanos + RETURN_NANOS);
   }
 
   /**
@@ -50,7 +68,10 @@ public final class Whereabouts {
       if (away != null) {
         away = null;
       }
-    } else if (newest && nowNanos - heardAtHomeNanos >= QUIET_NANOS) {
+    } else if (!pinned
+        && newest
+        && nowNanos - heardAtHomeNanos >= QUIET_NANOS
+        && SocketAddresses.sameFamily(source, home)) {
       heardElsewhereNanos = nowNanos;
       if (away == null
           || !SocketAddresses.sameAddress(source, elsewhere)

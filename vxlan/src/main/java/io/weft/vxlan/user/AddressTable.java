@@ -1,6 +1,8 @@
 package io.weft.vxlan.user;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,15 @@ final class AddressTable<T> {
   static long low(InetAddress address) {
     byte[] bytes = address.getAddress();
     return bytes.length == 4 ? IPV4_LOW | bigEndian(bytes, 0, 4) : bigEndian(bytes, 8, 8);
+  }
+
+  /** The inverse of {@link #high} and {@link #low}. */
+  static InetAddress address(long high, long low) {
+    try {
+      return InetAddress.getByAddress(ByteBuffer.allocate(16).putLong(high).putLong(low).array());
+    } catch (UnknownHostException e) {
+      throw new AssertionError("invalid address length", e);
+    }
   }
 
   private static long bigEndian(byte[] bytes, int at, int count) {

@@ -13,8 +13,10 @@ import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.GsoSender;
 import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.SocketAddresses;
+import io.weft.vxlan.relay.Forwarder;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -73,6 +75,8 @@ final class EncryptorLoop {
   private final Receiver receiver;
   private final Coalescer coalescer;
   private final Moderation moderation = new Moderation(System.nanoTime());
+  private final Forwarder forwarder;
+  private final HeldFrames held;
   private volatile TunnelTable table = TunnelTable.empty();
   private volatile boolean stopping;
   private long superFrameBytes;
@@ -92,6 +96,7 @@ final class EncryptorLoop {
       int socket,
       Strays strays,
       List<Strays> others,
+      UserForwarding forwarding,
       InetAddress local,
       int vxlanPort) {
     this.tap = tap;
@@ -105,7 +110,9 @@ final class EncryptorLoop {
     out = new NativeBuffer(BUFFER_BYTES);
     outRead = out.segment().asSlice(READ_AT);
     polled = new NativeBuffer(3 * 8);
-    batch = new SendBatch(socket, offloads != Offloads.NONE, drops);
+    batch = new SendBatch(socket, offloads != Offloads.NONE, drops, forwarding::toAgent);
+    forwarder = forwarding.forwarder(socket);
+    held = forwarding.held();
     segmenter = new Segmenter(batch);
     receiver = new Receiver(socket);
     TapWriter writer = new TapWriter(tap, local, drops);
@@ -161,6 +168,7 @@ final class EncryptorLoop {
     backlog = false;
     if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
       fromOtherQueues();
+      sendHeld(table);
     }
     // The TAP is read in any case: what has just been written to it is often answered by now.
     boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
@@ -180,7 +188,7 @@ final class EncryptorLoop {
     superFrameBytes = 0;
     int taken = 0;
     boolean drained = false;
-    for (; taken < SendBatch.MAX_SEGMENTS && superFrameBytes < BURST_BYTES; taken++) {
+    for (; taken < GsoSender.MAX_SEGMENTS && superFrameBytes < BURST_BYTES; taken++) {
       long read = Descriptors.tryRead(tap, outRead, BUFFER_BYTES - READ_AT - Esp.BEHIND_BYTES);
       if (read < 0) {
         if (TapDevice.isTemporary(read)) {
@@ -199,6 +207,14 @@ final class EncryptorLoop {
     packets += taken;
     backlog |= !drained;
     return taken > 0;
+  }
+
+  private void sendHeld(TunnelTable now) {
+    for (byte[] frame : held.release(now)) {
+      out.put(READ_AT, frame);
+      outgoing(now, READ_AT + frame.length);
+    }
+    batch.flush();
   }
 
   /** One frame at FRAME_AT, its VnetHeader before it: find the UDP header, then the tunnel. */
@@ -242,6 +258,9 @@ final class EncryptorLoop {
       return;
     }
     TunnelTable.Path path = now.outbound().get(high, low);
+    if ((path == null || path.sa() == null) && held.hold(high, low, out, READ_AT, udp, end)) {
+      return;
+    }
     if (path == null) {
       drops.add(DropCause.NO_TUNNEL);
       return;
@@ -304,6 +323,7 @@ final class EncryptorLoop {
       strayPacket.put(0, stray.packet()); // ciphers take native memory
       datagram(
           table, straySource.segment(), strayPacket, 0, stray.packet().length, System.nanoTime());
+      forwarder.flush();
     }
     coalescer.flush();
   }
@@ -317,34 +337,32 @@ final class EncryptorLoop {
       packets++;
       datagram(now, receiver.source(message), in, at, Math.min(size, length - at), nowNanos);
     }
+    forwarder.flush();
   }
 
   private void datagram(
       TunnelTable now, MemorySegment source, NativeBuffer in, int at, int length, long nowNanos) {
-    if (length == 1 && in.u8(at) == 0xff) {
-      drops.add(DropCause.KEEPALIVE);
-      return;
-    }
-    if (length < Esp.HEADER_BYTES + Esp.ICV_BYTES) {
-      drops.add(DropCause.MALFORMED);
-      return;
-    }
-    int spi = in.u32(at);
-    if (spi == 0) {
-      drops.add(DropCause.NON_ESP_MARKER);
-      return;
-    }
+    int spi = length < Esp.MIN_BYTES ? 0 : in.u32(at);
     TunnelTable.Entrance entrance = now.inbound().get(spi);
     if (entrance != null) {
       long highest = entrance.sa().highest();
       coalescer.take(entrance, in, at, length);
       boolean newest = entrance.sa().highest() > highest && !entrance.isDraining();
       entrance.where().heard(source, newest, nowNanos);
+    } else if (!forwarder.offer(source, in, at, length)) {
+      unclaimed(source, in, at, length);
+    }
+  }
+
+  private void unclaimed(MemorySegment source, NativeBuffer in, int at, int length) {
+    if (length < Esp.MIN_BYTES) {
+      drops.add(length == 1 && in.u8(at) == 0xff ? DropCause.KEEPALIVE : DropCause.MALFORMED);
       return;
     }
+    int spi = in.u32(at);
     Strays owner = Strays.ofOwner(others, spi);
     if (owner == null) {
-      drops.add(DropCause.UNKNOWN_SPI);
+      drops.add(spi == 0 ? DropCause.NON_ESP_MARKER : DropCause.UNKNOWN_SPI);
     } else if (!owner.offer(source, in, at, length)) {
       drops.add(DropCause.QUEUE_FULL);
     }

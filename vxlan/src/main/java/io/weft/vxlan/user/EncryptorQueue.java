@@ -25,6 +25,7 @@ final class EncryptorQueue implements AutoCloseable {
       TapDevice tap,
       EspSocket socket,
       List<Strays> strays,
+      UserForwarding forwarding,
       EncryptorSettings settings) {
     this.number = number;
     Offloads wanted = settings.tuning().offloads();
@@ -35,7 +36,14 @@ final class EncryptorQueue implements AutoCloseable {
     Strays own = others.remove(number);
     loop =
         new EncryptorLoop(
-            tap.fd(), offloads, socket.fd(), own, others, settings.local(), settings.vxlanPort());
+            tap.fd(),
+            offloads,
+            socket.fd(),
+            own,
+            others,
+            forwarding,
+            settings.local(),
+            settings.vxlanPort());
   }
 
   void start(boolean mayGoFirst) {
@@ -64,6 +72,10 @@ final class EncryptorQueue implements AutoCloseable {
   /** Whether the thread, which has been started, was refused a place before other threads. */
   boolean hasToWait() {
     return refusedToGoFirst.join();
+  }
+
+  EspSocket socket() {
+    return socket;
   }
 
   EncryptorLoop loop() {

@@ -2,6 +2,7 @@ package io.weft.vxlan.user;
 
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
@@ -42,7 +43,7 @@ final class SaStore {
 
   private record Owned<T>(SecurityAssociation from, T sa) {}
 
-  private record Peer(int port, PeerCounters counters, Whereabouts where) {}
+  private record Peer(int port, TunnelPath path, PeerCounters counters, Whereabouts where) {}
 
   private record Window(int queue, ReplayWindow seen) {}
 
@@ -158,7 +159,8 @@ final class SaStore {
         nextOutbound.put(peer, owned);
         out = owned.sa();
       }
-      paths.put(peer, new TunnelTable.Path(known.counters(), known.where(), out));
+      String link = tunnel.path() instanceof TunnelPath.Link(String node) ? node : null;
+      paths.put(peer, new TunnelTable.Path(known.counters(), known.where(), out, link));
     }
 
     return TunnelTable.of(paths, entrances);
@@ -169,10 +171,19 @@ final class SaStore {
    */
   private Peer peerOf(DesiredTunnel tunnel) {
     Peer peer = peers.get(tunnel.peer());
-    if (peer == null || peer.port() != tunnel.udpPort()) {
+    if (peer == null || peer.port() != tunnel.udpPort() || !peer.path().equals(tunnel.path())) {
       InetSocketAddress home = new InetSocketAddress(tunnel.peer(), tunnel.udpPort());
       PeerCounters counted = peer == null ? new PeerCounters() : peer.counters();
-      peer = new Peer(home.getPort(), counted, new Whereabouts(home, System.nanoTime()));
+      Whereabouts where =
+          switch (tunnel.path()) {
+            case TunnelPath.Udp hop -> Whereabouts.pinned(hop.address());
+            case TunnelPath.Link _ -> Whereabouts.pinned(home);
+            case TunnelPath.Home _ ->
+                peer != null && peer.path() instanceof TunnelPath.Hop
+                    ? Whereabouts.returned(home, System.nanoTime())
+                    : new Whereabouts(home, System.nanoTime());
+          };
+      peer = new Peer(home.getPort(), tunnel.path(), counted, where);
       peers.put(tunnel.peer(), peer);
     }
     return peer;

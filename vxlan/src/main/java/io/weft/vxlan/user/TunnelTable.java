@@ -15,8 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
 
-  /** The way to a peer; without an SA nothing is sent. */
-  record Path(PeerCounters counters, Whereabouts where, @Nullable OutboundSa sa) {}
+  /**
+   * The way to a peer; without an SA nothing is sent. With a link, packets go to that node over
+   * TLS.
+   */
+  record Path(
+      PeerCounters counters, Whereabouts where, @Nullable OutboundSa sa, @Nullable String link) {}
 
   /**
    * What we accept from a peer; high and low are the address of its record.

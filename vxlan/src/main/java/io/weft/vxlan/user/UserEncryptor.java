@@ -1,9 +1,12 @@
 package io.weft.vxlan.user;
 
+import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.relay.RelayTable;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -32,7 +35,11 @@ public final class UserEncryptor implements Encryptor {
   private final PeerRoutes routes;
   private final SaStore store;
   private final AeadProvider crypto;
-  private final Offloads wanted;
+  private final EncryptorSettings settings;
+  private final Steering steering;
+  private final UserForwarding forwarding;
+  private Map<Integer, Integer> queueBySpi = Map.of();
+  private DesiredForwarding forwarded = DesiredForwarding.NONE;
   private List<DesiredTunnel> published = List.of();
   private boolean closed;
 
@@ -40,6 +47,7 @@ public final class UserEncryptor implements Encryptor {
       NetworkNamespace inside,
       List<EncryptorQueue> queues,
       List<Strays> strays,
+      UserForwarding forwarding,
       Steering steering,
       AeadProvider crypto,
       EncryptorSettings settings) {
@@ -47,7 +55,9 @@ public final class UserEncryptor implements Encryptor {
     this.queues = List.copyOf(queues);
     this.strays = strays;
     this.crypto = crypto;
-    wanted = settings.tuning().offloads();
+    this.settings = settings;
+    this.steering = steering;
+    this.forwarding = forwarding;
     routes = new PeerRoutes(inside, steering, settings.local());
     store = new SaStore(crypto, steering);
   }
@@ -69,10 +79,11 @@ public final class UserEncryptor implements Encryptor {
       EncryptorSettings settings,
       AeadProvider crypto,
       NetworkNamespace inside,
-      List<Handover> left) {
+      List<Handover> left,
+      DesiredForwarding forwarded) {
     UserEncryptor next = open(settings, crypto, inside);
     left.forEach(next.store::takeOver);
-    next.publish(left.stream().map(Handover::tunnel).toList());
+    next.publish(left.stream().map(Handover::tunnel).toList(), forwarded);
     return next;
   }
 
@@ -89,12 +100,13 @@ public final class UserEncryptor implements Encryptor {
       while (strays.size() < steering.queues()) {
         strays.add(new Strays());
       }
+      UserForwarding forwarding = new UserForwarding(strays, offloads);
       for (int number = 0; number < steering.queues(); number++) {
         EspSocket socket = EspSocket.open(local, settings.espPort(), steering, offloads);
         @Nullable TapDevice tap = null;
         try {
           tap = TapDevice.open(inside, number, local, offloads == Offloads.ALL);
-          queues.add(new EncryptorQueue(number, tap, socket, strays, settings));
+          queues.add(new EncryptorQueue(number, tap, socket, strays, forwarding, settings));
         } catch (RuntimeException | Error e) {
           socket.close();
           if (tap != null) {
@@ -105,7 +117,7 @@ public final class UserEncryptor implements Encryptor {
         // Before other threads only where a processor is left for those.
         queues.getLast().start(steering.queues() < processors);
       }
-      return new UserEncryptor(inside, queues, strays, steering, crypto, settings);
+      return new UserEncryptor(inside, queues, strays, forwarding, steering, crypto, settings);
     } catch (RuntimeException | Error e) {
       queues.forEach(EncryptorQueue::close);
       strays.forEach(Strays::close);
@@ -141,7 +153,7 @@ public final class UserEncryptor implements Encryptor {
 
   @Override
   public void apply(DesiredState desired) {
-    publish(desired.tunnels());
+    publish(desired.tunnels(), desired.forwarding());
   }
 
   /**
@@ -149,13 +161,26 @@ public final class UserEncryptor implements Encryptor {
    *
    * @throws IllegalArgumentException when they would break INV-SEC-2; then nothing changes
    */
-  public void publish(List<DesiredTunnel> tunnels) {
+  public void publish(List<DesiredTunnel> tunnels, DesiredForwarding desired) {
     List<TunnelTable> tables = store.build(tunnels);
     published = tunnels;
+    forwarded = desired;
+    EspSocket socket = queues.getFirst().socket();
+    if (Sideband.isNeeded(tunnels, desired)) {
+      forwarding.connect(inside, settings.vxlanPort(), socket.fd());
+    }
+    forwarding.held().enable(desired.onDemand());
     for (int number = 0; number < queues.size(); number++) {
       queues.get(number).loop().publish(tables.get(number));
     }
+    forwarding.relay(new RelayTable(desired, spi -> Strays.ofOwner(strays, spi) != null));
+    forwarding.held().keysChanged();
     routes.follow(tunnels);
+    Map<Integer, Integer> exceptions = steering.exceptions(tunnels);
+    if (!exceptions.equals(queueBySpi)) {
+      socket.steer(steering, settings.local() instanceof Inet6Address, exceptions);
+      queueBySpi = exceptions;
+    }
   }
 
   /** See {@link WarmUp}; any thread may call this. */
@@ -168,13 +193,20 @@ public final class UserEncryptor implements Encryptor {
         queues.getFirst().offloads() == Offloads.ALL
             ? "full segmentation offload"
             : "no tunnel segmentation offload"
-                + (wanted == Offloads.ALL ? " (needs Linux 6.17)" : ", as configured");
+                + (settings.tuning().offloads() == Offloads.ALL
+                    ? " (needs Linux 6.17)"
+                    : ", as configured");
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 
   /** For the thread that publishes. */
   public List<DesiredTunnel> published() {
     return published;
+  }
+
+  /** For the thread that publishes. */
+  public DesiredForwarding forwarded() {
+    return forwarded;
   }
 
   /** Closes this one, and says where another may go on. */
@@ -192,7 +224,10 @@ public final class UserEncryptor implements Encryptor {
   public Report report() {
     Map<DropCause, Long> drops = new EnumMap<>(DropCause.class);
     for (DropCause cause : DropCause.values()) {
-      drops.put(cause, queues.stream().mapToLong(queue -> queue.loop().drops(cause)).sum());
+      drops.put(
+          cause,
+          queues.stream().mapToLong(queue -> queue.loop().drops(cause)).sum()
+              + forwarding.drops(cause).sum());
     }
     Optional<String> failure = queues.stream().flatMap(q -> q.failure().stream()).findFirst();
     return new Report(store.stats(), drops, failure.orElse(null));
@@ -210,6 +245,7 @@ public final class UserEncryptor implements Encryptor {
       return;
     }
     closed = true;
+    forwarding.close();
     queues.forEach(EncryptorQueue::close);
     strays.forEach(Strays::close);
     inside.close();

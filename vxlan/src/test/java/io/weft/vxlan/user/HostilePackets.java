@@ -62,14 +62,23 @@ final class HostilePackets implements AutoCloseable {
     Sockets.connect(containers, addressOf(tap));
     Sockets.connect(tap, addressOf(containers));
     Sockets.connect(peer, addressOf(socket));
-    loop = new EncryptorLoop(tap, offloads, socket, strays, List.of(), vtep, Inner.VXLAN_PORT);
+    loop =
+        new EncryptorLoop(
+            tap,
+            offloads,
+            socket,
+            strays,
+            List.of(),
+            new UserForwarding(List.of(strays), offloads),
+            vtep,
+            Inner.VXLAN_PORT);
     PeerCounters counters = new PeerCounters();
     Whereabouts where = new Whereabouts(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
     OutboundSa ours = new OutboundSa(SPI + 1, new byte[4], crypto());
     InboundSa in = new InboundSa(SPI, new byte[4], crypto());
     loop.publish(
         TunnelTable.of(
-            Map.of(vtep, new TunnelTable.Path(counters, where, ours)),
+            Map.of(vtep, new TunnelTable.Path(counters, where, ours, null)),
             Map.of(
                 SPI,
                 new TunnelTable.Entrance(

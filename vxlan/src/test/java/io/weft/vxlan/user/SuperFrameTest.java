@@ -7,6 +7,7 @@ import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.EspVerdict;
+import io.weft.vxlan.ffi.GsoSender;
 import io.weft.vxlan.ffi.NativeBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -50,7 +51,7 @@ class SuperFrameTest {
   private static boolean split(Wire wire, byte[] frame) {
     NativeBuffer buffer = new NativeBuffer(frame.length + 8);
     buffer.put(0, frame);
-    SendBatch batch = new SendBatch(wire.sender, true, wire.drops);
+    SendBatch batch = new SendBatch(wire.sender, true, wire.drops, _ -> {});
     boolean whole =
         new Segmenter(batch).split(buffer, 0, UDP_AT, frame.length, wire.path, wire.out);
     batch.flush();
@@ -171,7 +172,7 @@ class SuperFrameTest {
   @MethodSource("sizesNear64KiB")
   void aSegmentOfAbout64KiBIsSentOrCountedAsTooBig(int size) {
     Inner whole = new Inner(false, false, 1, 1, 1, 0, new byte[size]);
-    boolean fits = Esp.sealedBytes(whole.headerBytes() + size) <= SendBatch.MAX_BYTES;
+    boolean fits = Esp.sealedBytes(whole.headerBytes() + size) <= GsoSender.MAX_BYTES;
     try (Wire wire = new Wire()) {
       assertThat(split(wire, whole.superFrame(size))).isTrue();
       assertThat(wire.drain()).hasSize(fits ? 1 : 0);

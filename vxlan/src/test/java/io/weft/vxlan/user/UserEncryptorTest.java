@@ -2,6 +2,7 @@ package io.weft.vxlan.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
@@ -55,7 +56,8 @@ class UserEncryptorTest {
                     7942,
                     Encapsulation.ESP_IN_UDP,
                     List.of(new SecurityAssociation(SPI, new byte[32], new byte[4])),
-                    null)));
+                    null)),
+            DesiredForwarding.NONE);
         send(host, new byte[] {(byte) 0xff});
         awaitDrop(encryptor, DropCause.KEEPALIVE);
         send(host, new byte[48]);

@@ -39,7 +39,7 @@ final class Wire implements AutoCloseable {
     MemorySegment address = SocketAddresses.encode(arena, LOCAL, port);
     Sockets.connect(sender, address);
     Whereabouts where = new Whereabouts(SocketAddresses.decode(address), System.nanoTime());
-    path = new TunnelTable.Path(counters, where, out);
+    path = new TunnelTable.Path(counters, where, out, null);
     InboundSa in = new InboundSa(SPI, SALT, AeadProvider.best().create(KEY));
     entrance =
         new TunnelTable.Entrance(

@@ -63,6 +63,9 @@ public final class NettyTransport implements Transport {
   /** What may wait to be written on one link; a peer that drains more slowly loses it. */
   static final long MAX_PENDING_BYTES = 16L * 1024 * 1024;
 
+  /** The backlog above which {@link #offer} drops, so that other messages do not wait long. */
+  private static final long MAX_OFFERED_BYTES = 256L * 1024;
+
   /** The most links in the handshake at one time: nothing is known of who opened them. */
   static final int MAX_HANDSHAKES = 64;
 
@@ -285,6 +288,15 @@ public final class NettyTransport implements Transport {
                 ctx.writeAndFlush(LinkFrames.frame(ctx.alloc(), channel, payload));
               }
             });
+  }
+
+  /** Like {@link #send}, but drops the message if the link is congested or it is too large. */
+  public void offer(long linkId, Channel channel, byte[] payload) {
+    LinkHandler link = links.get(linkId);
+    ChannelHandlerContext ctx = link == null ? null : link.context();
+    if (ctx != null && pendingBytes(ctx) + payload.length <= MAX_OFFERED_BYTES) {
+      ctx.writeAndFlush(LinkFrames.frame(ctx.alloc(), channel, payload));
+    }
   }
 
   private static long pendingBytes(ChannelHandlerContext ctx) {

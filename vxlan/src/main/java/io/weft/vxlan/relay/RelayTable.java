@@ -1,0 +1,90 @@
+package io.weft.vxlan.relay;
+
+import io.weft.vxlan.desired.DesiredForwarding;
+import io.weft.vxlan.desired.RelayEntry;
+import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.desired.TunnelPath;
+import io.weft.vxlan.desired.TunnelPath.Hop;
+import io.weft.vxlan.ffi.SocketAddresses;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable index of relay entries. Lookups allocate nothing. */
+public final class RelayTable {
+  public static final RelayTable EMPTY = new RelayTable(DesiredForwarding.NONE, _ -> false);
+
+  /** An entry with its UDP hops as {@code struct sockaddr}; those of links are empty. */
+  record Row(RelayEntry entry, MemorySegment from, MemorySegment to) {}
+
+  private static final Row[] NO_ROWS = {};
+
+  private final boolean pathProbes;
+  private final int[] spis;
+  private final Row[][] rows;
+
+  /**
+   * Indexes the entries. The first one for an SPI and a previous hop wins.
+   *
+   * @param own this host's inbound SPIs, which no entry may divert
+   */
+  public RelayTable(DesiredForwarding desired, IntPredicate own) {
+    pathProbes = desired.pathProbes();
+    Arena arena = Arena.ofAuto();
+    SortedMap<Integer, List<Row>> bySpi = new TreeMap<>();
+    for (RelayEntry entry : desired.relays()) {
+      Row row = new Row(entry, encode(arena, entry.from()), encode(arena, entry.to()));
+      IntStream.of(entry.spi(), SecurityAssociation.udpSpi(entry.spi()))
+          .filter(spi -> spi != 0 && !own.test(spi))
+          .forEach(spi -> bySpi.computeIfAbsent(spi, _ -> new ArrayList<>()).add(row));
+    }
+    spis = bySpi.keySet().stream().mapToInt(Integer::intValue).toArray();
+    rows = bySpi.values().stream().map(list -> list.toArray(NO_ROWS)).toArray(Row[][]::new);
+  }
+
+  private static MemorySegment encode(Arena arena, Hop hop) {
+    return hop instanceof TunnelPath.Udp(InetSocketAddress to)
+        ? SocketAddresses.encode(arena, to.getAddress(), to.getPort())
+        : MemorySegment.NULL;
+  }
+
+  /** The SPIs that it forwards, as they appear on the wire. */
+  public List<Integer> spis() {
+    return IntStream.of(spis).boxed().toList();
+  }
+
+  boolean pathProbes() {
+    return pathProbes;
+  }
+
+  @Nullable Row fromUdp(MemorySegment source, int spi) {
+    for (Row row : rowsOf(spi)) {
+      if (row.from().byteSize() > 0 && SocketAddresses.sameAddress(source, row.from())) {
+        return row;
+      }
+    }
+    return null;
+  }
+
+  @Nullable Row fromLink(String node, int spi) {
+    for (Row row : rowsOf(spi)) {
+      if (row.entry().from() instanceof TunnelPath.Link link && link.node().equals(node)) {
+        return row;
+      }
+    }
+    return null;
+  }
+
+  private Row[] rowsOf(int spi) {
+    int index = Arrays.binarySearch(spis, spi);
+    return index < 0 ? NO_ROWS : rows[index];
+  }
+}
