@@ -16,7 +16,7 @@
     <work>${project.basedir}/../target/packaging</work>
     <package.version>${revision}-${package.revision}</package.version>
     <package.arch>${deb.arch}</package.arch>
-    <executables>bin/*,lib/weft/jre/bin/*,lib/weft/jre/lib/jspawnhelper</executables>
+    <executables>bin/*,lib/cni/*,lib/netavark/*,lib/weft/jre/bin/*,lib/weft/jre/lib/jspawnhelper</executables>
   </properties>
 
   <build>
@@ -84,6 +84,8 @@
               <id>modes</id>
               <rules>
                 <rule><when><prefix>/usr/bin/</prefix></when><mode>0755</mode></rule>
+                <rule><when><prefix>/usr/lib/cni/</prefix></when><mode>0755</mode></rule>
+                <rule><when><prefix>/usr/lib/netavark/</prefix></when><mode>0755</mode></rule>
                 <rule><when><prefix>/usr/lib/weft/jre/bin/</prefix></when><mode>0755</mode></rule>
                 <rule><when><suffix>/jspawnhelper</suffix></when><mode>0755</mode></rule>
               </rules>
@@ -101,6 +103,7 @@
               <requires>
                 <require><name>glibc</name></require>
                 <require><name>grep</name></require>
+                <require><name>/usr/bin/curl</name></require>
                 <require><name>/usr/bin/setsid</name></require>
                 <require><name>/usr/sbin/groupadd</name></require>
               </requires>
@@ -177,6 +180,8 @@
             <paths>${work}/image/root</paths>
             <permissions>
               <permission><file>/usr/bin/*</file><mode>755</mode></permission>
+              <permission><file>/usr/lib/cni/*</file><mode>755</mode></permission>
+              <permission><file>/usr/lib/netavark/*</file><mode>755</mode></permission>
               <permission><file>/usr/lib/weft/jre/bin/*</file><mode>755</mode></permission>
               <permission><file>/usr/lib/weft/jre/lib/jspawnhelper</file><mode>755</mode></permission>
               <permission><file>/opt/busybox/*</file><mode>755</mode></permission>

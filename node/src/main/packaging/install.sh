@@ -13,6 +13,7 @@ Install this checkout's build or unpacked tarball, or remove an installation. In
 Installed files:
   DIR/bin/weft    the command; if installed from a checkout, it needs a JDK $needed
   DIR/lib/weft    its libraries
+  DIR/lib/cni     the CNI plugin; DIR/lib/netavark has the one for podman 5
   DIR/lib         the systemd unit, the group, sysctl and network manager settings
   DIR/share       man pages and shell completions
 Neither command changes /etc/weft or /var/lib/weft.
@@ -52,6 +53,7 @@ stage() ( # DIR: lays out this checkout's build as a prefix, for installations a
     install -Dm 644 "$packaging/install.sh" lib/weft/install.sh &&
     install -Dm 644 "$packaging/systemd/weft.service" lib/systemd/system/weft.service &&
     install -Dm 644 "$packaging/systemd/weft.sysusers.conf" lib/sysusers.d/weft.conf &&
+    install -D "$packaging/lib/cni/weft" lib/netavark/weft &&
     mkdir -p share/weft && cp -R "$packaging/monitoring" share/weft &&
     cp -R "$packaging/lib/." lib && cp -R "$dist/lib" lib/weft || exit
   [ ! -f "$dist/agent-jars" ] || cp "$dist/agent-jars" lib/weft || exit

@@ -8,6 +8,8 @@ import io.weft.node.admin.AdminServer;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ApiServer;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Router;
+import io.weft.node.cni.RuntimePlugins;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
@@ -309,7 +311,11 @@ final class AgentProcess implements AutoCloseable {
             files.dockerState(),
             new DockerSupport.Agent(calls, new NetworkResource(calls, docker)::removeNetwork, emit),
             dns);
-    opened(ApiServer.start(settings.socket(), api.router()));
+    Router router = api.router();
+    RuntimePlugins plugins = new RuntimePlugins(calls, dns, settings.socket());
+    router.addRaw(RuntimePlugins.PATH, plugins::handle);
+    opened(ApiServer.start(settings.socket(), router));
+    plugins.start();
     LOG.info(
         "event=agent-started node={} name={} cluster={} address={} driver={} why=\"{}\" mtu={}",
         identity.id().shortForm(),
@@ -333,6 +339,7 @@ final class AgentProcess implements AutoCloseable {
       try {
         wiring.attached().forEach(ports::detach);
         ports.filter(DesiredState.empty(advertised));
+        ports.reconcileHostAccess();
       } finally {
         plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
       }

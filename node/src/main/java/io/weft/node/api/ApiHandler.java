@@ -76,7 +76,11 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
               new EventStream(ctx.channel()).start(router.events(), from);
             } else {
               Object answer = router.dispatch(method, path, query, body);
-              send(ctx, keepAlive, HttpResponseStatus.OK, Json.bytes(answer));
+              send(
+                  ctx,
+                  keepAlive,
+                  HttpResponseStatus.OK,
+                  answer instanceof byte[] raw ? raw : Json.bytes(answer));
             }
           } catch (RuntimeException | Error e) {
             fail(ctx, keepAlive, e);

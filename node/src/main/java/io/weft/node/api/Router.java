@@ -1,11 +1,13 @@
 package io.weft.node.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Dispatches requests to operations. Add all operations before serving. */
@@ -16,6 +18,7 @@ public final class Router {
   }
 
   private final Map<Operation, Handler> handlers = new LinkedHashMap<>();
+  private final Map<String, UnaryOperator<byte[]>> raw = new HashMap<>();
   private final EventSource events;
 
   public Router(EventSource events) {
@@ -32,6 +35,11 @@ public final class Router {
 
   public void add(Operation operation, Handler handler) {
     handlers.put(operation, handler);
+  }
+
+  /** Serves a private protocol, which is not JSON and not in the OpenAPI document, by POST. */
+  public void addRaw(String path, UnaryOperator<byte[]> handler) {
+    raw.put(path, handler);
   }
 
   @Route(
@@ -57,6 +65,10 @@ public final class Router {
    * @throws WrongMethodException if the path exists for other methods only
    */
   Object dispatch(String method, String path, Map<String, String> query, byte[] body) {
+    UnaryOperator<byte[]> rawHandler = method.equals("POST") ? raw.get(path) : null;
+    if (rawHandler != null) {
+      return rawHandler.apply(body);
+    }
     String routed = method.equals("HEAD") ? "GET" : method;
     TreeSet<String> allowed = new TreeSet<>();
     for (var entry : handlers.entrySet()) {

@@ -6,12 +6,14 @@ import io.weft.node.api.view.FreshnessView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -89,6 +91,33 @@ public final class CoreClient {
         ? FreshnessView.CURRENT
         : new FreshnessView(
             true, Math.max(CONFIRM_SECONDS, look(CoreClient::freshnessOf).ageSeconds()));
+  }
+
+  /** An unknown network may just have been created on another host. */
+  public void catchUp(String network) {
+    if (look(core -> core.registry().network(network).isEmpty())) {
+      var _ = confirm();
+    }
+  }
+
+  /** The network of this name; throws {@link ApiException} if the cluster has none. */
+  public Network network(String name) {
+    catchUp(name);
+    return look(core -> core.registry().network(name))
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.NOT_FOUND_OR_FALSE,
+                    "no network '%s'; see 'weft network ls'".formatted(name)));
+  }
+
+  /** As {@link #ask}, but waits, and throws a refusal as an {@link ApiException}. */
+  public <T> T await(Function<Reply<T>, HostInput> input) {
+    try {
+      return ask(input).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof ApiException refused ? refused : e;
+    }
   }
 
   /** Has the registry decide. */

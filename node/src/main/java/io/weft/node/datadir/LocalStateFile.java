@@ -11,6 +11,7 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.PortRange;
@@ -93,6 +94,45 @@ final class LocalStateFile {
     record.ips().forEach(ip -> ips.add(ip.getHostAddress()));
     ObjectNode labels = node.putObject("labels");
     record.labels().forEach(labels::put);
+    if (record.gateway() != null) {
+      write(node.putObject("gateway"), record.gateway());
+    }
+  }
+
+  private static void write(ObjectNode node, GatewayRole role) {
+    node.put("defaultRoute", role.defaultRoute())
+        .put("pinned", role.pinned())
+        .put("publishes", role.publishes())
+        .put("exportTable", role.exportTable());
+    ArrayNode routes = node.putArray("routes");
+    for (GatewayRole.Advertisement route : role.routes()) {
+      routes
+          .addObject()
+          .put("subnet", route.subnet().toString())
+          .put("metric", route.metric())
+          .put("masquerade", route.masquerade())
+          .put("sinceMillis", route.sinceMillis())
+          .put("up", route.up());
+    }
+  }
+
+  private static GatewayRole role(JsonNode node) {
+    return new GatewayRole(
+        node.path("defaultRoute").asBoolean(),
+        node.path("pinned").asBoolean(),
+        node.path("publishes").asBoolean(),
+        node.path("routes")
+            .valueStream()
+            .map(
+                route ->
+                    new GatewayRole.Advertisement(
+                        IpPrefix.parseSubnet(route.path("subnet").asText()),
+                        route.path("metric").asInt(),
+                        route.path("masquerade").asBoolean(),
+                        route.path("sinceMillis").asLong(),
+                        route.path("up").asBoolean()))
+            .toList(),
+        node.path("exportTable").asInt());
   }
 
   /**
@@ -157,7 +197,8 @@ final class LocalStateFile {
             node.path("allowedAddresses")
                 .valueStream()
                 .map(cidr -> IpPrefix.parse(cidr.asText()))
-                .toList());
+                .toList(),
+            node.has("gateway") ? role(node.path("gateway")) : null);
     String network = node.path("network").asText();
     String netns = node.path("netns").asText();
     String ifName = node.path("ifName").asText();

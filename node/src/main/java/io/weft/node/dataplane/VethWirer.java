@@ -52,6 +52,7 @@ public final class VethWirer implements PortWirer {
         order.mac(),
         order.addresses(),
         order.mtu(),
+        order.routers(),
         () -> beforeUp(order));
     if (order.defaultRoute()) {
       addDefaultRoute(order);
@@ -100,6 +101,7 @@ public final class VethWirer implements PortWirer {
 
   @Override
   public ApplyReport filter(DesiredState desired) {
+    access.plan(desired.networks());
     monitor.vanished(desired).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
     ApplyReport report = filters.apply(desired.policy(), desired.settled().byDefault());
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());

@@ -47,7 +47,7 @@ final class EndpointTask implements HostTask {
     List<String> stale = new ArrayList<>();
     for (LocalEndpoint endpoint : state.endpoints()) {
       Integer mtu = mtus.get(endpoint.record().vni());
-      if (mtu == null || endpoint.stage() != Stage.JOINED) {
+      if (mtu == null || endpoint.record().gateway() != null || endpoint.stage() != Stage.JOINED) {
         continue;
       }
       Progress progress =

@@ -2,6 +2,8 @@ package io.weft.node.underlay;
 
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.gateway.HostIsolation;
@@ -46,7 +48,16 @@ final class IsolationTask implements HostTask {
               .toList());
     }
     try {
-      state.present().forEach(network -> HostIsolation.harden(network.bridgeName()));
+      // The plan in force may not have a new gateway yet.
+      List<Integer> routed =
+          state.endpoints().stream()
+              .map(LocalEndpoint::record)
+              .filter(record -> record.gateway() != null)
+              .map(EndpointRecord::vni)
+              .toList();
+      state.present().stream()
+          .filter(network -> !routed.contains(network.vni()))
+          .forEach(network -> HostIsolation.harden(network.bridgeName()));
     } catch (UncheckedIOException _) {
       // /proc/sys is read-only in a container; the tables are enough.
     }

@@ -181,7 +181,8 @@ class PolicyEnforcerTest {
     host.apply(
         new DesiredPolicy(
             99,
-            List.of(new FilterNetwork(n.vni(), false, List.of(), n.ports(), n.addresses())),
+            List.of(
+                new FilterNetwork(n.vni(), false, List.of(), n.ports(), n.addresses(), List.of())),
             false,
             false),
         true);

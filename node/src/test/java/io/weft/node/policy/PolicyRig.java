@@ -173,7 +173,8 @@ final class PolicyRig implements AutoCloseable {
             1,
             List.of(),
             List.of(),
-            AllowedAddresses.parse(List.of(allowed)));
+            AllowedAddresses.parse(List.of(allowed)),
+            null);
     Pod pod = new Pod(node, newNamespace(), record);
     new PortWiring(node.kernel)
         .attach(Path.of(path(pod.namespace())), "eth0", record.id(), record.mac(), prefixes, 1_500);

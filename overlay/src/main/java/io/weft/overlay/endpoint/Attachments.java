@@ -143,7 +143,8 @@ final class Attachments {
 
   /** Exact matches of ID or name, else matches of an ID prefix. */
   private List<LocalEndpoint> named(String text) {
-    Collection<LocalEndpoint> all = table.published().values();
+    Collection<LocalEndpoint> all =
+        table.published().values().stream().filter(e -> e.record().gateway() == null).toList();
     List<LocalEndpoint> exact =
         all.stream()
             .filter(e -> e.record().id().equals(text) || e.record().name().equals(text))

@@ -20,6 +20,7 @@ public final class EndpointController {
   private final PlanWait plans;
   private final Lifecycle lifecycle;
   private final Attachments attachments;
+  private final GatewayLifecycle gateways;
 
   /** Resumes from the stored state. */
   public EndpointController(EndpointHost host, LocalState stored) {
@@ -33,6 +34,7 @@ public final class EndpointController {
     plans = new PlanWait(host);
     lifecycle = new Lifecycle(host, table, detachments, plans);
     attachments = new Attachments(host, table, allocator, lifecycle);
+    gateways = new GatewayLifecycle(host, table, allocator, lifecycle, plans);
   }
 
   /** Rolls back what the last run left incomplete, and publishes the rest again. */
@@ -43,6 +45,12 @@ public final class EndpointController {
       table.save();
     }
     records().values().forEach(host::publish);
+    gateways.sweepLater();
+  }
+
+  /** Releases the gateways of removed networks. */
+  public void registryChanged() {
+    gateways.registryChanged();
   }
 
   private void recover(LocalEndpoint endpoint) {
@@ -69,6 +77,7 @@ public final class EndpointController {
       case EndpointRequest.Allocate r -> allocator.allocate(r);
       case EndpointRequest.Create r -> lifecycle.create(r);
       case EndpointRequest.Join r -> lifecycle.join(r);
+      case EndpointRequest.SetGateway r -> gateways.set(r);
       case EndpointRequest.Leave r -> r.reply().done(lifecycle.leave(r.owner()));
       case EndpointRequest.Release r -> release(r);
     }
@@ -121,6 +130,9 @@ public final class EndpointController {
         .networkById(endpoint.record().networkId())
         .ifPresent(n -> ring.givenBack(n, endpoint.record().ips(), table.taken(n)));
     reserved.look();
+    if (endpoint.owner().isPlugin()) {
+      gateways.sweepLater();
+    }
   }
 
   /** The veth pair has disappeared, as it does with its namespace. */
@@ -254,6 +266,7 @@ public final class EndpointController {
     lifecycle.runDue();
     plans.runDue();
     attachments.runDue();
+    gateways.runDue();
     reserved.runDue();
     returns.runDue();
   }
@@ -262,6 +275,7 @@ public final class EndpointController {
   public long nextDeadlineNanos() {
     long next = Math.min(detachments.nextDeadlineNanos(), plans.nextDeadlineNanos());
     next = Math.min(next, Math.min(lifecycle.nextDeadlineNanos(), attachments.nextDeadlineNanos()));
+    next = Math.min(next, gateways.nextDeadlineNanos());
     return Math.min(next, Math.min(reserved.nextDeadlineNanos(), returns.nextDeadlineNanos()));
   }
 }

@@ -1,9 +1,12 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One step in an endpoint's lifecycle. Repeating a step that is complete changes nothing. */
@@ -58,6 +61,15 @@ public sealed interface EndpointRequest {
    *     before that; {@link Stage#CREATED} only records the namespace, while labels are unknown
    */
   record Join(Owner owner, Metadata metadata, String netns, Stage stage, Reply<LocalEndpoint> reply)
+      implements EndpointRequest {}
+
+  /**
+   * Changes the role of this host's gateway, which exists while it has one.
+   *
+   * @param id the gateway's endpoint ID, if it has to be created
+   */
+  record SetGateway(
+      String id, Network network, UnaryOperator<GatewayRole> change, Reply<LocalEndpoint> reply)
       implements EndpointRequest {}
 
   /** Withdraws and disconnects the endpoint. The response says whether the owner had one. */

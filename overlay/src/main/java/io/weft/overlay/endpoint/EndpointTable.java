@@ -96,7 +96,7 @@ final class EndpointTable {
     EndpointRecord record = endpoint.record();
     byOwner.put(endpoint.owner(), endpoint);
     byDevice.put(DeviceNames.port(record.id()), endpoint);
-    if (!endpoint.owner().isEngine()) {
+    if (endpoint.owner().hasUniqueName()) {
       byName.put(record.name(), endpoint);
     }
     addTaken(record, addressesByNetwork.computeIfAbsent(record.networkId(), _ -> new TreeSet<>()));

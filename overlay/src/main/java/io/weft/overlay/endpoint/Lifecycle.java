@@ -6,10 +6,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -123,28 +120,27 @@ final class Lifecycle {
         parts.stream().mapToLong(e -> e.record().fence()).max().orElseThrow(),
         first.aliases(),
         first.ports(),
-        options.allowedAddresses());
+        options.allowedAddresses(),
+        null);
   }
 
   private WireOrder wireOrder(LocalEndpoint endpoint, Network network) {
     EndpointRecord record = endpoint.record();
-    IpPrefix subnet6 = network.subnet6();
-    List<IpPrefix> prefixes = new ArrayList<>();
-    for (InetAddress ip : record.ips()) {
-      IpPrefix subnet = IpAddress.of(ip).isIpv6() && subnet6 != null ? subnet6 : network.subnet();
-      prefixes.add(new IpPrefix(ip, subnet.length()));
-    }
+    boolean defaultRoute = endpoint.options().defaultRoute();
+    boolean plugin = endpoint.owner().isPlugin();
+    LocalEndpoint gateway = defaultRoute && plugin ? table.of(Owner.gateway(network.id())) : null;
     return new WireOrder(
         record.id(),
         endpoint.netns(),
         endpoint.ifName(),
         record.mac(),
-        prefixes,
+        network.interfaceAddresses(record.ips()),
         host.mtu(network),
         network.vni(),
         host.registry().policiesOf(network).stream()
             .anyMatch(policy -> policy.selects(record.labels())),
-        endpoint.options().defaultRoute());
+        defaultRoute && !plugin,
+        gateway == null ? List.of() : gateway.record().ips());
   }
 
   void wired(String id, @Nullable String error) {

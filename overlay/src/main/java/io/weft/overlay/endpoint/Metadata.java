@@ -47,6 +47,7 @@ public record Metadata(
         r.fence(),
         aliases,
         ports,
-        r.allowedAddresses());
+        r.allowedAddresses(),
+        r.gateway());
   }
 }

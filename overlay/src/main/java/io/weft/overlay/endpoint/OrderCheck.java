@@ -110,8 +110,8 @@ final class OrderCheck {
           "this host has an endpoint with the same id prefix as '%s'; choose another id"
               .formatted(order.id()));
     }
-    if (!order.owner().isEngine()
-        && !other.owner().isEngine()
+    if (order.owner().hasUniqueName()
+        && other.owner().hasUniqueName()
         && order.metadata().name().equals(other.record().name())) {
       return new Refusal(
           Refusal.Kind.REFUSED,

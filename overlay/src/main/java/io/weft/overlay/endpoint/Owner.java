@@ -21,7 +21,27 @@ public record Owner(Kind runtime, String id, String slot) implements Comparable<
     /** Docker's network driver. */
     DOCKER,
     /** Docker's IPAM driver: an address whose interface, if any, is not Weft's. */
-    DOCKER_IPAM
+    DOCKER_IPAM,
+    /** The CNI plugin. */
+    CNI,
+    /** podman's netavark plugin. */
+    NETAVARK,
+    /** The host as a router on a network. */
+    GATEWAY
+  }
+
+  /** The owner of this host's gateway on a network. */
+  public static Owner gateway(String networkId) {
+    return new Owner(Kind.GATEWAY, networkId, "");
+  }
+
+  /** Whether a runtime's plugin attached it, so that its default route uses the gateway. */
+  public boolean isPlugin() {
+    return runtime == Kind.CNI || runtime == Kind.NETAVARK;
+  }
+
+  boolean hasUniqueName() {
+    return runtime == Kind.ATTACH || runtime == Kind.HOST;
   }
 
   /** The owner of an endpoint made by {@code weft attach}. */

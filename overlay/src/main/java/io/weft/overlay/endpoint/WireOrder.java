@@ -2,6 +2,7 @@ package io.weft.overlay.endpoint;
 
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
+import java.net.InetAddress;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param mtu bytes of the largest IP packet
  * @param shut whether a policy selects it: then it takes nothing until a plan says what
  * @param defaultRoute whether the namespace also gets a gateway link
+ * @param routers next hops for default routes on the interface itself
  */
 public record WireOrder(
     String endpointId,
@@ -21,7 +23,8 @@ public record WireOrder(
     int mtu,
     int vni,
     boolean shut,
-    boolean defaultRoute) {
+    boolean defaultRoute,
+    List<InetAddress> routers) {
   /** Copies the list. */
   public WireOrder {
     addresses = List.copyOf(addresses);

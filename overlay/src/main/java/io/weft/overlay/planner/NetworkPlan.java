@@ -7,6 +7,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.ip.AddressOrder;
@@ -25,6 +26,7 @@ final class NetworkPlan {
 
   private final LocalNetwork network;
   private final Claims claims;
+  private final RoutePlan routes = new RoutePlan();
   private final Map<MacAddress, Remote> remotes = new LinkedHashMap<>();
   private final Map<NodeId, Integer> remotesByHost = new LinkedHashMap<>();
   private final List<Finding> hostFindings = new ArrayList<>();
@@ -61,7 +63,9 @@ final class NetworkPlan {
     int hostCount = members.byHost().size();
     members = members.with(host, members.of(host).with(endpoint.id(), added ? endpoint : null));
     hostsDirty |= members.byHost().size() != hostCount;
-    if (local) {
+    if (endpoint.gateway() != null) {
+      routes.update(new PlacedEndpoint(host, endpoint), endpoint.gateway(), local, added);
+    } else if (local) {
       LocalPort port = new LocalPort(endpoint.id(), endpoint.mac());
       ports = ports.with(port.deviceName(), added ? port : null);
     }
@@ -105,7 +109,17 @@ final class NetworkPlan {
     claims.addFindingsTo(findings);
     findings.addAll(hostFindings);
     return new DesiredNetwork(
-        network.vni(), mtu, ports, fdb, neighbours, floodTo, withAllowedAddresses > 0);
+        network.vni(),
+        mtu,
+        ports,
+        fdb,
+        neighbours,
+        floodTo,
+        withAllowedAddresses > 0,
+        network
+            .known()
+            .map(known -> routes.plan(known, hosts, claims.holders()))
+            .orElse(DesiredRouting.NONE));
   }
 
   /** Valid after {@link #plan}. */

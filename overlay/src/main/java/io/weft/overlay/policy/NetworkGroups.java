@@ -14,6 +14,7 @@ import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,7 +51,10 @@ final class NetworkGroups {
 
   /** A network that has left the registry keeps its last policies. */
   FilterNetwork plan(
-      RegistryView registry, NetworkEndpoints network, UnaryOperator<String> namespaces) {
+      RegistryView registry,
+      NetworkEndpoints network,
+      UnaryOperator<String> namespaces,
+      List<IpPrefix> gateway) {
     Set<String> changed = new TreeSet<>(withoutNamespace);
     network.local().diff(local, (id, _, _) -> changed.add(id));
     local = network.local();
@@ -64,7 +68,8 @@ final class NetworkGroups {
     holders = network.holders();
     changed.forEach(id -> updatePort(id, namespaces));
     matches = new LinkedHashMap<>();
-    return new FilterNetwork(network.vni(), revision != UNKNOWN, policies, ports, addresses);
+    return new FilterNetwork(
+        network.vni(), revision != UNKNOWN, policies, ports, addresses, gateway);
   }
 
   Stream<String> selectedWithoutNamespace() {
@@ -122,7 +127,7 @@ final class NetworkGroups {
   private void updatePort(String id, UnaryOperator<String> namespaces) {
     withoutNamespace.remove(id);
     EndpointRecord endpoint = local.get(id);
-    if (endpoint == null) {
+    if (endpoint == null || endpoint.gateway() != null) {
       ports = ports.without(id);
       return;
     }
@@ -141,7 +146,10 @@ final class NetworkGroups {
         endpoint.equals(local.get(endpoint.id())) ? endpoint.id() : null,
         endpoint.mac(),
         endpoint.allowedAddresses(),
-        selectors.isEmpty() ? List.of() : matches.computeIfAbsent(endpoint.labels(), this::groups),
+        // No selector matches a gateway, whose address stands for masqueraded clients.
+        selectors.isEmpty() || endpoint.gateway() != null
+            ? List.of()
+            : matches.computeIfAbsent(endpoint.labels(), this::groups),
         PolicyLabels.namedPorts(endpoint.labels()));
   }
 

@@ -9,12 +9,14 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Turns policies and labels into a {@link DesiredPolicy}. It revisits only the endpoints that
@@ -38,7 +40,13 @@ public final class PolicyPlanner {
       NetworkGroups groups =
           Objects.requireNonNullElseGet(networks.get(network.id()), NetworkGroups::new);
       next.put(network.id(), groups);
-      planned.add(groups.plan(registry, network, namespaces));
+      List<IpPrefix> gateway =
+          devices.stream()
+              .filter(n -> n.vni() == network.vni())
+              .flatMap(n -> Stream.ofNullable(n.routing().gateway()))
+              .flatMap(own -> own.addresses().stream())
+              .toList();
+      planned.add(groups.plan(registry, network, namespaces, gateway));
       // On some kernels the filter lives in the endpoint's namespace, so the port waits for one.
       groups
           .selectedWithoutNamespace()

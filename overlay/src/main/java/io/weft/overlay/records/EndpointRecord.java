@@ -6,6 +6,7 @@ import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One endpoint, as its host tells all others under the key {@code ep/<id>}.
@@ -21,6 +22,7 @@ import java.util.SortedMap;
  * @param aliases further DNS names
  * @param ports what it listens on, for SRV records
  * @param allowedAddresses further addresses that it may use, such as a floating IP
+ * @param gateway set if it is its host's gateway
  */
 public record EndpointRecord(
     String id,
@@ -33,7 +35,8 @@ public record EndpointRecord(
     long fence,
     List<String> aliases,
     List<PortRange> ports,
-    List<IpPrefix> allowedAddresses) {
+    List<IpPrefix> allowedAddresses,
+    @Nullable GatewayRole gateway) {
 
   /** What the keys of endpoint records begin with. */
   public static final String KEY_PREFIX = "ep/";
@@ -59,7 +62,7 @@ public record EndpointRecord(
       long fence,
       List<String> aliases,
       List<PortRange> ports) {
-    this(id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, List.of());
+    this(id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, List.of(), null);
   }
 
   /** One without aliases or ports. */
@@ -78,7 +81,24 @@ public record EndpointRecord(
   /** The same under another fence. */
   public EndpointRecord fencedBy(long other) {
     return new EndpointRecord(
-        id, name, networkId, vni, ips, mac, labels, other, aliases, ports, allowedAddresses);
+        id,
+        name,
+        networkId,
+        vni,
+        ips,
+        mac,
+        labels,
+        other,
+        aliases,
+        ports,
+        allowedAddresses,
+        gateway);
+  }
+
+  /** The same as a gateway. */
+  public EndpointRecord withRole(GatewayRole role) {
+    return new EndpointRecord(
+        id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, allowedAddresses, role);
   }
 
   /** The key under which it is gossiped. */

@@ -50,6 +50,9 @@ public final class RecordCodec {
     e.ports().forEach(port -> proto.addPorts(port.toString()));
     e.allowedAddresses().forEach(prefix -> proto.addAllowedAddresses(prefix.toString()));
     e.ips().forEach(ip -> proto.addIps(ByteString.copyFrom(ip.getAddress())));
+    if (e.gateway() != null) {
+      proto.setGateway(e.gateway().toProto());
+    }
     return proto;
   }
 
@@ -100,15 +103,17 @@ public final class RecordCodec {
       }
       ips.add(address.get());
     }
+    GatewayRole gateway;
     List<IpPrefix> allowed;
     try {
+      gateway = proto.hasGateway() ? GatewayRole.fromProto(proto.getGateway()) : null;
       allowed =
           proto.getAllowedAddressesList().stream()
               .limit(RecordLimits.MAX_ADDRESSES)
               .map(IpPrefix::parseSubnet)
               .toList();
     } catch (IllegalArgumentException _) {
-      return new Malformed<>("an endpoint's allowed address is not a CIDR");
+      return new Malformed<>("an endpoint's allowed address or route is not a CIDR");
     }
     SortedMap<String, String> labels =
         proto.getLabelSet().isEmpty()
@@ -129,7 +134,8 @@ public final class RecordCodec {
             proto.getFence(),
             proto.getAliasesList(),
             ports(proto),
-            allowed));
+            allowed,
+            gateway));
   }
 
   private static List<PortRange> ports(Endpoint proto) {

@@ -2,6 +2,8 @@ package io.weft.overlay.registry;
 
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
+import java.net.InetAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,5 +78,20 @@ public record Network(
         && range.contains(block)
         && leasedWith(block.base()).equals(block)
         && (reserved == null || reserves(block) || !reserved.overlaps(block));
+  }
+
+  /** These addresses, each with the prefix length of its subnet. */
+  public List<IpPrefix> interfaceAddresses(List<InetAddress> ips) {
+    return ips.stream()
+        .map(
+            ip ->
+                new IpPrefix(
+                    ip, (IpAddress.of(ip).isIpv6() && subnet6 != null ? subnet6 : subnet).length()))
+        .toList();
+  }
+
+  /** Whether either subnet overlaps the prefix. */
+  public boolean overlaps(IpPrefix prefix) {
+    return subnet.overlaps(prefix) || (subnet6 != null && subnet6.overlaps(prefix));
   }
 }

@@ -109,6 +109,7 @@ class IncrementalPlannerTest {
         random.nextInt(30),
         List.of(),
         List.of(),
-        random.nextInt(10) == 0 ? List.of(network.subnet()) : List.of());
+        random.nextInt(10) == 0 ? List.of(network.subnet()) : List.of(),
+        null);
   }
 }

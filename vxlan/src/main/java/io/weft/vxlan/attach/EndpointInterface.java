@@ -14,6 +14,7 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Configures the interface inside an endpoint's namespace. */
@@ -24,7 +25,10 @@ public final class EndpointInterface {
       List.of(IpPrefix.parse("224.0.0.0/4"), IpPrefix.parse("255.255.255.255/32"));
 
   /** Plus the interface index, so that each network has its own routes and the user's win. */
-  private static final int BASE_METRIC = 1000;
+  static final int BASE_METRIC = 1000;
+
+  /** Above IPv6's default of 1024. */
+  private static final int BACKUP_METRIC = 2000;
 
   /** A physical device has no kind. */
   private static final Set<String> LAN_KINDS = Set.of("", "macvlan", "ipvlan", "vlan");
@@ -42,11 +46,7 @@ public final class EndpointInterface {
   public static boolean update(Path netns, MacAddress mac, int mtu, boolean mayRaise) {
     try (NetworkNamespace namespace = NetworkNamespace.open(netns);
         Kernel inside = LinuxKernel.open(namespace)) {
-      LinkState link =
-          inside.links().stream()
-              .filter(l -> l.kind().equals(LinkState.VETH) && mac.equals(l.mac()))
-              .findFirst()
-              .orElse(null);
+      LinkState link = find(inside, mac).orElse(null);
       if (link == null) {
         return false;
       }
@@ -58,6 +58,26 @@ public final class EndpointInterface {
       }
       return link.up();
     }
+  }
+
+  /** An endpoint's interface, whatever its name. */
+  public static Optional<LinkState> find(Kernel inside, MacAddress mac) {
+    return inside.links().stream()
+        .filter(l -> l.kind().equals(LinkState.VETH) && mac.equals(l.mac()))
+        .findFirst();
+  }
+
+  /** The default routes of an interface that was there earlier stay in front. */
+  static void addDefaultRoutes(Kernel inside, LinkState link, List<InetAddress> routers) {
+    if (routers.isEmpty()) {
+      return;
+    }
+    boolean first =
+        inside.links().stream()
+            .noneMatch(l -> l.up() && l.index() != link.index() && !l.name().equals("lo"));
+    int metric = first ? 0 : BACKUP_METRIC + link.index();
+    routers.forEach(
+        via -> inside.change(new KernelChange.PutRoute(Route.byDefault(via, link.name(), metric))));
   }
 
   /** Makes the namespace resolve an address of one of its subnets again. */

@@ -14,6 +14,7 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.netns.NetworkNamespace;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,12 +60,13 @@ public final class PortWiring {
       MacAddress mac,
       List<IpPrefix> prefixes,
       int mtu) {
-    attach(netns, ifName, endpointId, mac, prefixes, mtu, () -> {});
+    attach(netns, ifName, endpointId, mac, prefixes, mtu, List.of(), () -> {});
   }
 
   /**
    * The same, with something to do while the interface is there and cannot receive yet.
    *
+   * @param routers next hops for default routes
    * @param beforeUp what it throws is passed on, and nothing is attached then
    */
   public void attach(
@@ -74,6 +76,7 @@ public final class PortWiring {
       MacAddress mac,
       List<IpPrefix> prefixes,
       int mtu,
+      List<InetAddress> routers,
       Runnable beforeUp) {
     checkName(ifName);
     String port = DeviceNames.port(endpointId);
@@ -93,7 +96,9 @@ public final class PortWiring {
       try {
         beforeUp.run();
         setUpInside(inside, ifName, prefixes);
-        EndpointInterface.enableDiscovery(target, inside, inside.link(ifName).orElseThrow());
+        LinkState link = inside.link(ifName).orElseThrow();
+        EndpointInterface.enableDiscovery(target, inside, link);
+        EndpointInterface.addDefaultRoutes(inside, link, routers);
         applyAll(
             host,
             List.of(new KernelChange.NoIpv6Autoconf(port), new KernelChange.SetUp(port, true)));

@@ -29,7 +29,8 @@ public record DesiredNetwork(
     PersistentMap<MacAddress, InetAddress> fdb,
     PersistentMap<InetAddress, MacAddress> neighbours,
     List<InetAddress> floodTo,
-    boolean floodAndLearn) {
+    boolean floodAndLearn,
+    DesiredRouting routing) {
 
   /** Least MTU: IPv6's (RFC 8200, section 5). */
   public static final int MIN_MTU = 1280;
@@ -66,7 +67,8 @@ public record DesiredNetwork(
         fdbOf(remotes),
         neighboursOf(remotes),
         floodTo,
-        false);
+        false,
+        DesiredRouting.NONE);
   }
 
   private static PersistentMap<MacAddress, InetAddress> fdbOf(List<RemoteEndpoint> remotes) {
@@ -94,7 +96,7 @@ public record DesiredNetwork(
 
   /** The same with other ports. */
   public DesiredNetwork withPorts(PersistentMap<String, LocalPort> ports) {
-    return new DesiredNetwork(vni, mtu, ports, fdb, neighbours, floodTo, floodAndLearn);
+    return new DesiredNetwork(vni, mtu, ports, fdb, neighbours, floodTo, floodAndLearn, routing);
   }
 
   /** Lists the endpoints of other hosts by MAC, in linear time. */
@@ -117,6 +119,7 @@ public record DesiredNetwork(
   boolean differsOnlyInEndpoints(DesiredNetwork other) {
     return vni == other.vni
         && mtu == other.mtu
+        && routing.equals(other.routing)
         && floodAndLearn == other.floodAndLearn
         && floodTo.equals(other.floodTo);
   }

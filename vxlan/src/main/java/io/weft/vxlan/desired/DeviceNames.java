@@ -16,7 +16,8 @@ public final class DeviceNames {
   /** Octets of a device's name: IFNAMSIZ less the end mark. */
   public static final int MAX_LENGTH = 15;
 
-  private static final String BRIDGE = "wfb";
+  /** Prefix of bridges. */
+  public static final String BRIDGE = "wfb";
 
   /** All bridges' names, as iptables takes them. */
   public static final String ALL_BRIDGES = BRIDGE + "+";

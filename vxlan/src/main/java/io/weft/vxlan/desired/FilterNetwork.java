@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param known false if the policies are unknown, because the registry replica lacks the network
  * @param ports this host's endpoints, by ID
  * @param addresses the owner of each address, on any host
+ * @param gateway the addresses of the bridge, if this host routes for the network
  */
 public record FilterNetwork(
     int vni,
     boolean known,
     List<FilterPolicy> policies,
     PersistentMap<String, Port> ports,
-    PersistentMap<InetAddress, Identity> addresses) {
+    PersistentMap<InetAddress, Identity> addresses,
+    List<IpPrefix> gateway) {
   /**
    * What policy knows of an endpoint.
    *
@@ -45,7 +47,12 @@ public record FilterNetwork(
   /** A network without endpoints or policies. */
   public static FilterNetwork empty(int vni) {
     return new FilterNetwork(
-        vni, false, List.of(), PersistentMap.empty(), PersistentMap.empty(AddressOrder.BY_OCTETS));
+        vni,
+        false,
+        List.of(),
+        PersistentMap.empty(),
+        PersistentMap.empty(AddressOrder.BY_OCTETS),
+        List.of());
   }
 
   /** The policies that isolate a local endpoint in one direction. */

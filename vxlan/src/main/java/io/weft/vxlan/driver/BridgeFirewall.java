@@ -126,6 +126,15 @@ public final class BridgeFirewall implements AutoCloseable {
     rules = watch();
   }
 
+  /** Accepts what the host routes for its networks; the table weft-access filters that. */
+  public static BridgeFirewall forRoutedBridges() {
+    return new BridgeFirewall(
+        "",
+        List.of(
+            Rule.routed("weft-routed-out", "-i " + DeviceNames.ALL_BRIDGES),
+            Rule.routed("weft-routed-in", "-o " + DeviceNames.ALL_BRIDGES)));
+  }
+
   /** Accepts traffic from gateway links and its replies, in the calling thread's namespace. */
   public static BridgeFirewall forGateway() {
     String links = DeviceNames.GATEWAY + "+";

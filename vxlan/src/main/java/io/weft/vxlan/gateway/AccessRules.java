@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The contents of the host's nftables table.
  *
- * @param gateway whether any endpoint has a default route
+ * @param gateway whether any endpoint has a gateway link
  * @param uplinks indexes of the interfaces that outbound traffic may leave by
  */
 record AccessRules(
@@ -20,6 +20,7 @@ record AccessRules(
     List<Integer> uplinks,
     List<RepliesOnly> repliesOnly,
     List<Exposed> exposed,
+    List<GatewayRules> bridges,
     int vxlanPort) {
   /** An uplink that forwards only because Weft enabled it. */
   record RepliesOnly(int device, boolean ipv6, boolean bridge) {}
@@ -27,19 +28,19 @@ record AccessRules(
   /** An address of the host on a Weft network. */
   record Exposed(int device, InetAddress address) {}
 
-  private static final String INPUT = "input";
-  private static final String FORWARD = "forward";
-  private static final String OUTPUT = "output";
+  static final String INPUT = "input";
+  static final String FORWARD = "forward";
+  static final String OUTPUT = "output";
   private static final String OUTBOUND = "outbound";
   private static final String INBOUND = "inbound";
-  private static final String SOURCES = "sources";
-  private static final String NAT = "postrouting";
+  static final String SOURCES = "sources";
+  static final String NAT = "postrouting";
   private static final String DROPPED = "dropped";
   private static final int RAW_PRIORITY = -300;
   private static final int FILTER_PRIORITY = -10;
   private static final int SRCNAT_PRIORITY = 100;
-  private static final int LOOPBACK = 1;
-  private static final int UDP = 17;
+  static final int LOOPBACK = 1;
+  static final int UDP = 17;
   private static final int ICMPV6 = 58;
   private static final List<Integer> NEIGHBOUR_DISCOVERY = List.of(135, 136);
 
@@ -48,12 +49,14 @@ record AccessRules(
     table.chain(INPUT, TableChange.INPUT, FILTER_PRIORITY);
     table.chain(FORWARD, TableChange.FORWARD, FILTER_PRIORITY);
     isolateExposed(table);
-    if (gateway) {
+    if (gateway || !bridges.isEmpty()) {
       checkSources(table);
       isolateHost(table);
       outbound(table);
       inbound(table);
       masquerade(table);
+      bridges.forEach(bridge -> bridge.fill(table, uplinks, vxlanPort));
+      guardUplinks(table);
     }
   }
 
@@ -105,6 +108,9 @@ record AccessRules(
     table.rule(INBOUND).reply().accept();
     table.rule(INBOUND).related().accept();
     drop(table.rule(INBOUND));
+  }
+
+  private void guardUplinks(TableChange table) {
     for (RepliesOnly uplink : repliesOnly) {
       if (uplink.bridge()) {
         // With br_netfilter, frames between a bridge's ports pass this hook too.
@@ -120,7 +126,7 @@ record AccessRules(
     table.rule(NAT).from(GatewayLink.RANGE_V6).masquerade();
   }
 
-  private static void drop(RuleWriter rule) {
+  static void drop(RuleWriter rule) {
     rule.count(DROPPED).drop();
   }
 }

@@ -10,12 +10,11 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RouteTables;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.netns.NetworkNamespace;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -71,25 +70,14 @@ final class GatewayLink {
         throw refused("--default-route cannot apply to the host itself; use --netns or --pid");
       }
     }
-    if (target.call(() -> hasDefaultRoute(false) || (ipv6 && hasDefaultRoute(true)))) {
+    if (target.call(
+        () -> RouteTables.hasDefaultRoute(false) || (ipv6 && RouteTables.hasDefaultRoute(true)))) {
       throw refused(netns + " already has a default route; remove it or omit --default-route");
     }
     if (ipv6 && !Forwarding.supportsIpv6()) {
       throw refused(
           "an IPv6 default route needs Linux 6.17, or net.ipv6.conf.all.forwarding=1 on the host");
     }
-  }
-
-  private static boolean hasDefaultRoute(boolean ipv6) throws IOException {
-    // The IPv6 table always lists an unreachable default on lo.
-    return Files.readAllLines(Path.of("/proc/thread-self/net", ipv6 ? "ipv6_route" : "route"))
-        .stream()
-        .map(line -> line.split("\\s+", -1))
-        .anyMatch(
-            fields ->
-                ipv6
-                    ? fields[1].equals("00") && !fields[9].equals("lo")
-                    : fields[7].equals("00000000"));
   }
 
   /** Starts at a hash, so that a new endpoint rarely inherits an old one's conntrack entries. */

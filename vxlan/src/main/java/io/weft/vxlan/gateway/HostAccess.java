@@ -2,6 +2,8 @@ package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.attach.WiringException;
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
@@ -15,12 +17,13 @@ import io.weft.vxlan.nftables.OwnTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the host's NAT, filter and forwarding settings in line with its gateway links and exposed
- * networks. It reads those from the kernel, so the settings survive a restart of the agent and go
- * with their last user. Call it from one thread, in the host's network namespace.
+ * Keeps the host's NAT, filter and forwarding settings in line with its gateways, gateway links and
+ * exposed networks. It reads the last two from the kernel, so the settings survive a restart of the
+ * agent and go with their last user. Call it from one thread, in the host's network namespace.
  */
 public final class HostAccess implements AutoCloseable {
   private static final String TABLE = "weft-access";
@@ -33,7 +36,11 @@ public final class HostAccess implements AutoCloseable {
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
   private HostLinks known = new HostLinks(swept, List.of());
   private @Nullable AccessRules written;
-  private @Nullable BridgeFirewall iptables;
+  private final Iptables linkRules = new Iptables(BridgeFirewall::forGateway);
+  private final Iptables bridgeRules = new Iptables(BridgeFirewall::forRoutedBridges);
+  private final GatewayBridges bridges;
+  private final ExportedBlocks exported = new ExportedBlocks();
+  private @Nullable List<DesiredNetwork> networks;
 
   /** Nothing is in use or left over, so reconciling is free. */
   private boolean idle;
@@ -43,6 +50,20 @@ public final class HostAccess implements AutoCloseable {
     this.host = host;
     this.vxlanPort = vxlanPort;
     this.forwarding = new Forwarding(stateFile);
+    this.bridges = new GatewayBridges(host);
+  }
+
+  /**
+   * Takes the gateways for the next {@link #reconcile}, which does nothing before the first plan.
+   */
+  public void plan(List<DesiredNetwork> planned) {
+    networks = planned;
+    idle &= planned.stream().allMatch(network -> network.routing().gateway() == null);
+  }
+
+  /** Whether this host can route IPv6 without Weft changing its global settings. */
+  public static boolean canRouteIpv6() {
+    return Forwarding.supportsIpv6();
   }
 
   /** Gives an attached endpoint a default route. After a failure, detach the endpoint. */
@@ -56,7 +77,8 @@ public final class HostAccess implements AutoCloseable {
   /** Guards the host's new interface on a network, before it gets these addresses. */
   public void prepareExposed(List<IpPrefix> addresses) {
     for (InterfaceAddress own : host.addresses()) {
-      if (addresses.stream().anyMatch(own.prefix()::overlaps)) {
+      if (DeviceNames.vniOfBridge(own.device()).isEmpty()
+          && addresses.stream().anyMatch(own.prefix()::overlaps)) {
         throw new WiringException(
             WiringException.Kind.INVALID,
             "the network overlaps %s on the host's %s; use a network with another subnet"
@@ -72,19 +94,39 @@ public final class HostAccess implements AutoCloseable {
     try {
       return idle ? UNCHANGED : apply();
     } catch (RuntimeException e) {
-      return UNCHANGED.and(
-          List.of(new ApplyFailure(null, "cannot configure host access: " + e.getMessage())));
+      String cause = "cannot configure host access: " + e.getMessage();
+      List<ApplyFailure> failures =
+          gateways().stream()
+              .map(rules -> new ApplyFailure(DeviceNames.port(rules.gateway().endpointId()), cause))
+              .toList();
+      return UNCHANGED.and(failures.isEmpty() ? List.of(new ApplyFailure(null, cause)) : failures);
     }
   }
 
   private ApplyReport apply() {
-    HostLinks links = readWithoutOrphans();
-    boolean gateway = !links.gateways().isEmpty();
-    if (!gateway) {
-      removeIptablesRules();
+    if (networks == null) {
+      return UNCHANGED; // the previous agent's gateways are not known yet
     }
-    List<Sysctl> owned = forwarding.claim(neededForwarding(links), gateway);
-    if (!gateway && links.exposed().isEmpty()) {
+    HostLinks links = readWithoutOrphans();
+    List<GatewayRules> routed = gateways();
+    exported.apply(routed);
+    bridges.removeStale(routed, links);
+    boolean gateway = !links.gateways().isEmpty();
+    boolean forwards = gateway || !routed.isEmpty();
+    boolean leftOver = written == null && forwarding.inUse();
+    if (!gateway) {
+      linkRules.remove(leftOver);
+    }
+    if (routed.isEmpty()) {
+      bridgeRules.remove(leftOver);
+    }
+    if (!forwards) {
+      forwarding.stopWatching();
+    }
+    List<Boolean> families = families(links, routed);
+    List<Sysctl> owned =
+        forwarding.claim(forwards ? neededForwarding(links, families) : List.of(), forwards);
+    if (!forwards && links.exposed().isEmpty()) {
       OwnTable.remove(TABLE);
       written = null;
       idle = true;
@@ -95,17 +137,22 @@ public final class HostAccess implements AutoCloseable {
     if (damaged) {
       repaired.add("the table " + TABLE + " was changed or removed");
     }
-    AccessRules rules = rules(links, owned);
+    AccessRules rules = rules(links, owned, routed);
     if (damaged || !rules.equals(written)) {
       table.write(rules::fill);
       written = rules;
     }
     owned.forEach(sysctl -> sysctl.set(true));
-    if (gateway) {
-      forwarding.enableOnGateways(links.gateways(), families(links));
+    routed.forEach(bridge -> bridges.configure(bridge, links));
+    if (forwards) {
+      List<LinkState> own = new ArrayList<>(links.gateways());
+      routed.forEach(bridge -> host.link(DeviceNames.bridge(bridge.vni())).ifPresent(own::add));
+      forwarding.enableOnGateways(own, families);
     }
     links.exposed().forEach(HostAccess::configureExposed);
-    ApplyReport accepted = gateway ? iptables().apply(true) : UNCHANGED;
+    ApplyReport accepted =
+        (gateway ? linkRules.apply() : UNCHANGED)
+            .and(routed.isEmpty() ? UNCHANGED : bridgeRules.apply());
     repaired.addAll(accepted.damage());
     return new ApplyReport(repaired, repaired, accepted.failures());
   }
@@ -132,33 +179,35 @@ public final class HostAccess implements AutoCloseable {
     return known;
   }
 
-  /** An accept in Weft's table cannot override a drop in iptables, such as Docker's policy. */
-  private BridgeFirewall iptables() {
-    if (iptables == null) {
-      iptables = BridgeFirewall.forGateway();
+  private List<GatewayRules> gateways() {
+    List<GatewayRules> found = new ArrayList<>();
+    for (DesiredNetwork network : Objects.requireNonNull(networks)) {
+      DesiredGateway gateway = network.routing().gateway();
+      if (gateway != null) {
+        host.link(network.bridgeName())
+            .filter(link -> link.kind().equals(LinkState.BRIDGE))
+            .ifPresent(link -> found.add(new GatewayRules(network.vni(), link.index(), gateway)));
+      }
     }
-    return iptables;
+    return found;
   }
 
-  private void removeIptablesRules() {
-    if (iptables != null || forwarding.inUse()) {
-      iptables().apply(false);
-      close();
-    }
+  private static List<Boolean> families(HostLinks links, List<GatewayRules> routed) {
+    boolean ipv6 =
+        links.hasIpv6Gateway()
+            || routed.stream()
+                .flatMap(r -> r.gateway().addresses().stream())
+                .anyMatch(IpPrefix::isIpv6);
+    return ipv6 ? List.of(false, true) : List.of(false);
   }
 
-  private static List<Boolean> families(HostLinks links) {
-    return links.hasIpv6Gateway() ? List.of(false, true) : List.of(false);
-  }
-
-  private static List<Sysctl> neededForwarding(HostLinks links) {
-    List<LinkState> routed = links.gateways().isEmpty() ? List.of() : links.uplinks();
-    return families(links).stream()
-        .flatMap(ipv6 -> routed.stream().map(link -> Forwarding.of(ipv6, link.name())))
+  private static List<Sysctl> neededForwarding(HostLinks links, List<Boolean> families) {
+    return families.stream()
+        .flatMap(ipv6 -> links.uplinks().stream().map(link -> Forwarding.of(ipv6, link.name())))
         .toList();
   }
 
-  private AccessRules rules(HostLinks links, List<Sysctl> owned) {
+  private AccessRules rules(HostLinks links, List<Sysctl> owned, List<GatewayRules> routed) {
     List<LinkState> uplinks = links.uplinks();
     List<AccessRules.RepliesOnly> repliesOnly = new ArrayList<>();
     for (LinkState link : uplinks) {
@@ -177,6 +226,7 @@ public final class HostAccess implements AutoCloseable {
         uplinks.stream().map(LinkState::index).toList(),
         repliesOnly,
         exposed,
+        routed,
         vxlanPort);
   }
 
@@ -193,9 +243,7 @@ public final class HostAccess implements AutoCloseable {
   @Override
   public void close() {
     forwarding.stopWatching();
-    if (iptables != null) {
-      iptables.close();
-      iptables = null;
-    }
+    linkRules.close();
+    bridgeRules.close();
   }
 }

@@ -21,6 +21,9 @@ public final class HostIsolation {
   /** The counter of frames over the flood limit. */
   public static final String FLOOD_DROPS = "flood_limited";
 
+  /** The mark bit with which the policy tables admit a frame to a gateway. */
+  public static final int ADMITTED = 0x40;
+
   private static final String HOST_DROPS = "to_host";
   private static final String PREROUTING = "prerouting";
   private static final String INPUT = "input";
@@ -69,6 +72,8 @@ public final class HostIsolation {
     if (bridgeDamaged || !learningDevices.equals(learning)) {
       bridge.write(
           table -> {
+            table.chain(INPUT, TableChange.INPUT, PRIORITY);
+            table.rule(INPUT).has(Field.MARK, ADMITTED, ADMITTED).accept();
             dropFromPorts(table, INPUT, TableChange.INPUT);
             if (floodLimit > 0) {
               limitFlooding(table, learningDevices);

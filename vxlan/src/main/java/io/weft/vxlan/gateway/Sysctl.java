@@ -24,10 +24,14 @@ record Sysctl(boolean ipv6, String device, String name) {
   }
 
   void set(boolean on) {
+    if (isOn() != on) {
+      write(on ? 1 : 0);
+    }
+  }
+
+  void write(int value) {
     try {
-      if (isOn() != on) {
-        Files.writeString(path(), on ? "1" : "0", StandardOpenOption.WRITE);
-      }
+      Files.writeString(path(), Integer.toString(value), StandardOpenOption.WRITE);
     } catch (NoSuchFileException _) {
       // The interface is gone, or does not have this address family.
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * An Ethernet address (IEEE 802, 48 bits).
@@ -86,5 +87,13 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
   @Override
   public String toString() {
     return COLONS.formatHex(octets());
+  }
+
+  /** A random unicast, locally administered address. */
+  public static MacAddress random() {
+    byte[] mac = new byte[BYTES];
+    ThreadLocalRandom.current().nextBytes(mac);
+    mac[0] = (byte) 0xfe;
+    return of(mac);
   }
 }

@@ -18,12 +18,12 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Messages about devices: RTM_NEWLINK and its kin, {@code struct ifinfomsg} and IFLA_*. */
 final class LinkCodec {
 
+  private static final int IFLA_BRPORT_MODE = 4;
   private static final int ACKED = Netlink.ACK;
   private static final int CREATED = Netlink.ACK | Netlink.CREATE | Netlink.EXCLUSIVE;
 
@@ -84,6 +84,7 @@ final class LinkCodec {
     int data = message.begin(IFLA_INFO_SLAVE_DATA);
     message.attributeU8(IFLA_BRPORT_LEARNING, settings.learning() ? 1 : 0);
     message.attributeU8(IFLA_BRPORT_UNICAST_FLOOD, settings.unicastFlood() ? 1 : 0);
+    message.attributeU8(IFLA_BRPORT_MODE, settings.hairpin() ? 1 : 0);
     return message.end(data).end(info);
   }
 
@@ -122,7 +123,7 @@ final class LinkCodec {
     info(message, AF_UNSPEC, 0, 0, 0);
     message.attributeString(IFLA_IFNAME, spec.peerName()).attributeU32(IFLA_MTU, spec.mtu());
     MacAddress mac = spec.peerMac();
-    message.attribute(IFLA_ADDRESS, mac != null ? mac.octets() : randomMac());
+    message.attribute(IFLA_ADDRESS, (mac != null ? mac : MacAddress.random()).octets());
     if (spec.peerGsoBytes() > 0) {
       message.attributeU32(IFLA_GSO_MAX_SIZE, spec.peerGsoBytes());
     }
@@ -188,14 +189,7 @@ final class LinkCodec {
     return info(new MessageWriter(RTM_NEWLINK, CREATED), AF_UNSPEC, 0, flags, flags)
         .attributeString(IFLA_IFNAME, name)
         .attributeU32(IFLA_MTU, mtu)
-        .attribute(IFLA_ADDRESS, randomMac());
-  }
-
-  private static byte[] randomMac() {
-    byte[] mac = new byte[MacAddress.BYTES];
-    ThreadLocalRandom.current().nextBytes(mac);
-    mac[0] = (byte) 0xfe; // unicast, locally administered
-    return mac;
+        .attribute(IFLA_ADDRESS, MacAddress.random().octets());
   }
 
   private static MessageWriter named(int type, int flags, String name) {
@@ -245,7 +239,9 @@ final class LinkCodec {
         kind.equals(LinkState.BRIDGE) ? bridge(data) : null,
         bridgePort
             ? new PortSettings(
-                port.u8(IFLA_BRPORT_LEARNING, 1) != 0, port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0)
+                port.u8(IFLA_BRPORT_LEARNING, 1) != 0,
+                port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0,
+                port.u8(IFLA_BRPORT_MODE, 0) != 0)
             : null);
   }
 

@@ -5,5 +5,11 @@ package io.weft.vxlan.kernel;
  *
  * @param learning whether the bridge learns addresses behind this port from frames
  * @param unicastFlood whether frames for unknown destinations leave by this port
+ * @param hairpin whether a frame may leave by the port that it came from
  */
-public record PortSettings(boolean learning, boolean unicastFlood) {}
+public record PortSettings(boolean learning, boolean unicastFlood, boolean hairpin) {
+  /** Without hairpin. */
+  public PortSettings(boolean learning, boolean unicastFlood) {
+    this(learning, unicastFlood, false);
+  }
+}

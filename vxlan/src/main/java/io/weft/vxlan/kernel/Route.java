@@ -1,5 +1,6 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,11 @@ public record Route(IpPrefix destination, @Nullable InetAddress via, String devi
   /** With the default metric. */
   public Route(IpPrefix destination, @Nullable InetAddress via, String device) {
     this(destination, via, device, 0);
+  }
+
+  /** A default route. */
+  public static Route byDefault(InetAddress via, String device, int metric) {
+    return new Route(IpPrefix.around(IpAddress.of(via), 0), via, device, metric);
   }
 
   /** The number in {@code rtm_protocol} by which Weft knows its own routes (not in rt_protos). */

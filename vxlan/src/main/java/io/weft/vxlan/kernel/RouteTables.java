@@ -5,8 +5,11 @@ import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,9 +22,21 @@ public final class RouteTables {
   private static final int TYPE_OFFSET = 7;
 
   /** About 60,000 routes; a full Internet table would not fit the heap. */
-  private static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
+  static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
 
   private RouteTables() {}
+
+  public static boolean hasDefaultRoute(boolean ipv6) throws IOException {
+    // The IPv6 table always lists an unreachable default on lo.
+    return Files.readAllLines(Path.of("/proc/thread-self/net", ipv6 ? "ipv6_route" : "route"))
+        .stream()
+        .map(line -> line.split("\\s+", -1))
+        .anyMatch(
+            fields ->
+                ipv6
+                    ? fields[1].equals("00") && !fields[9].equals("lo")
+                    : fields[7].equals("00000000"));
+  }
 
   /**
    * All unicast routes except default routes.

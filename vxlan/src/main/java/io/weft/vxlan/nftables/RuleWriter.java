@@ -28,6 +28,12 @@ public final class RuleWriter {
   private static final int META_L4PROTO = 16;
   private static final int FIB_RESULT_OIF = 1;
   private static final int FIB_SADDR_IIF = 1 | 8;
+  private static final int FIB_RESULT_ADDRTYPE = 3;
+  private static final int FIB_SADDR = 1;
+  private static final int FIB_DADDR = 2;
+  private static final int RTN_LOCAL = 2;
+  private static final int CT_STATUS = 2;
+  private static final int IPS_DST_NAT = 0x20;
   private static final int CT_STATE = 0;
   private static final int CT_DIRECTION = 1;
   private static final int CT_RELATED = 4;
@@ -285,6 +291,30 @@ public final class RuleWriter {
     return family(ipv6)
         .numbers("payload", REG, NETWORK_HEADER, destinationAt(ipv6), ipv6 ? 16 : 4)
         .compare(CMP_EQ, address.getAddress());
+  }
+
+  /** Its destination lies in this prefix. */
+  public RuleWriter to(IpPrefix prefix) {
+    return family(prefix.isIpv6()).within(Field.destination(prefix.isIpv6()), prefix, List.of());
+  }
+
+  /** Its source is an address of this host. */
+  public RuleWriter fromHost() {
+    return numbers("fib", REG, FIB_RESULT_ADDRTYPE, FIB_SADDR)
+        .compare(CMP_EQ, hostOrder(RTN_LOCAL));
+  }
+
+  /** Its destination is an address of this host. */
+  public RuleWriter toHost() {
+    return numbers("fib", REG, FIB_RESULT_ADDRTYPE, FIB_DADDR)
+        .compare(CMP_EQ, hostOrder(RTN_LOCAL));
+  }
+
+  /** Its connection has had destination NAT. */
+  public RuleWriter afterDnat() {
+    numbers("ct", REG, CT_STATUS);
+    expressions.bitwise(REG, hostOrder(IPS_DST_NAT), hostOrder(0));
+    return compare(CMP_NEQ, hostOrder(0));
   }
 
   /** It goes to whoever began its connection. */

@@ -9,12 +9,15 @@ import static io.weft.vxlan.nftables.TableChange.PREROUTING;
 
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.nftables.TableChange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -23,7 +26,11 @@ final class BaseChains {
   /** Before defragmentation (-400), which would otherwise mix the fragments of all networks. */
   private static final int EARLY = -450;
 
+  private static final int BEFORE_ISOLATION = -460;
   private static final int FILTER = -190;
+
+  /** 01:80:c2:..., which skip the prerouting hook. */
+  private static final int LINK_LOCAL_MACS = 0x0180;
 
   /** After the host's mangle rules, which may overwrite marks. */
   private static final int LATE = 1_000;
@@ -74,6 +81,9 @@ final class BaseChains {
     }
     new SourceRules(rules, layout).write();
     rules.rule(prerouting).inByName(DeviceNames.PORT).jump(SourceRules.CHAIN);
+    layout.networks().stream()
+        .filter(Layout.Network::routed)
+        .forEach(n -> admitToGateway(n, input));
     for (String ports : List.of(DeviceNames.PORT, DeviceNames.VXLAN)) {
       // The host must not route around policy, nor the bridge learn from link-local frames.
       rules.rule(input).inByName(ports).drop();
@@ -83,6 +93,57 @@ final class BaseChains {
       egress.enforceIn(input);
     }
     logFlows(DeviceNames.PORT, DeviceNames.VXLAN);
+  }
+
+  /** Policy applies to routed frames where they leave the bridge for the host, and enter it. */
+  private void admitToGateway(Layout.Network network, String input) {
+    String admit = "gateway-admit";
+    String deliver = "gateway-deliver";
+    if (rules.chain(admit)) {
+      rules.rule(admit).is(Field.DESTINATION_MAC_FIRST_WORD, LINK_LOCAL_MACS).drop();
+      rules.rule(admit).setMark(HostIsolation.ADMITTED, HostIsolation.ADMITTED).accept();
+      rules.rule(deliver).setMark(HostIsolation.ADMITTED, 0).end();
+      if (layout.stateful()) {
+        egress.enforceIn(deliver);
+        String output = hook("output", TableChange.OUTPUT, FILTER);
+        // The plain copy runs last, and keeps the mark out of the tunnel.
+        rules
+            .rule(output)
+            .has(Field.MARK, Marks.REPLY, Marks.REPLY)
+            .setMark(Marks.REPLY, owned ? Marks.REPLY : 0)
+            .accept();
+        new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(output);
+      }
+      rules.rule(deliver).accept();
+      // Hairpin mode would echo an endpoint's multicast.
+      rules
+          .rule(hook("hairpin", FORWARD, EARLY))
+          .has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1)
+          .in(NamedSet.of(SetNames.OWN_MAC, OIFNAME, Field.SOURCE_MAC))
+          .drop();
+    }
+    jumpFrom(network, hook("admit", INPUT, BEFORE_ISOLATION), admit);
+    jumpFrom(network, input, deliver);
+  }
+
+  private void jumpFrom(Layout.Network network, String base, String chain) {
+    rules.rule(base).in(NamedSet.of(SetNames.ports(network.vni()), IIFNAME)).jump(chain);
+    from(base, DeviceNames.vxlan(network.vni())).jump(chain);
+  }
+
+  /** The host's own packets pass as replies, as Kubernetes requires for a node and its pods. */
+  private void markRouted(IpPrefix gateway) {
+    IpPrefix subnet = IpPrefix.around(gateway.ip(), gateway.length());
+    String marking = replyMarking();
+    rules.rule(hook("routed", FORWARD, LATE)).to(subnet).jump(marking);
+    String output = hook("output", TableChange.OUTPUT, LATE);
+    // An exposed address is an endpoint like any other.
+    rules
+        .rule(output)
+        .to(subnet)
+        .within(Field.source(subnet.isIpv6()), subnet, List.of(IpPrefix.host(gateway.address())))
+        .jump(marking);
+    rules.rule(output).to(subnet).setMark(Marks.REPLY, Marks.REPLY).accept();
   }
 
   private void trackBridged(String prerouting) {
@@ -124,6 +185,7 @@ final class BaseChains {
       from(early, DockerGateways.BRIDGE).has(Field.MARK, Marks.KNOWN_GATEWAY, 0).drop();
       markReplies(DockerGateways.BRIDGE);
     }
+    layout.networks().forEach(network -> network.gateway().forEach(this::markRouted));
     String inbound = "gateway-inbound";
     rules.rule(inbound).reply().leave();
     rules.rule(inbound).related().leave();
@@ -141,13 +203,18 @@ final class BaseChains {
   }
 
   private void markReplies(String bridge) {
+    String marking = replyMarking();
+    from(hook("tracked", PREROUTING, LATE), bridge).jump(marking);
+  }
+
+  private String replyMarking() {
     String chain = "mark-replies";
     if (rules.chain(chain)) {
       rules.rule(chain).reply().setMark(Marks.REPLY, Marks.REPLY).accept();
       rules.rule(chain).related().setMark(Marks.REPLY, Marks.REPLY).accept();
       rules.rule(chain).setMark(Marks.REPLY, 0).accept();
     }
-    from(hook("tracked", PREROUTING, LATE), bridge).jump(chain);
+    return chain;
   }
 
   private void logFlows(String... devices) {

@@ -82,7 +82,8 @@ final class HostFilter implements AutoCloseable {
                         new Layout.Network(
                             n.vni(),
                             !n.policies().isEmpty() || !previous.isolation(n).isEmpty(),
-                            n.policies()))
+                            n.policies(),
+                            n.gateway()))
                 .toList(),
             elements.contents().names(SetNames.PREFIXES),
             desired.anyEgress());

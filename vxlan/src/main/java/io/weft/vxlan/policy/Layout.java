@@ -2,6 +2,7 @@ package io.weft.vxlan.policy;
 
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,8 +23,13 @@ record Layout(
    * A network on this host.
    *
    * @param restricted whether it has a policy, or had one before its policies became unknown
+   * @param gateway the addresses of its bridge
    */
-  record Network(int vni, boolean restricted, List<FilterPolicy> policies) {}
+  record Network(int vni, boolean restricted, List<FilterPolicy> policies, List<IpPrefix> gateway) {
+    boolean routed() {
+      return !gateway.isEmpty();
+    }
+  }
 
   boolean restricted() {
     return anyEgress || networks.stream().anyMatch(Network::restricted);
@@ -50,7 +56,10 @@ record Layout(
   SortedMap<Integer, Integer> zones() {
     SortedMap<Integer, Integer> zones = new TreeMap<>();
     for (Network network : networks) {
-      if (network.restricted()) {
+      if (network.restricted() && network.routed()) {
+        zones.put(
+            network.vni(), 0); // NAT needs the host's zone; GatewayRules checks sources instead
+      } else if (network.restricted()) {
         int slot = network.vni();
         while (zones.containsValue(FIRST_ZONE + slot % ZONES)) {
           slot++;

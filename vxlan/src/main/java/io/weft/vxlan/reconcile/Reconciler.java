@@ -285,8 +285,13 @@ public final class Reconciler {
         continue;
       }
       common(link, network.mtu(), changes);
+      PortSettings port = link.port();
       if (!Objects.equals(link.master(), network.bridgeName())) {
         changes.add(new KernelChange.SetMaster(link.name(), network.bridgeName()));
+        port = null;
+      }
+      if (network.routing().hairpin() && (port == null || !port.hairpin())) {
+        changes.add(new KernelChange.TunePort(link.name(), new PortSettings(true, true, true)));
       }
       if (!link.up()) {
         changes.add(new KernelChange.SetUp(link.name(), true));

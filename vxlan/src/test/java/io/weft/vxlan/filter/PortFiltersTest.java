@@ -82,7 +82,14 @@ class PortFiltersTest {
         List.of(
             IpPrefix.parse("10.1.0." + number + "/24"), IpPrefix.parse("fd01::" + number + "/64"));
     wiring.attach(
-        Namespaces.path(into), "eth0", port.endpointId(), port.mac(), addresses, 1400, beforeUp);
+        Namespaces.path(into),
+        "eth0",
+        port.endpointId(),
+        port.mac(),
+        addresses,
+        1400,
+        List.of(),
+        beforeUp);
     host.change(new KernelChange.SetMaster(port.deviceName(), "wfb9"));
   }
 

@@ -6,6 +6,7 @@ import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
@@ -176,7 +177,8 @@ class ReconcilerPropertyTest {
                   n.fdb(),
                   n.neighbours(),
                   n.floodTo(),
-                  old.floodAndLearn() ^ (random.nextInt(8) == 0)));
+                  old.floodAndLearn() ^ (random.nextInt(8) == 0),
+                  DesiredRouting.NONE));
     }
     return new DesiredState(HERE, List.copyOf(networks.values()), List.of(), before.settled());
   }

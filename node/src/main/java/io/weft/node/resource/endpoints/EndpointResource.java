@@ -12,6 +12,7 @@ import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.control.CoreClient;
+import io.weft.node.control.EndpointIds;
 import io.weft.node.dataplane.VethWirer;
 import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.HostCore;
@@ -26,8 +27,6 @@ import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DeviceNames;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,14 +36,13 @@ import java.util.stream.Collectors;
 
 /** Serves endpoints, including this host's own. */
 public final class EndpointResource {
-  private static final int ENDPOINT_ID_BYTES = 16;
+
   private static final String DEFAULT_IFNAME = "weft";
 
   private final InterfaceNames interfaceNames = new InterfaceNames();
   private final HostOptions options;
   private final CoreClient calls;
   private final DnsService dns;
-  private final SecureRandom random = new SecureRandom();
 
   public EndpointResource(CoreClient calls, HostOptions options, DnsService dns) {
     this.calls = calls;
@@ -82,7 +80,7 @@ public final class EndpointResource {
 
   private CompletableFuture<EndpointView> create(AttachRequest request) {
     EndpointOptions wanted = options(request);
-    catchUp(request.network());
+    calls.catchUp(request.network());
     String ifName = request.ifname();
     return ifName != null
         ? create(request, ifName, wanted)
@@ -95,7 +93,7 @@ public final class EndpointResource {
 
   private CompletableFuture<EndpointView> create(
       AttachRequest request, String ifName, EndpointOptions wanted) {
-    String id = newId();
+    String id = EndpointIds.next();
     return submit(
         new AttachOrder(
             id,
@@ -127,16 +125,12 @@ public final class EndpointResource {
       description = "Creates or updates the host's own endpoint.")
   public CompletableFuture<EndpointView> expose(ExposeRequest request) {
     String name = request.network();
-    catchUp(name);
-    Network network =
-        calls
-            .look(core -> core.registry().network(name))
-            .orElseThrow(() -> notFound("no network '%s'; see 'weft network ls'".formatted(name)));
+    Network network = calls.network(name);
     Metadata current =
         exposed(name).map(e -> Metadata.of(e.record())).orElseGet(() -> defaults(name));
     return submit(
         new AttachOrder(
-            newId(),
+            EndpointIds.next(),
             name,
             VethWirer.HOST_NETNS,
             DeviceNames.exposed(network.vni()),
@@ -186,19 +180,6 @@ public final class EndpointResource {
 
   private static ApiException notFound(String message) {
     return new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, message);
-  }
-
-  /** An unknown network may just have been created on another host. */
-  private void catchUp(String network) {
-    if (calls.look(core -> core.registry().network(network).isEmpty())) {
-      var _ = calls.confirm();
-    }
-  }
-
-  private String newId() {
-    byte[] id = new byte[ENDPOINT_ID_BYTES];
-    random.nextBytes(id);
-    return HexFormat.of().formatHex(id);
   }
 
   private CompletableFuture<EndpointView> submit(AttachOrder order) {

@@ -27,17 +27,19 @@ public final class EndpointViews {
     core.endpoints()
         .forEach(
             (host, records) ->
-                records.forEach(
-                    r ->
-                        views.add(
-                            view(
-                                r,
-                                core.registry()
-                                    .networkById(r.networkId())
-                                    .map(Network::name)
-                                    .orElse(r.networkId()),
-                                host,
-                                runtimes.get(r)))));
+                records.stream()
+                    .filter(r -> r.gateway() == null)
+                    .forEach(
+                        r ->
+                            views.add(
+                                view(
+                                    r,
+                                    core.registry()
+                                        .networkById(r.networkId())
+                                        .map(Network::name)
+                                        .orElse(r.networkId()),
+                                    host,
+                                    runtimes.get(r)))));
     views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
     return views;
   }

@@ -56,6 +56,7 @@ public final class LocalEndpoints implements Controller, EndpointHost {
             whenMayAllocate(
                 () -> lifecycle.returns().spare(r.network(), r.wanted(), r.reply()),
                 r.reply()::refused));
+    bus.on(Signal.RegistryChanged.class, _ -> lifecycle.registryChanged());
     bus.on(HostInput.EndpointStep.class, s -> lifecycle.handle(s.request()));
     bus.on(HostInput.Attach.class, a -> lifecycle.attach(a.order(), a.reply()));
     bus.on(HostInput.Detach.class, d -> lifecycle.detach(d.idOrName(), d.reply()));

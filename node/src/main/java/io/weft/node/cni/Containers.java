@@ -1,0 +1,145 @@
+package io.weft.node.cni;
+
+import io.weft.node.control.CoreClient;
+import io.weft.node.control.EndpointIds;
+import io.weft.node.control.Gateways;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.MetadataBudget;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.input.InputText;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Attaches and releases the containers of both plugins. */
+record Containers(CoreClient calls, DnsService dns) {
+  static final String NAMESERVER = "127.0.0.11";
+
+  /** What a runtime asks for; {@code ips} are addresses, with or without a prefix length. */
+  record Request(
+      Owner owner,
+      Network network,
+      String netns,
+      Metadata metadata,
+      List<String> ips,
+      boolean resolver,
+      boolean defaultRoute) {}
+
+  /** An attached container, and the next hops of its default routes. */
+  record Attached(EndpointRecord record, List<IpPrefix> addresses, List<InetAddress> routers) {
+    Optional<String> router(IpPrefix address) {
+      return routers.stream()
+          .map(IpAddress::of)
+          .filter(ip -> ip.isIpv6() == address.isIpv6())
+          .map(IpAddress::toString)
+          .findFirst();
+    }
+  }
+
+  Attached attach(Request request) {
+    Network network = request.network();
+    Owner owner = request.owner();
+    String ip = wanted(request.ips());
+    inside(request.netns(), kernel -> kernel.link(owner.slot()))
+        .ifPresent(
+            _ -> {
+              throw new PluginException(
+                  Code.INVALID_ENVIRONMENT,
+                  "the container already has an interface %s; remove it or choose another CNI_IFNAME"
+                      .formatted(owner.slot()));
+            });
+    release(owner, true); // a restarted container whose removal was lost
+    boolean routed = request.defaultRoute() && network.kind() == NetworkKind.OVERLAY;
+    List<InetAddress> routers =
+        routed
+            ? new Gateways(calls).change(network, role -> role.withDefaultRoute(true)).ips()
+            : List.of();
+    String id = EndpointIds.next();
+    Metadata given = request.metadata();
+    Metadata fitted =
+        MetadataBudget.fit(id, given, List.of(), 0); // drops names that DNS cannot serve
+    AttachOrder order =
+        new AttachOrder(
+            id,
+            network.name(),
+            request.netns(),
+            owner.slot(),
+            ip,
+            fitted.name(),
+            given.labels(),
+            fitted.aliases(),
+            owner,
+            new EndpointOptions(request.resolver(), routed));
+    EndpointRecord record =
+        calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();
+    if (request.resolver()) {
+      dns.serveNow(request.netns());
+    }
+    return new Attached(record, network.interfaceAddresses(record.ips()), routers);
+  }
+
+  private static @Nullable String wanted(List<String> ips) {
+    if (ips.size() > 1) {
+      throw new PluginException(
+          Code.UNSUPPORTED_FIELD,
+          "unsupported ips %s: request at most one address"
+              .formatted(InputText.excerpt(ips.toString())));
+    }
+    return ips.isEmpty() ? null : ips.getFirst().split("/", -1)[0];
+  }
+
+  static void refuseMac(String mac) {
+    if (!mac.isEmpty()) {
+      throw new PluginException(
+          Code.UNSUPPORTED_FIELD,
+          "unsupported mac %s: Weft derives the MAC from the IP address; omit it"
+              .formatted(InputText.excerpt(mac)));
+    }
+  }
+
+  Optional<LocalEndpoint> find(Owner owner) {
+    return calls.look(core -> core.controller(LocalEndpoints.class).lifecycle().of(owner));
+  }
+
+  void release(Owner owner, boolean orphaned) {
+    calls.<Boolean>await(
+        reply -> new HostInput.EndpointStep(new EndpointRequest.Release(owner, orphaned, reply)));
+  }
+
+  static <T> T inside(String netns, Function<Kernel, T> read) {
+    try (NetworkNamespace host = NetworkNamespace.current();
+        NetworkNamespace target = NetworkNamespace.open(Path.of(netns));
+        Kernel kernel = LinuxKernel.open(target)) {
+      if (host.sameAs(target)) {
+        throw new PluginException(
+            Code.INVALID_ENVIRONMENT, "CNI_NETNS is the host's namespace; pass the container's");
+      }
+      return read.apply(kernel);
+    } catch (LibcException e) {
+      throw new PluginException(
+          e.errno() == Errno.ENOENT ? Code.UNKNOWN_CONTAINER : Code.INVALID_ENVIRONMENT,
+          "CNI_NETNS %s is not a network namespace that the agent can open: %s"
+              .formatted(InputText.excerpt(netns), e.getMessage()));
+    }
+  }
+}

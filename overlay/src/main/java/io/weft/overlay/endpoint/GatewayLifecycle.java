@@ -1,0 +1,143 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** Creates this host's gateways on demand, and releases those that nothing uses. */
+final class GatewayLifecycle {
+  /** Spares a restarting container the setup of the gateway, the bridge and the NAT rules. */
+  private static final long LINGER_MILLIS = 30_000;
+
+  private final EndpointHost host;
+  private final EndpointTable table;
+  private final Allocator allocator;
+  private final Lifecycle lifecycle;
+  private final PlanWait plans;
+  private final Set<String> networkIds = new TreeSet<>();
+  private long sweepNanos = Long.MAX_VALUE;
+
+  GatewayLifecycle(
+      EndpointHost host,
+      EndpointTable table,
+      Allocator allocator,
+      Lifecycle lifecycle,
+      PlanWait plans) {
+    this.host = host;
+    this.table = table;
+    this.allocator = allocator;
+    this.lifecycle = lifecycle;
+    this.plans = plans;
+    table.all().stream()
+        .filter(e -> e.record().gateway() != null)
+        .forEach(e -> networkIds.add(e.record().networkId()));
+  }
+
+  void set(EndpointRequest.SetGateway request) {
+    Network network = request.network();
+    Reply<LocalEndpoint> reply = request.reply();
+    if (host.registry().featureLevel() == FeatureLevel.BASE) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED, "routing requires feature level 2; upgrade every host first"));
+    } else if (network.kind() != NetworkKind.OVERLAY) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              "network '%s' is of kind %s and cannot be routed; use an overlay network"
+                  .formatted(network.name(), network.kind().text())));
+    } else {
+      Metadata name =
+          new Metadata("gateway-" + host.self().shortForm(), new TreeMap<>(), List.of(), List.of());
+      allocator.allocate(
+          new EndpointRequest.Allocate(
+              Owner.gateway(network.id()),
+              request.id(),
+              network.name(),
+              EndpointRequest.Families.ALL,
+              null,
+              name,
+              Reply.of(held -> change(held, request.change(), reply), reply::refused)));
+    }
+  }
+
+  private void change(
+      LocalEndpoint before, UnaryOperator<GatewayRole> change, Reply<LocalEndpoint> reply) {
+    GatewayRole role =
+        change.apply(Objects.requireNonNullElse(before.record().gateway(), GatewayRole.UNUSED));
+    if (role.routes().size() > GatewayRole.MAX_ROUTES) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.REFUSED,
+              "a host advertises at most %d subnets into a network; combine or withdraw some"
+                  .formatted(GatewayRole.MAX_ROUTES)));
+      return;
+    }
+    LocalEndpoint after = store(before, role);
+    sweepLater();
+    if (after.equals(before) || !after.stage().isPublished()) {
+      reply.done(after);
+    } else {
+      plans.begin(after, host.planVersion() + 1, reply);
+    }
+  }
+
+  private LocalEndpoint store(LocalEndpoint before, GatewayRole role) {
+    LocalEndpoint after = before.with(before.record().withRole(role));
+    if (role.equals(GatewayRole.UNUSED)) {
+      networkIds.remove(before.record().networkId());
+      lifecycle.release(before, "the gateway was removed meanwhile", table::save, null);
+      return after;
+    }
+    networkIds.add(before.record().networkId());
+    LocalEndpoint joined = after.at(Stage.JOINED);
+    if (!joined.equals(before)) {
+      lifecycle.update(joined);
+    }
+    return joined;
+  }
+
+  void sweepLater() {
+    sweepNanos = networkIds.isEmpty() ? Long.MAX_VALUE : host.inMillis(LINGER_MILLIS);
+  }
+
+  void registryChanged() {
+    if (networkIds.stream().anyMatch(this::isRemoved)) {
+      sweepNanos = host.now();
+    }
+  }
+
+  private boolean isRemoved(String networkId) {
+    return host.registry().created() && host.registry().networkById(networkId).isEmpty();
+  }
+
+  void runDue() {
+    if (sweepNanos > host.now()) {
+      return;
+    }
+    sweepNanos = Long.MAX_VALUE;
+    for (String id : List.copyOf(networkIds)) {
+      LocalEndpoint gateway = table.of(Owner.gateway(id));
+      GatewayRole role = gateway == null ? null : gateway.record().gateway();
+      if (gateway == null || role == null) {
+        networkIds.remove(id);
+      } else if (table.all().stream()
+          .noneMatch(e -> e.owner().isPlugin() && e.record().networkId().equals(id))) {
+        store(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));
+      }
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return sweepNanos;
+  }
+}

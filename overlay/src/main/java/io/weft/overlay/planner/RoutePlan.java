@@ -1,0 +1,90 @@
+package io.weft.overlay.planner;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.records.GatewayRole.Advertisement;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.Network;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredRouting;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Plans a network's local gateway, and elects a gateway for each advertised subnet. */
+final class RoutePlan {
+  private record Candidate(Advertisement route, InetAddress via, boolean present, boolean local) {}
+
+  /** A failed host stays the last resort, since its kernel may still forward (INV-NET-4). */
+  private static final Comparator<Candidate> BEST_FIRST =
+      Comparator.comparing((Candidate c) -> !c.route().up())
+          .thenComparing(c -> !c.present())
+          .thenComparing(c -> !c.local())
+          .thenComparingInt(c -> c.route().metric())
+          .thenComparingLong(c -> c.route().sinceMillis());
+
+  private final Map<PlacedEndpoint, GatewayRole> advertisers = new TreeMap<>(PlacedEndpoint.ORDER);
+  private @Nullable EndpointRecord own;
+
+  void update(PlacedEndpoint placed, GatewayRole role, boolean local, boolean added) {
+    advertisers.remove(placed);
+    if (added && !role.routes().isEmpty()) {
+      advertisers.put(placed, role);
+    }
+    if (local && (added || placed.endpoint().equals(own))) {
+      own = added ? placed.endpoint() : null;
+    }
+  }
+
+  DesiredRouting plan(Network network, HostPlan hosts, Map<InetAddress, PlacedEndpoint> holders) {
+    Map<IpPrefix, Candidate> best = new TreeMap<>();
+    advertisers.forEach(
+        (placed, role) -> {
+          HostPlan.HostRoute host = hosts.routes().get(placed.host());
+          boolean local = placed.host().equals(hosts.input().self());
+          for (InetAddress via : placed.endpoint().ips()) {
+            if (host == null || !placed.equals(holders.get(via))) {
+              continue;
+            }
+            for (Advertisement route : role.routes()) {
+              if (route.subnet().isIpv6() == IpAddress.of(via).isIpv6()
+                  && !network.overlaps(route.subnet())) {
+                best.merge(
+                    route.subnet(),
+                    new Candidate(route, via, host.present(), local),
+                    BinaryOperator.minBy(BEST_FIRST));
+              }
+            }
+          }
+        });
+    Map<IpPrefix, InetAddress> nextHops = new TreeMap<>();
+    best.forEach((subnet, winner) -> nextHops.put(subnet, winner.via()));
+    return new DesiredRouting(own == null ? null : gateway(own, network, hosts.input()), nextHops);
+  }
+
+  private static DesiredGateway gateway(
+      EndpointRecord record, Network network, PlannerInput input) {
+    GatewayRole role = Objects.requireNonNull(record.gateway());
+    return new DesiredGateway(
+        record.id(),
+        record.mac(),
+        network.interfaceAddresses(record.ips()),
+        role.defaultRoute(),
+        role.routes().stream()
+            .map(r -> new DesiredGateway.Lan(r.subnet(), r.masquerade()))
+            .toList(),
+        role.exportTable(),
+        role.exportTable() == 0
+            ? List.of()
+            : input.registry().leasesOf(network.id(), input.self()).stream()
+                .map(Lease::block)
+                .toList());
+  }
+}

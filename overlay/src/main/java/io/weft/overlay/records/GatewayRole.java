@@ -1,0 +1,97 @@
+package io.weft.overlay.records;
+
+import io.weft.overlay.records.proto.Gateway;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Why a host routes for a network. An endpoint with a role has no port: its addresses are on the
+ * bridge.
+ *
+ * @param defaultRoute whether it is the default route of CNI and netavark containers
+ * @param pinned whether it stays so without any
+ * @param publishes whether services' published ports use it
+ * @param exportTable the kernel routing table that gets the host's blocks, or 0
+ */
+public record GatewayRole(
+    boolean defaultRoute,
+    boolean pinned,
+    boolean publishes,
+    List<Advertisement> routes,
+    int exportTable) {
+  public static final GatewayRole UNUSED = new GatewayRole(false, false, false, List.of(), 0);
+  public static final int MAX_ROUTES = 64;
+
+  /**
+   * A subnet behind the host.
+   *
+   * @param metric the lowest wins among hosts, and then the earliest {@code sinceMillis}
+   * @param up false while the host's link to the subnet is down
+   */
+  public record Advertisement(
+      IpPrefix subnet, int metric, boolean masquerade, long sinceMillis, boolean up) {}
+
+  public GatewayRole {
+    routes = routes.stream().sorted(Comparator.comparing(Advertisement::subnet)).toList();
+  }
+
+  public GatewayRole withDefaultRoute(boolean wanted) {
+    return new GatewayRole(wanted || pinned, pinned, publishes, routes, exportTable);
+  }
+
+  public GatewayRole pin() {
+    return new GatewayRole(true, true, publishes, routes, exportTable);
+  }
+
+  public GatewayRole publishing(boolean wanted) {
+    return new GatewayRole(defaultRoute, pinned, wanted, routes, exportTable);
+  }
+
+  public GatewayRole withRoutes(List<Advertisement> others) {
+    return new GatewayRole(defaultRoute, pinned, publishes, others, exportTable);
+  }
+
+  public GatewayRole exportingTo(int table) {
+    return new GatewayRole(defaultRoute, pinned, publishes, routes, table);
+  }
+
+  Gateway toProto() {
+    Gateway.Builder proto =
+        Gateway.newBuilder()
+            .setDefaultRoute(defaultRoute)
+            .setPinned(pinned)
+            .setPublishes(publishes)
+            .setExportTable(exportTable);
+    for (Advertisement route : routes) {
+      proto.addRoutes(
+          Gateway.Route.newBuilder()
+              .setSubnet(route.subnet().toString())
+              .setMetric(route.metric())
+              .setMasquerade(route.masquerade())
+              .setSinceMillis(route.sinceMillis())
+              .setUp(route.up()));
+    }
+    return proto.build();
+  }
+
+  /** Throws IllegalArgumentException for an invalid subnet. */
+  static GatewayRole fromProto(Gateway proto) {
+    return new GatewayRole(
+        proto.getDefaultRoute(),
+        proto.getPinned(),
+        proto.getPublishes(),
+        proto.getRoutesList().stream()
+            .limit(MAX_ROUTES)
+            .map(
+                r ->
+                    new Advertisement(
+                        IpPrefix.parseSubnet(r.getSubnet()),
+                        r.getMetric(),
+                        r.getMasquerade(),
+                        r.getSinceMillis(),
+                        r.getUp()))
+            .toList(),
+        proto.getExportTable());
+  }
+}

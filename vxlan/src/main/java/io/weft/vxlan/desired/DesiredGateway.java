@@ -1,0 +1,32 @@
+package io.weft.vxlan.desired;
+
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
+import java.util.List;
+
+/**
+ * The host as a router on a network's bridge.
+ *
+ * @param addresses with the prefix lengths of the network's subnets
+ * @param defaultRoute whether endpoints reach the host and, masqueraded, all that it reaches
+ * @param exportTable the routing table for {@code blocks}; 0 if the network is not exported
+ */
+public record DesiredGateway(
+    String endpointId,
+    MacAddress mac,
+    List<IpPrefix> addresses,
+    boolean defaultRoute,
+    List<Lan> lans,
+    int exportTable,
+    List<IpPrefix> blocks) {
+  /** An advertised subnet. Without masquerade, it may also open connections to endpoints. */
+  public record Lan(IpPrefix subnet, boolean masquerade) {}
+
+  public List<IpPrefix> subnets() {
+    return addresses.stream().map(own -> IpPrefix.around(own.ip(), own.length())).toList();
+  }
+
+  public boolean exports() {
+    return exportTable != 0;
+  }
+}

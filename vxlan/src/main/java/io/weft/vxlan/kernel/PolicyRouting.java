@@ -1,0 +1,118 @@
+package io.weft.vxlan.kernel;
+
+import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.netlink.Attributes;
+import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.vxlan.netlink.NetlinkSocket;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Weft's routes in further tables, and rules, in the namespace of the thread that opens it. */
+public final class PolicyRouting implements AutoCloseable {
+  /** A route to a device, by interface index. */
+  public record Entry(int table, IpPrefix destination, int device) {}
+
+  private static final int RTM_NEWRULE = 32;
+  private static final int RTM_DELRULE = 33;
+  private static final int RTA_PREFSRC = 7;
+  private static final int RTA_TABLE = 15;
+  private static final int FRA_SRC = 2;
+  private static final int FRA_PRIORITY = 6;
+  private static final int FRA_SUPPRESS_PREFIXLEN = 14;
+  private static final int FRA_TABLE = 15;
+  private static final int FR_ACT_TO_TBL = 1;
+  private static final int RULE_PRIORITY = 7940;
+  private static final int FIRST_REPLY_TABLE = 79_400_000;
+
+  private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
+
+  /** Weft's routes outside the main table. */
+  public Set<Entry> entries() {
+    Set<Entry> entries = new HashSet<>();
+    for (NetlinkMessage message :
+        socket.dump(EntryCodec.dumpRoutes(), RouteTables.MAX_DUMP_BYTES)) {
+      Attributes all = message.attributes(Rtnetlink.RTMSG_BYTES);
+      InetAddress to = LinkCodec.address(all.octets(Rtnetlink.RTA_DST));
+      int table = all.u32(RTA_TABLE, Rtnetlink.RT_TABLE_MAIN);
+      int length = Byte.toUnsignedInt(message.payload().get(1));
+      int protocol = Byte.toUnsignedInt(message.payload().get(5));
+      if (to != null && table != Rtnetlink.RT_TABLE_MAIN && protocol == Route.PROTOCOL) {
+        entries.add(new Entry(table, new IpPrefix(to, length), all.u32(Rtnetlink.RTA_OIF, 0)));
+      }
+    }
+    return entries;
+  }
+
+  public void put(Entry entry) {
+    socket.execute(
+        EntryCodec.putRoute(entry.device(), onLink(entry.destination()))
+            .attributeU32(RTA_TABLE, entry.table()));
+  }
+
+  public void remove(Entry entry) {
+    ensure(
+        EntryCodec.removeRoute(entry.device(), onLink(entry.destination()))
+            .attributeU32(RTA_TABLE, entry.table()));
+  }
+
+  /** Adds a route of the main table with a preferred source. */
+  public void putWithSource(IpPrefix destination, int device, InetAddress source) {
+    socket.execute(
+        EntryCodec.putRoute(device, onLink(destination))
+            .attribute(RTA_PREFSRC, source.getAddress()));
+  }
+
+  /** Gives packets from this address a default route of their own, or with null takes it away. */
+  public void defaultRouteFrom(InetAddress source, int device, @Nullable InetAddress via) {
+    int table = FIRST_REPLY_TABLE + device;
+    if (via != null) {
+      socket.execute(
+          EntryCodec.putRoute(device, Route.byDefault(via, "", 0)).attributeU32(RTA_TABLE, table));
+    }
+    ensure(
+        rule(via != null, source, RULE_PRIORITY, Rtnetlink.RT_TABLE_MAIN)
+            .attributeU32(FRA_SUPPRESS_PREFIXLEN, 0));
+    ensure(rule(via != null, source, RULE_PRIORITY + 1, table));
+  }
+
+  private static Route onLink(IpPrefix destination) {
+    return new Route(destination, null, "");
+  }
+
+  private static MessageWriter rule(boolean add, InetAddress source, int priority, int table) {
+    return new MessageWriter(
+            add ? RTM_NEWRULE : RTM_DELRULE,
+            Netlink.ACK | (add ? Netlink.CREATE | Netlink.EXCLUSIVE : 0))
+        .u8(EntryCodec.family(source))
+        .u8(0)
+        .u8(IpPrefix.host(source).length())
+        .zeros(4)
+        .u8(FR_ACT_TO_TBL)
+        .u32(0)
+        .attribute(FRA_SRC, source.getAddress())
+        .attributeU32(FRA_PRIORITY, priority)
+        .attributeU32(FRA_TABLE, table);
+  }
+
+  /** Accepts that the change has already been made. */
+  private void ensure(MessageWriter request) {
+    try {
+      socket.execute(request);
+    } catch (NetlinkException e) {
+      if (e.errno() != Errno.EEXIST && e.errno() != Errno.ENOENT && e.errno() != Errno.ESRCH) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    socket.close();
+  }
+}
