@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * What must be so some time after the faults have ended: the core, which is all hosts that were not
@@ -311,6 +312,7 @@ final class Convergence {
       if (running == null || missing.isFull()) {
         continue;
       }
+      Function<FleetHost, InetAddress> vtepOf = host.vteps();
       running.localEndpoints().forEach(e -> vnis.add(e.record().vni()));
       for (FleetHost other : core) {
         HostCore there = other.core();
@@ -320,13 +322,13 @@ final class Convergence {
         for (LocalEndpoint endpoint : there.localEndpoints()) {
           int vni = endpoint.record().vni();
           if (vnis.contains(vni)) {
-            wanted.add(new Forwarding(vni, endpoint.record().mac(), other.address().ip()));
+            wanted.add(new Forwarding(vni, endpoint.record().mac(), vtepOf.apply(other)));
           }
         }
       }
       Set<Forwarding> actual = new LinkedHashSet<>();
       SortedSet<InetAddress> vteps = new TreeSet<>(AddressOrder.BY_OCTETS);
-      core.forEach(h -> vteps.add(h.address().ip()));
+      core.forEach(h -> vteps.add(vtepOf.apply(h)));
       SortedSet<InetAddress> silent = silent(host, running);
       for (FdbEntry entry : host.kernel().dump().fdb()) {
         if (ForeignDevices.owns(entry.device())) {
@@ -392,7 +394,7 @@ final class Convergence {
         continue;
       }
       for (FleetHost peer : fleet.running()) {
-        int keys = monitor.acceptedKeys(host, peer.address().ip());
+        int keys = monitor.acceptedKeys(host, host.vteps().apply(peer));
         if (keys > 1) {
           missing.add(
               "INV-SEC-3", host, "still accepts %d keys of host %d".formatted(keys, peer.number));

@@ -19,6 +19,9 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
   static FaultLines struck(Fleet fleet, FaultSpec fault, int number) {
     FaultLines lines = new FaultLines(fleet, fault, number);
     ObjectNode value = lines.value(FaultSpan.STRIKES).put("text", FaultText.of(fault));
+    if (!fleet.hosts().stream().allMatch(host -> host.kernel().paths().allHome())) {
+      value.put(FaultSpan.DETOURS, true);
+    }
     switch (fault) {
       case FaultSpec.Partition f -> lines.name(value.putArray("groups"), f.groups());
       case FaultSpec.Flap f -> lines.name(value.putArray("groups"), f.groups());

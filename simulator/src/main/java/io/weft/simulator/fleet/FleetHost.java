@@ -17,7 +17,10 @@ import io.weft.simulator.world.World;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -363,6 +366,15 @@ final class FleetHost implements Machine {
     HostCore running = core;
     return running != null
         && running.registry().host(other).filter(h -> h.state() != HostState.ACTIVE).isEmpty();
+  }
+
+  /** The addresses that stand for other hosts in its forwarding entries: their own, or aliases. */
+  Function<FleetHost, InetAddress> vteps() {
+    Map<NodeId, InetAddress> aliases = new TreeMap<>();
+    if (core != null && !environment.scenario().nats().isEmpty()) {
+      core.watchedPeers().forEach(peer -> aliases.put(peer.id(), peer.address()));
+    }
+    return other -> aliases.getOrDefault(other.identity(), other.address().ip());
   }
 
   boolean wasInstalledAnew() {

@@ -2,6 +2,8 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.HostState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.Map;
@@ -21,6 +23,17 @@ final class FrameWays {
       FleetHost to,
       InetAddress toAddress,
       HostKernel.Port receiver) {
+    /** Where the sender's forwarding entry points. */
+    InetAddress vtep() {
+      return from
+          .kernel()
+          .forwarding()
+          .vteps(DeviceNames.vxlan(sender.order().vni()), HostKernel.mac(receiver))
+          .stream()
+          .findFirst()
+          .orElse(toAddress);
+    }
+
     boolean touches(FleetHost host) {
       return from == host || to == host;
     }
@@ -79,17 +92,23 @@ final class FrameWays {
     if (from.tunnelIsIdle(to) || to.tunnelIsIdle(from)) {
       return Optional.empty();
     }
+    // By a forwarding entry, not by chance: to whom all is sent may know nothing of it.
+    return between(from, to)
+        .filter(
+            way ->
+                stands(way)
+                    && end(way) instanceof PacketWalk.Delivered there
+                    && !there.flooded()
+                    && there.endpointId().equals(way.receiver().endpointId()));
+  }
+
+  /** The way between the first two endpoints of one network. */
+  Optional<Way> between(FleetHost from, FleetHost to) {
     for (HostKernel.Port sender : from.kernel().ports().values()) {
       for (HostKernel.Port receiver : to.kernel().ports().values()) {
         if (sender.order().vni() == receiver.order().vni()) {
-          Way way = new Way(from, from.address().ip(), sender, to, to.address().ip(), receiver);
-          // By a forwarding entry, not by chance: to whom all is sent may know nothing of it.
-          boolean open =
-              stands(way)
-                  && end(way) instanceof PacketWalk.Delivered there
-                  && !there.flooded()
-                  && there.endpointId().equals(receiver.order().endpointId());
-          return open ? Optional.of(way) : Optional.empty();
+          return Optional.of(
+              new Way(from, from.address().ip(), sender, to, to.address().ip(), receiver));
         }
       }
     }
@@ -119,10 +138,19 @@ final class FrameWays {
 
   /** Whether both ends are there, and there is a path for what is sent. */
   boolean stands(Way way) {
+    int from = way.from().number;
+    int to = way.to().number;
+    if (!hasEnds(way) || fleet.fabric().tunnelFaults().affects(from, to)) {
+      return false;
+    }
+    return way.from().kernel().paths().path(way.vtep()) instanceof TunnelPath.Home
+        ? fleet.fabric().udpPasses(from, to)
+        : !(end(way) instanceof PacketWalk.Lost lost && lost.onDetour());
+  }
+
+  boolean hasEnds(Way way) {
     return isThere(way.from(), way.fromAddress(), way.sender())
-        && isThere(way.to(), way.toAddress(), way.receiver())
-        && !fleet.fabric().tunnelFaults().affects(way.from().number, way.to().number)
-        && fleet.fabric().udpPasses(way.from().number, way.to().number);
+        && isThere(way.to(), way.toAddress(), way.receiver());
   }
 
   private boolean isThere(FleetHost host, InetAddress address, HostKernel.Port port) {
@@ -153,7 +181,7 @@ final class FrameWays {
                     .isPresent());
   }
 
-  private boolean isMember(FleetHost host) {
+  boolean isMember(FleetHost host) {
     return truth
         .view()
         .host(host.identity())

@@ -31,9 +31,14 @@ final class HostInbox implements FabricHost {
   }
 
   @Override
-  public void datagram(PeerAddress from, byte[] bytes) {
-    if (!host.turns().dropsDatagram()) {
+  public void datagram(PeerAddress from, int port, byte[] bytes) {
+    if (host.turns().dropsDatagram()) {
+      return;
+    }
+    if (port == host.address().port()) {
       put(new HostInput.Datagram(from, bytes));
+    } else if (port == host.config().esp().port() && host.kernel().paths().receivesProbes()) {
+      put(new HostInput.PathProbe(from, bytes));
     }
   }
 

@@ -46,6 +46,7 @@ final class HostKernel {
   private final FleetXfrm xfrm;
   private ModelKernel kernel = new ModelKernel();
   private ForeignDevices foreign;
+  private PathTable paths = new PathTable();
   private IncrementalReconciler networks = incremental();
   private @Nullable XfrmReconciler associations;
   private InetAddress local;
@@ -92,6 +93,7 @@ final class HostKernel {
   /** The process opens the data plane. */
   void opened(InetAddress address) {
     local = address;
+    paths.agentStarted();
     networks = incremental();
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
@@ -105,6 +107,7 @@ final class HostKernel {
     kernel = new ModelKernel();
     foreign = new ForeignDevices(kernel, local);
     xfrm.clear();
+    paths = new PathTable();
     ports.clear();
     associations = null;
     version++;
@@ -117,6 +120,7 @@ final class HostKernel {
       return List.of(new PlanFailure(null, "the data plane is not open"));
     }
     version++;
+    paths.apply(desired);
     if (desired.networks().isEmpty() && desired.tunnels().isEmpty()) {
       ReconcileReport gone = networks.reconcile(desired);
       if (gone.converged()) {
@@ -216,6 +220,10 @@ final class HostKernel {
 
   InetAddress local() {
     return local;
+  }
+
+  PathTable paths() {
+    return paths;
   }
 
   FleetXfrm xfrm() {

@@ -16,8 +16,6 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.EspOverhead;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** What the agent does with its disk and its kernel as it starts, and what it makes of them. */
@@ -132,22 +130,12 @@ final class HostStart {
         EngineConfig.MIN_SEGMENT_BYTES);
   }
 
-  /** A region is a label too, as an operator would give it. */
-  private SortedMap<String, String> labels() {
-    String region = host.spec().region();
-    SortedMap<String, String> labels = new TreeMap<>(host.spec().labels());
-    if (region != null) {
-      labels.putIfAbsent("region", region);
-    }
-    return labels;
-  }
-
   private HostOptions options(Identities.Made made, EraEngine madeEngine) {
     var wrapped = disk.wrappedCaKey;
     return new HostOptions(
         made.identity(),
         host.address(),
-        labels(),
+        host.spec().allLabels(),
         disk.generation,
         host.config().gossip().tuning(),
         host.config().topology(),

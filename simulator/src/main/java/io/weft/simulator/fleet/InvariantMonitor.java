@@ -41,6 +41,7 @@ final class InvariantMonitor implements HostMonitor {
   private final RotationMonitor rotations;
   private final DeletionMonitor deletions;
   private final DialMonitor dials;
+  private final RelayMonitor relays;
   private boolean over;
 
   /** Those of which a host has run. */
@@ -66,6 +67,7 @@ final class InvariantMonitor implements HostMonitor {
     this.frames = new FrameMonitor(fleet, ways);
     this.rotations = new RotationMonitor(fleet, ways);
     this.deletions = new DeletionMonitor(fleet);
+    this.relays = new RelayMonitor(fleet, ways);
     this.dials = new DialMonitor(fleet);
   }
 
@@ -339,6 +341,7 @@ final class InvariantMonitor implements HostMonitor {
   @Override
   public void applied(int number, DesiredState desired) {
     tunnels.applied(fleet.host(number), desired);
+    relays.checkLoops(fleet.host(number));
     kernelChanged(number);
   }
 

@@ -48,6 +48,7 @@ final class Nemesis {
     this.copies = new DiskCopies(fleet);
     this.fabric = fleet.fabric();
     this.probes = new TunnelProbes(fleet);
+    probes.startIfNeeded();
     this.random = fleet.world().random().stream("nemesis", 0);
   }
 
@@ -223,7 +224,7 @@ final class Nemesis {
   // --- the network ---
 
   private void probeDuring(FaultSpec fault, Runnable off) {
-    probes.start();
+
     boolean alone = rests();
     int number = struck + 1;
     long due = fleet.world().nowNanos() + WORKAROUND_NANOS;

@@ -3,6 +3,7 @@ package io.weft.simulator.fleet;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.driver.EspOverhead;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
@@ -10,7 +11,9 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.xfrm.Direction;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
+import io.weft.vxlan.xfrm.UdpEncapsulation;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,20 +34,45 @@ final class PacketWalk {
    */
   record Delivered(String endpointId, boolean flooded, Packet packet) implements End {}
 
-  /** What a host has put on the wire for a frame. */
+  /**
+   * What a host has put on the wire for a frame.
+   *
+   * @param home whether it was sent to the tunnel's own address rather than an explicit hop
+   */
   record Packet(
-      FleetHost from, FleetHost to, InetAddress source, SaSpec sa, int vni, MacAddress mac) {}
+      FleetHost from,
+      UnderlayWalk.Arrived route,
+      boolean home,
+      SaSpec sa,
+      int vni,
+      MacAddress mac) {
+    FleetHost to() {
+      return route.host();
+    }
+  }
 
-  /** It got lost, and where. */
-  record Lost(String where) implements End {}
+  /**
+   * It got lost, and where.
+   *
+   * @param onDetour the underlay dropped it on a path other than home
+   */
+  record Lost(String where, boolean onDetour) implements End {
+    Lost(String where) {
+      this(where, false);
+    }
+  }
 
   /** It left the host in clear (INV-SEC-1). */
   record InClear(String where) implements End {}
 
-  private final Fleet fleet;
+  private final UnderlayWalk underlay;
 
   PacketWalk(Fleet fleet) {
-    this.fleet = fleet;
+    this(new UnderlayWalk(fleet, false));
+  }
+
+  PacketWalk(UnderlayWalk underlay) {
+    this.underlay = underlay;
   }
 
   /** A full-sized frame from an endpoint of one host to another endpoint. */
@@ -93,7 +121,7 @@ final class PacketWalk {
       if (end instanceof Delivered there) {
         return new Delivered(there.endpointId(), flooded, there.packet());
       }
-      if (!(end instanceof Lost there)) {
+      if (!(end instanceof Lost there) || !flooded) {
         return end;
       }
       lost.add(there.where());
@@ -127,35 +155,26 @@ final class PacketWalk {
     if (sa == null) {
       return new Lost(way + "the outbound security association is missing");
     }
-    FleetHost to = at(vtep);
-    if (to == null || to.machineOff()) {
-      return new Lost(way + "no host at that address");
-    }
-    Encapsulation encapsulation =
-        sa.encapsulation() == null ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
-    int outer = EspOverhead.outerBytes(innerMtu, source, encapsulation);
-    if (outer > fleet.fabric().mtu(from.number, to.number)) {
-      return new Lost(way + outer + " bytes exceed the path MTU");
-    }
-    if (fleet
-        .fabric()
-        .tunnelFaults()
-        .drops(from.number, to.number, encapsulation == Encapsulation.ESP, outer)) {
-      return new Lost(way + "the underlay drops " + encapsulation + " of " + outer + " bytes");
-    }
-    if (!fleet.fabric().udpPasses(from.number, to.number)) {
-      return new Lost(way + "the path is cut");
-    }
-    return arrive(new Packet(from, to, source, sa, vni, mac));
+    TunnelPath path = kernel.paths().path(vtep);
+    boolean home = path instanceof TunnelPath.Home;
+    return switch (send(from, path, sa, innerMtu)) {
+      case UnderlayWalk.Dropped(var why) -> new Lost(way + why, !home);
+      case UnderlayWalk.Arrived route -> arrive(new Packet(from, route, home, sa, vni, mac));
+    };
   }
 
-  private @Nullable FleetHost at(InetAddress vtep) {
-    for (FleetHost host : fleet.hosts()) {
-      if (host.address().ip().equals(vtep)) {
-        return host;
-      }
+  private UnderlayWalk.Outcome send(FleetHost from, TunnelPath path, SaSpec sa, int innerMtu) {
+    int udpBytes = EspOverhead.outerBytes(innerMtu, sa.source(), Encapsulation.ESP_IN_UDP);
+    if (path instanceof TunnelPath.Hop hop) {
+      return underlay.follow(from, hop, sa.keys().spi(), udpBytes);
     }
-    return null;
+    UdpEncapsulation udp = sa.encapsulation();
+    if (udp == null) {
+      return underlay.raw(
+          from, sa.destination(), EspOverhead.outerBytes(innerMtu, sa.source(), Encapsulation.ESP));
+    }
+    InetSocketAddress home = new InetSocketAddress(sa.destination(), udp.destinationPort());
+    return underlay.follow(from, new TunnelPath.Udp(home), sa.keys().spi(), udpBytes);
   }
 
   /** What the receiving kernel makes of a packet, whoever has sent it, but for its sequence. */
@@ -168,10 +187,12 @@ final class PacketWalk {
     SaSpec inbound = kernel.xfrm().association(kernel.local(), sa.keys().spi());
     if (inbound == null
         || !inbound.keys().equals(sa.keys())
-        || (inbound.encapsulation() == null) != (sa.encapsulation() == null)) {
+        || (packet.home() && (inbound.encapsulation() == null) != (sa.encapsulation() == null))) {
       return new Lost(where + "no association for " + sa.keys());
     }
-    if (!(kernel.xfrm().rule(Direction.IN, packet.source(), kernel.local())
+    if (!(kernel
+            .xfrm()
+            .rule(Direction.IN, packet.home() ? sa.source() : inbound.source(), kernel.local())
         instanceof Policy.Protect)) {
       return new Lost(where + "the policy blocks the decrypted packet");
     }

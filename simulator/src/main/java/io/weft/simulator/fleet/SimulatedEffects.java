@@ -77,7 +77,12 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void sendDatagram(PeerAddress to, byte[] bytes) {
-    then(() -> fabric().datagram(host.number(), to, bytes));
+    then(() -> fabric().datagram(host.number(), host.address().port(), to, bytes));
+  }
+
+  @Override
+  public void sendPathProbe(PeerAddress to, byte[] bytes) {
+    then(() -> fabric().datagram(host.number(), host.config().esp().port(), to, bytes));
   }
 
   @Override

@@ -4,18 +4,24 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
 
-/** Whether who sends is understood at the other end. */
+/** Whether who sends is understood at the other end, and only there. */
 final class TunnelMonitor {
   private final Fleet fleet;
 
-  /** By host, the inbound associations that its kernel ever had. */
-  private final SortedMap<Integer, Set<SecurityAssociation>> everInbound = new TreeMap<>();
+  /** The inbound associations that any kernel ever had. */
+  private final Set<SecurityAssociation> everInbound = new LinkedHashSet<>();
+
+  /** By key, the hosts that were ever given it. */
+  private final Map<ByteBuffer, Set<Integer>> holders = new LinkedHashMap<>();
 
   private final SortedMap<Integer, DesiredState> lastPlans = new TreeMap<>();
 
@@ -33,13 +39,27 @@ final class TunnelMonitor {
   }
 
   void applied(FleetHost host, DesiredState desired) {
-    Set<SecurityAssociation> inbound =
-        everInbound.computeIfAbsent(host.number, n -> new LinkedHashSet<>());
+
     HostKernel kernel = host.kernel();
     for (DesiredTunnel tunnel : desired.tunnels()) {
       tunnel.inbound().stream()
           .filter(association -> kernel.xfrm().has(kernel.local(), association))
-          .forEach(inbound::add);
+          .forEach(everInbound::add);
+      tunnel.inbound().forEach(association -> checkHolders(host, association));
+      if (tunnel.outbound() != null) {
+        checkHolders(host, tunnel.outbound());
+      }
+    }
+  }
+
+  /** INV-SEC-5: a key has one sender and one receiver. */
+  private void checkHolders(FleetHost host, SecurityAssociation association) {
+    Set<Integer> hosts =
+        holders.computeIfAbsent(ByteBuffer.wrap(association.key32()), _ -> new TreeSet<>());
+    if (hosts.add(host.number) && hosts.size() > 2) {
+      fleet
+          .findings()
+          .violated("INV-SEC-5", host, "hosts " + hosts + " all hold the key of " + association);
     }
   }
 
@@ -53,32 +73,22 @@ final class TunnelMonitor {
             .sum();
   }
 
-  private static boolean sends(@Nullable DesiredState plan, SecurityAssociation association) {
-    return plan != null && plan.tunnels().stream().anyMatch(t -> association.equals(t.outbound()));
-  }
-
   /** INV-SEC-3: what this host begins to send on is there at the peer's. */
   private void checkOutbound(FleetHost host, DesiredState desired) {
-    DesiredState before = lastPlans.get(host.number);
+
     for (DesiredTunnel tunnel : desired.tunnels()) {
       SecurityAssociation outbound = tunnel.outbound();
-      if (outbound == null || sends(before, outbound)) {
-        continue;
-      }
-      for (FleetHost peer : fleet.hosts()) {
-        if (peer.address().ip().equals(tunnel.peer())
-            && !everInbound.getOrDefault(peer.number, Set.of()).contains(outbound)) {
-          fleet
-              .findings()
-              .violated(
-                  "INV-SEC-3",
-                  host,
-                  "started sending to host "
-                      + peer.number
-                      + " on "
-                      + outbound
-                      + ", which is not installed there");
-        }
+      if (outbound != null && !everInbound.contains(outbound)) {
+        fleet
+            .findings()
+            .violated(
+                "INV-SEC-3",
+                host,
+                "started sending to "
+                    + tunnel.peer().getHostAddress()
+                    + " on "
+                    + outbound
+                    + ", which is not installed there");
       }
     }
   }

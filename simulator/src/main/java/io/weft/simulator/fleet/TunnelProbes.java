@@ -10,15 +10,28 @@ import io.weft.overlay.path.PathInput;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.registry.FeatureLevel;
+import io.weft.simulator.scenario.FaultKind;
+import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.Scenario;
 import java.net.InetAddress;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Runs the agents' {@link PathCore} over the model kernels, once a fault calls for it. */
+/** Runs the agents' {@link PathCore} over the model kernels, if the scenario calls for it. */
 final class TunnelProbes {
 
   private static final long TICK_NANOS = 100_000_000L;
   private static final int TICKS_PER_REPORT = 10;
+  private static final Set<FaultKind> CUTS =
+      EnumSet.of(
+          FaultKind.PARTITION,
+          FaultKind.ISOLATE,
+          FaultKind.RING,
+          FaultKind.FLAP,
+          FaultKind.BLOCK,
+          FaultKind.MTU);
 
   private final Fleet fleet;
   private final PacketWalk walk;
@@ -27,11 +40,15 @@ final class TunnelProbes {
 
   TunnelProbes(Fleet fleet) {
     this.fleet = fleet;
-    walk = new PacketWalk(fleet);
+    walk = new PacketWalk(new UnderlayWalk(fleet, true));
   }
 
-  void start() {
-    if (ticks == 0) {
+  /** Probes slow a run down, and decide nothing on a flat, intact underlay. */
+  void startIfNeeded() {
+    Scenario scenario = fleet.scenario();
+    if (!scenario.nats().isEmpty()
+        || fleet.hosts().stream().anyMatch(RelayGraph::isGateway)
+        || scenario.faults().stream().map(FaultSpec::kind).anyMatch(CUTS::contains)) {
       tick();
     }
   }
@@ -113,7 +130,7 @@ final class TunnelProbes {
       FleetHost to = walk.probe(host, peer, packet.length);
       Prober receiver = to == null ? null : probers.get(to.number);
       if (receiver != null) {
-        PathInput input = new PathInput.Packet(host.address().ip(), packet);
+        PathInput input = new PathInput.Packet(receiver.host.vteps().apply(host), packet);
         receiver
             .host
             .turns()

@@ -24,6 +24,9 @@ public record FaultSpan(List<Operation> lines) {
   /** The key in both that has a fault's number, where faults are lifted in any order. */
   public static final String NUMBER = "fault";
 
+  /** Set on a fault injected while frames may depend on relays, links or NAT keepalives. */
+  public static final String DETOURS = "detours";
+
   /** What lifts a fault in histories whose values do not say so. */
   private static final Set<String> ENDS =
       Set.of(
@@ -162,10 +165,13 @@ public record FaultSpan(List<Operation> lines) {
 
   /** Whether it may lose packets between two hosts; one that names nobody may do so anywhere. */
   public boolean comesBetween(String one, String other) {
+    JsonNode value = value(lines.getFirst());
+    if (value.has(DETOURS)) {
+      return !harmless();
+    }
     if (harmless() || SPARES_FRAMES.matcher(kind()).matches()) {
       return false;
     }
-    JsonNode value = value(lines.getFirst());
     if (value.has("groups")) {
       for (JsonNode group : value.path("groups")) {
         if (names(group, one) && names(group, other)) {

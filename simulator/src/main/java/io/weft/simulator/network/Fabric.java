@@ -144,6 +144,17 @@ public final class Fabric {
     return faults.tcpPasses(one, other);
   }
 
+  /** Whether the two have a link that is open at both ends and not stalled. */
+  public boolean linked(int one, int other) {
+    return linksByHost.get(one).values().stream()
+        .anyMatch(
+            link ->
+                (link.hosts[0] == other || link.hosts[1] == other)
+                    && link.open[0]
+                    && link.open[1]
+                    && !link.cut);
+  }
+
   /** The largest IP packet from one host to the other. */
   public int mtu(int from, int to) {
     return profiles[from][to].mtu();
@@ -187,9 +198,8 @@ public final class Fabric {
   }
 
   /** Sends a datagram; it may be lost. */
-  public void datagram(int from, PeerAddress toAddress, byte[] bytes) {
-    Addressing.Arrival arrival =
-        addressing.udp(from, addressing.address(from).port(), toAddress, true);
+  public void datagram(int from, int sourcePort, PeerAddress toAddress, byte[] bytes) {
+    Addressing.Arrival arrival = addressing.udp(from, sourcePort, toAddress, true);
     if (arrival == null || arrival.host() == from) {
       return;
     }
@@ -223,13 +233,14 @@ public final class Fabric {
     world.after(
         delay,
         () -> {
-          if (faults.udpPasses(from, to) && arrival.destination().equals(addressing.address(to))) {
+          if (faults.udpPasses(from, to)
+              && arrival.destination().ip().equals(addressing.address(to).ip())) {
             switch (hosts[to].door()) {
               case DEAD, CLOSED -> {}
               case FROZEN, OPEN -> {
                 trace(1, from, to, bytes.length);
                 tap.arrived(from, to, null, world.nowNanos() - sentNanos);
-                hosts[to].datagram(arrival.source(), bytes);
+                hosts[to].datagram(arrival.source(), arrival.destination().port(), bytes);
               }
             }
           }

@@ -23,8 +23,8 @@ public interface FabricHost {
   /** Who answers there. */
   NodeId identity();
 
-  /** A datagram; the address is the sender's. */
-  void datagram(PeerAddress from, byte[] bytes);
+  /** A datagram to a UDP port of this host. */
+  void datagram(PeerAddress from, int port, byte[] bytes);
 
   /** A link that this host dialled is open. */
   void dialed(long linkId, NodeId peer);

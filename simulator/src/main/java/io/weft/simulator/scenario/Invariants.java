@@ -35,11 +35,15 @@ public final class Invariants {
               "INV-NET-3", "Reconciliation is idempotent and touches only what Weft owns."),
           new Invariant("INV-NET-4", "An agent's crash or restart loses no frames."),
           new Invariant("INV-NET-5", "No frame crosses from one network to another."),
+          new Invariant("INV-NET-6", "Hosts connected through willing relays can exchange frames."),
+          new Invariant("INV-NET-7", "No frame loops between relays."),
           new Invariant("INV-SEC-1", "No overlay frame is sent or accepted in plaintext."),
           new Invariant("INV-SEC-2", "No key and nonce pair is used twice."),
           new Invariant(
               "INV-SEC-3", "Key rotation loses no frames, and old keys are retired in time."),
-          new Invariant("INV-SEC-4", "Nothing from an unauthenticated peer changes state."));
+          new Invariant("INV-SEC-4", "Nothing from an unauthenticated peer changes state."),
+          new Invariant(
+              "INV-SEC-5", "Only the two ends of a tunnel hold its keys; no relay does."));
 
   /** Their IDs. */
   public static final List<String> JUDGED = ALL.stream().map(Invariant::id).toList();

@@ -197,7 +197,8 @@ public record Scenario(
         .reduce(durationMillis, Math::max);
   }
 
-  private long endMillis(FaultSpec fault) {
+  /** When one of its faults ends, in virtual milliseconds. */
+  public long endMillis(FaultSpec fault) {
     boolean lasts =
         switch (fault.kind()) {
           case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, MTU, BLOCK -> true;

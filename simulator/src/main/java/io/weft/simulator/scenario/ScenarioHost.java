@@ -39,6 +39,15 @@ public record ScenarioHost(
     config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
   }
 
+  /** Its labels, including its region. */
+  public SortedMap<String, String> allLabels() {
+    SortedMap<String, String> all = new TreeMap<>(labels);
+    if (region != null) {
+      all.putIfAbsent("region", region);
+    }
+    return all;
+  }
+
   /** A host named by its number, with nothing special about it. */
   public static ScenarioHost plain(int number) {
     return new ScenarioHost(number, "h" + number, null, new TreeMap<>(), 1);
