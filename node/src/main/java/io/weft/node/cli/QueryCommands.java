@@ -205,6 +205,7 @@ final class QueryCommands {
               "TX",
               "RX",
               "DROPS",
+              "PATH",
               "LAST-ERROR");
       for (TunnelView t : answer.tunnels()) {
         table.row(
@@ -221,12 +222,19 @@ final class QueryCommands {
             t.txPackets(),
             t.rxPackets(),
             t.replayDrops() + t.authDrops(),
+            path(t),
             t.lastError());
       }
       SortedMap<String, String> drops = new TreeMap<>();
       answer.drops().forEach((cause, count) -> drops.put(cause, count.toString()));
       drops.remove("not_overlay"); // the kernel's own chatter on the encryptor's device
       return table.format() + (drops.isEmpty() ? "" : "dropped here: " + labels(drops) + "\n");
+    }
+
+    private static String path(TunnelView tunnel) {
+      return tunnel.via().isEmpty()
+          ? tunnel.path()
+          : (tunnel.overTls() ? "relay+tls:" : "relay:") + String.join(",", tunnel.via());
     }
 
     private static String age(@Nullable String since) {

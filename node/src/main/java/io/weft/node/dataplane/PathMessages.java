@@ -75,7 +75,7 @@ public final class PathMessages {
   }
 
   private static String address(WatchedPeer peer) {
-    return IpAddress.of(peer.address()).toString();
+    return IpAddress.of(peer.path().home()).toString();
   }
 
   /** What a firewall must allow for this tunnel. */

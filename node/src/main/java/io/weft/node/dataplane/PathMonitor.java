@@ -3,6 +3,7 @@ package io.weft.node.dataplane;
 import io.weft.node.metrics.TunnelMetrics;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.path.PathCore;
 import io.weft.overlay.path.PathEffects;
@@ -66,6 +67,11 @@ public final class PathMonitor implements AutoCloseable {
         public void changed(PathStatus status) {
           tell(status);
         }
+
+        @Override
+        public void wentSilent() {
+          reportAt = System.nanoTime();
+        }
       };
 
   /** A watch that has yet to be started. */
@@ -95,8 +101,9 @@ public final class PathMonitor implements AutoCloseable {
 
   /** Hears what the data plane tells the control plane. */
   public void heed(HostInput input) {
-    if (input instanceof HostInput.Carried carried) {
-      inputs.add(new PathInput.Carried(carried.peer(), carried.packets()));
+    if (input instanceof TrafficInput.Active active) {
+      active.peers().forEach(peer -> inputs.add(new PathInput.Active(peer)));
+      link.wake();
     } else if (input instanceof HostInput.PlanApplied) {
       askNow = true;
       link.wake();

@@ -15,6 +15,7 @@ import io.weft.node.dns.DnsStats;
 import io.weft.node.health.Health;
 import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.health.AddressUse;
 import io.weft.overlay.health.Quorum;
@@ -101,6 +102,10 @@ public final class AgentMetrics {
           "state",
           label(state));
     }
+    sample.gauge(
+        "weft.relay.circuits",
+        "Tunnels of other hosts that this host relays, per direction",
+        core.controller(PathController.class).circuits());
     long links = core.links().stream().filter(PeerLink::up).count();
     long rejected = core.rejected().values().stream().mapToLong(Long::longValue).sum();
     sample.gauge("weft.links", "Established TLS links", links, "state", "up");

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import io.weft.node.events.EventLog;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.TunnelStats;
@@ -88,7 +89,7 @@ public final class TunnelMetrics {
         .register(registry);
   }
 
-  /** Counts the tunnels by state. */
+  /** Counts the tunnels by state and by path. */
   public void states(Supplier<List<PathStatus>> statuses) {
     for (PathState state : PathState.values()) {
       Gauge.builder(
@@ -96,6 +97,15 @@ public final class TunnelMetrics {
               () -> statuses.get().stream().filter(path -> path.state() == state).count())
           .description("tunnels in each state")
           .tag("state", state.label())
+          .register(registry);
+    }
+    for (String kind : SelectedPath.KINDS) {
+      Gauge.builder(
+              "weft.tunnel.paths",
+              () ->
+                  statuses.get().stream().filter(s -> s.peer().path().kind().equals(kind)).count())
+          .description("tunnels on each kind of path")
+          .tag("path", kind)
           .register(registry);
     }
   }
@@ -136,7 +146,7 @@ public final class TunnelMetrics {
 
   private Known meters(WatchedPeer peer) {
     InetAddress address = peer.address();
-    Tags tags = tags(peer.name(), IpAddress.of(address).toString());
+    Tags tags = tags(peer.name(), IpAddress.of(peer.path().home()).toString());
     List<Meter> all = new ArrayList<>();
     Timer rtt = rtt(tags);
     all.add(rtt);

@@ -8,6 +8,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.underlay.MtuController;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DataPlane;
@@ -38,6 +39,7 @@ public final class HostMonitor implements AutoCloseable {
   public HostMonitor(WeftConfig settings, InetAddress local, DataPlane plane, ControlLoop loop) {
     core = new CoreClient(loop);
     Consumer<HostInput> inputs = loop::put;
+    inputs.accept(new UnderlayInput.Bound(local));
     tasks =
         List.of(
             new IsolationTask(settings.vxlan().floodLimit(), inputs),

@@ -1,6 +1,6 @@
 // An agent measures only its own tunnels, so the map fans out from this host to zones of peers.
 
-/** @import { Host, State } from './state.js' */
+/** @import { Host, State, Tunnel } from './state.js' */
 /** @import { Rate } from './throughput.js' */
 import { badge, byId, el, render, table } from './dom.js';
 import { NONE, bitRate, count, millis, percent, plural, shortName } from './format.js';
@@ -15,6 +15,7 @@ const ZONES = {
   down: { tone: 'bad', title: 'Tunnel down', note: 'gossip works, but traffic does not pass' },
   degraded: { tone: 'warn', title: 'Degraded', note: 'suspected, or losing packets' },
   connecting: { tone: 'idle', title: 'Connecting', note: 'waiting for keys or the first probe' },
+  indirect: { tone: 'good', title: 'Indirect', note: 'through a relay or the TLS link, encrypted end to end' },
   up: { tone: 'good', title: 'Connected', note: '' },
   idle: { tone: 'idle', title: 'No tunnel', note: 'alive' },
 };
@@ -27,7 +28,15 @@ function zoneOf({ state, tunnel }) {
   if (state === 'failed') return 'unreachable';
   if (state === 'suspect') return 'degraded';
   if (!tunnel) return 'idle';
-  return tunnel.state === 'up' && tunnel.lossPercent >= LOSSY_PERCENT ? 'degraded' : tunnel.state;
+  if (tunnel.state !== 'up') return tunnel.state;
+  if (tunnel.lossPercent >= LOSSY_PERCENT) return 'degraded';
+  return tunnel.path === 'direct' ? 'up' : 'indirect';
+}
+
+/** @param {Tunnel | undefined} tunnel */
+function pathOf(tunnel) {
+  if (!tunnel) return NONE;
+  return (tunnel.via.length ? `via ${tunnel.via.join(' → ')}` : 'direct') + (tunnel.overTls ? ' over TLS' : '');
 }
 
 /**
@@ -44,7 +53,7 @@ function measures(host, rate) {
   const tunnel = working(host);
   if (!tunnel) return [host.tunnel ? `tunnel ${host.tunnel.state}` : 'no tunnel', `member ${host.state}`];
   return [
-    `${millis(tunnel.rttMillis)} RTT · ${percent(tunnel.lossPercent)} loss`,
+    `${pathOf(tunnel)} · ${millis(tunnel.rttMillis)} RTT · ${percent(tunnel.lossPercent)} loss`,
     `↑ ${bitRate(rate?.tx)} · ↓ ${bitRate(rate?.rx)}`,
   ];
 }
@@ -124,6 +133,7 @@ function hostTable(hosts, rates) {
     el('code', host.address),
     badge(host.state),
     host.tunnel ? el('span', badge(host.tunnel.state), { title: host.tunnel.lastError ?? '' }) : NONE,
+    pathOf(working(host)),
     millis(working(host)?.rttMillis),
     percent(working(host)?.lossPercent),
     bitRate(rates.get(host.id)?.tx),
@@ -131,7 +141,7 @@ function hostTable(hosts, rates) {
     String(working(host)?.pathMtu || NONE),
     host.state === 'failed' ? NONE : count(host.endpoints),
   ]);
-  const headings = ['Peer', 'Address', 'Member', 'Tunnel', 'RTT', 'Loss', 'Sent', 'Received', 'Path MTU', 'Endpoints'];
+  const headings = ['Peer', 'Address', 'Member', 'Tunnel', 'Path', 'RTT', 'Loss', 'Sent', 'Received', 'Path MTU', 'Endpoints'];
   return table(headings, rows, 'No peer matches the filter.');
 }
 

@@ -40,6 +40,9 @@ export interface Tunnel {
   rttMillis: number;
   lossPercent: number;
   pathMtu: number;
+  path: 'direct' | 'relay' | 'tls';
+  via: string[];
+  overTls: boolean;
   txBytes: number;
   rxBytes: number;
   lastError: string | null;

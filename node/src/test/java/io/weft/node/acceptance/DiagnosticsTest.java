@@ -181,12 +181,14 @@ final class DiagnosticsTest {
   }
 
   @Test
-  void theTunnelPortIsBlocked() throws Exception {
+  void espIsBlocked() throws Exception {
+    // Path probes (SPI 0) still pass, or the tunnel would move to the TLS link.
+
     try (var _ =
         drop(
             lab::wire,
             "inet",
-            "ip saddr 10.99.0.3 udp dport 7942 drop; ip saddr 10.99.0.3 meta l4proto esp")) {
+            "ip saddr 10.99.0.3 udp dport 7942 @th,64,32 != 0 drop; ip saddr 10.99.0.3 meta l4proto esp")) {
       assertBroken("host3 host1", "tunnel", "to and from 10.99.0.1");
       assertThat(weft(1, "ping host1 -c 1 -W 200ms")).contains("100% loss");
     }

@@ -28,8 +28,8 @@ final class EspNonces implements Consumer<FrameTap.Frame> {
     }
     int at = ETHERNET_AND_IPV4 + (Packet.protocol(bytes) == Packet.UDP ? UDP_HEADER : 0);
     ByteBuffer payload = ByteBuffer.wrap(bytes, at, bytes.length - at).slice();
-    if (payload.remaining() < SHORTEST_PACKET) {
-      return; // keeps a NAT's mapping open
+    if (payload.remaining() < SHORTEST_PACKET || payload.getInt(0) == 0) {
+      return; // a NAT keepalive or a path probe
     }
     // Between two namespaces many packets travel as one, and are cut only for a real wire: they are
     // equally long but for the last, and of one association.

@@ -163,9 +163,10 @@ class MonitoringTest {
   @Test
   @Order(4)
   void doctorFailsWhenTunnelsAreDeadAlthoughGossipWorks() throws Exception {
+    // Path probes (SPI 0) still pass, or the tunnel would move to the TLS link.
     lab.nftOnWire(
         "add table inet esp_block; add chain inet esp_block c { type filter hook forward priority 0; };"
-            + " add rule inet esp_block c udp dport 7942 drop; add rule inet esp_block c meta l4proto 50 drop");
+            + " add rule inet esp_block c udp dport 7942 @th,64,32 != 0 drop; add rule inet esp_block c meta l4proto 50 drop");
 
     browser.await("[data-zone=down]", "host2");
     awaitLog(1, "WARN .*code=tunnels-down");

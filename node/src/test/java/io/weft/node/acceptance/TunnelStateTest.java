@@ -111,26 +111,20 @@ final class TunnelStateTest {
   }
 
   @Test
-  void aTunnelThatAFirewallCutsIsDownWhileItsPeerIsAlive() throws Exception {
+  void aTunnelThatAFirewallCutsOneWayIsRelayed() throws Exception {
     esp("add", 1, 3);
     try {
-      untilTunnel(1, 3, "down");
-      untilTunnel(3, 1, "down");
-      assertThat(lab.stateOf(1, 3)).isEqualTo("alive");
-      AcceptanceLab.until(
-          "host 1 knows which way is cut",
-          () -> String.valueOf(tunnel(1, 3).lastError()).contains("tunnel traffic does not reach"));
-      assertThat(tunnel(1, 3).lastError())
-          .contains("although gossip works")
-          .containsAnyOf("allow UDP port 7942", "allow IP protocol 50 (ESP)");
-      assertThat(causes(1, "tunnel-down", 3)).isNotEmpty();
-      assertThat(tunnel(1, 2).state()).isEqualTo("up");
+      AcceptanceLab.until("host 2 relays", () -> tunnel(1, 3).via().equals(List.of("host2")));
+      assertThat(lab.weft(3, "ping", "host1", "-c", "3").code()).isZero();
+      assertThat(tunnel(1, 2).path()).isEqualTo("direct");
     } finally {
       esp("del", 1, 3);
     }
+    AcceptanceLab.until(
+        "the direct path is back",
+        () -> tunnel(1, 3).via().isEmpty() && tunnel(3, 1).via().isEmpty());
     untilTunnel(1, 3, "up");
-    untilTunnel(3, 1, "up");
-    assertThat(causes(1, "tunnel-up", 3)).hasSizeGreaterThan(1);
+    assertThat(causes(1, "path-changed", 3).getLast()).startsWith("now direct, was via host2");
   }
 
   @Test

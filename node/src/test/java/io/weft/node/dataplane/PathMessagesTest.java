@@ -31,7 +31,8 @@ class PathMessagesTest {
             by,
             7942);
     return TEXT.fault(
-        new PathStatus(peer, state, passes, 400_000, 0, heard, state == PathState.DEGRADED));
+        new PathStatus(
+            peer, state, passes, 400_000, 0, heard, state == PathState.DEGRADED, false, false));
   }
 
   @Test

@@ -26,6 +26,8 @@ import io.weft.overlay.agent.membership.MembershipController;
 import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.membership.PeerStore;
 import io.weft.overlay.agent.membership.UserEventController;
+import io.weft.overlay.agent.paths.AliasController;
+import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.agent.replication.Cluster;
@@ -62,6 +64,7 @@ final class Controllers {
     var keys = new KeyringController(cluster, keyring);
     var voters = new VoterController(cluster);
     var tunnels = new TunnelController(cluster, exchange);
+    var paths = new PathController(cluster, keyring, tunnels);
     var takeover = new TakeoverController(cluster, tunnels);
     var ranges = new RangeExchange(cluster);
     var mtu = new MtuController(cluster);
@@ -83,6 +86,7 @@ final class Controllers {
         mtu,
         new EspFallbackController(cluster, nats),
         new SeedController(cluster),
+        new AliasController(cluster),
         new OnDemandTunnels(cluster, tunnels),
         tunnels,
         new MembershipController(cluster, gossip),
@@ -112,9 +116,10 @@ final class Controllers {
         new RejoinController(cluster, endpoints, departure),
         admin,
         new RotationScheduler(cluster, admin, expiry),
+        paths,
         takeover,
         new HostRecordPublisher(cluster, nats, keys),
         new PolicyController(cluster),
-        new PlanController(cluster, tunnels, takeover, endpoints, nats));
+        new PlanController(cluster, tunnels, takeover, endpoints, nats, paths));
   }
 }

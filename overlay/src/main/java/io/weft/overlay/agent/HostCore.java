@@ -17,6 +17,7 @@ import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.keys.KeyRotationController;
 import io.weft.overlay.agent.keys.KeyringController;
 import io.weft.overlay.agent.membership.GossipController;
+import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.ReplicationController;
@@ -236,6 +237,7 @@ public final class HostCore {
         .stream()
         .filter(peer -> !tunnelIsIdle(peer.id()))
         .map(controller(MtuController.class)::withProbeSize)
+        .map(controller(PathController.class)::withPath)
         .toList();
   }
 

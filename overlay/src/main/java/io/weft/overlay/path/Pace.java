@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
  * How often a path is probed while all is well.
  *
  * @param idleNanos between two probes of a tunnel that carries little
- * @param busyNanos of one that carries users' frames
+ * @param busyNanos of one that carries users' frames, between full-size probes
  */
 record Pace(long idleNanos, long busyNanos) {
   private static final long MILLI = 1_000_000L;
@@ -19,6 +19,9 @@ record Pace(long idleNanos, long busyNanos) {
   /** Up to so many peers are probed at the full pace; with more, the sum stays what it is. */
   static final int PEERS_AT_FULL_PACE = 100;
 
+  /** An active tunnel gets this many probes per {@link #busyNanos}, for a quick failover. */
+  static final int ACTIVE_PROBES = 4;
+
   static Pace of(int peers) {
     long stretch = Math.max(PEERS_AT_FULL_PACE, peers);
     return new Pace(
@@ -26,8 +29,8 @@ record Pace(long idleNanos, long busyNanos) {
   }
 
   /** The next interval, a little shorter or longer, so that peers do not fall into step. */
-  long next(boolean busy, RandomGenerator random) {
-    long interval = busy ? busyNanos : idleNanos;
+  long next(boolean active, RandomGenerator random) {
+    long interval = active ? busyNanos / ACTIVE_PROBES : idleNanos;
     return interval * 9 / 10 + random.nextLong(interval / 5);
   }
 }

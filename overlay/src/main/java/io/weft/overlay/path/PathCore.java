@@ -36,10 +36,10 @@ public final class PathCore {
     switch (input) {
       case PathInput.Peers peers -> peers(nowNanos, peers.all(), out);
       case PathInput.Packet packet -> packet(nowNanos, packet, out);
-      case PathInput.Carried carried -> {
-        PeerPath path = paths.get(carried.peer());
+      case PathInput.Active active -> {
+        PeerPath path = paths.get(active.peer());
         if (path != null) {
-          path.carried(nowNanos, carried.packets());
+          path.active(nowNanos);
         }
       }
       case PathInput.Timer timer -> {

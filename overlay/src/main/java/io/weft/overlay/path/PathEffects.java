@@ -18,4 +18,7 @@ public interface PathEffects {
 
   /** Frames pass that did not, or no longer do, or only shorter ones. */
   void changed(PathStatus status);
+
+  /** A tunnel has become {@link PathStatus#silent}, which path selection should learn at once. */
+  default void wentSilent() {}
 }

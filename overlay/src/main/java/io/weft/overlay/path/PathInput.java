@@ -18,8 +18,8 @@ public sealed interface PathInput {
   @SuppressWarnings("ArrayRecordComponent") // in passing: never compared, never changed
   record Packet(InetAddress from, byte[] bytes) implements PathInput {}
 
-  /** So many packets went into a peer's tunnel since the last time. */
-  record Carried(InetAddress peer, long packets) implements PathInput {}
+  /** A peer's tunnel has just carried more than probes. */
+  record Active(InetAddress peer) implements PathInput {}
 
   /** The deadline that the core named has come. */
   record Timer() implements PathInput {}

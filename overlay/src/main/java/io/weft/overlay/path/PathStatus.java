@@ -10,6 +10,8 @@ package io.weft.overlay.path;
  * @param lossPercent of the last probes that could have passed, 0..100; -1 while there were none
  * @param heard whether the peer's own probes arrive here though nothing of ours does there
  * @param narrow whether packets longer than passesBytes were found to be lost
+ * @param silent whether the latest probes are unanswered; this precedes the state {@code DOWN}
+ * @param active whether the tunnel has recently carried more than probes
  */
 public record PathStatus(
     WatchedPeer peer,
@@ -18,4 +20,16 @@ public record PathStatus(
     long rttNanos,
     int lossPercent,
     boolean heard,
-    boolean narrow) {}
+    boolean narrow,
+    boolean silent,
+    boolean active) {
+  private static final int POOR_LOSS_PERCENT = 5;
+  private static final long POOR_RTT_NANOS = 50_000_000L;
+
+  /** Whether the tunnel is in use, and lossy or slow enough that another path might be better. */
+  public boolean poor() {
+    return active
+        && state != PathState.DOWN
+        && (lossPercent >= POOR_LOSS_PERCENT || rttNanos >= POOR_RTT_NANOS);
+  }
+}

@@ -44,8 +44,8 @@ final class PeerPath {
 
   private static final int SEARCH_COPIES = 3;
 
-  /** More than probes can be between two reports. */
-  private static final long BUSY_PACKETS = 32;
+  /** A new tunnel is silent only after this many rounds, since the peer may still lack its keys. */
+  private static final int CONNECTING_ROUNDS = 4;
 
   private static final long BUSY_FOR_NANOS = 10_000 * MILLI;
 
@@ -83,6 +83,9 @@ final class PeerPath {
   private int smallAnswers;
   private int fullAnswers;
   private boolean heard;
+  private boolean silent;
+  private boolean active;
+
   private MtuSearch search = new MtuSearch(SMALL_BYTES, SMALL_BYTES);
 
   PeerPath(WatchedPeer peer, RandomGenerator random) {
@@ -101,7 +104,15 @@ final class PeerPath {
   PathStatus status() {
     int loss = state == PathState.DOWN ? 100 : outcomes.lossPercent();
     return new PathStatus(
-        peer, reported(), passesBytes, rtt.nanos(), loss, heard, state == PathState.DEGRADED);
+        peer,
+        reported(),
+        passesBytes,
+        rtt.nanos(),
+        loss,
+        heard,
+        state == PathState.DEGRADED,
+        silent,
+        active);
   }
 
   /** A narrow path is up once the networks' MTU fits it. */
@@ -111,6 +122,7 @@ final class PeerPath {
 
   void update(long now, WatchedPeer next, Pace nextPace, PathEffects out) {
     boolean otherSize = next.probeBytes() != peer.probeBytes();
+    boolean otherPath = !next.path().equals(peer.path());
     PathState before = reported();
     peer = next;
     pace = nextPace;
@@ -127,12 +139,17 @@ final class PeerPath {
     } else if (mode == Mode.RESTING) {
       connectingSince = now;
       beginTrial(now);
+    } else if (otherPath) {
+      forgetLoss();
+      beginTrial(now);
     } else if (otherSize && state != PathState.DOWN) {
       beginTrial(now);
     }
   }
 
   private void rest() {
+    silent = false;
+    active = false;
     mode = Mode.RESTING;
     dueNanos = Long.MAX_VALUE;
     sent.clear();
@@ -140,13 +157,11 @@ final class PeerPath {
   }
 
   /** A tunnel that begins to be used is looked at closely from now on. */
-  void carried(long now, long packets) {
-    if (packets < BUSY_PACKETS) {
-      return;
-    }
+  void active(long now) {
     boolean was = busy(now);
     busyUntil = now + BUSY_FOR_NANOS;
     if (!was && mode == Mode.STEADY && state == PathState.UP && awaited == null) {
+      turn = -1; // so the next probe has full size
       dueNanos = now;
     }
   }
@@ -167,6 +182,7 @@ final class PeerPath {
     if (probe == null) {
       return;
     }
+    silent = false;
     long took = now - probe.atNanos();
     rtt.measured(took);
     out.measured(peer, took);
@@ -232,6 +248,7 @@ final class PeerPath {
   void runDue(long now, PathEffects out) {
     while (now - dueNanos >= 0 && dueNanos != Long.MAX_VALUE) {
       expire(now);
+      active = busy(now);
       switch (mode) {
         case RESTING -> dueNanos = Long.MAX_VALUE;
         case STEADY -> steadyDue(now, out);
@@ -249,6 +266,7 @@ final class PeerPath {
 
   private void steadyDue(long now, PathEffects out) {
     if (awaited != null) {
+      fallSilent(out);
       beginTrial(now);
       return;
     }
@@ -272,7 +290,7 @@ final class PeerPath {
         }
       }
       case UP, CONNECTING -> {
-        boolean full = busy(now) || turn % FULL_EACH == 0;
+        boolean full = turn % (active ? Pace.ACTIVE_PROBES : FULL_EACH) == 0;
         await(now, send(now, full ? peer.probeBytes() : SMALL_BYTES, true, out));
       }
     }
@@ -287,7 +305,17 @@ final class PeerPath {
     return rtt.waitNanos(LEAST_WAIT_NANOS, MOST_WAIT_NANOS);
   }
 
+  private void fallSilent(PathEffects out) {
+    if (!silent) {
+      silent = true;
+      out.wentSilent();
+    }
+  }
+
   private void trialDue(long now, PathEffects out) {
+    if (rounds >= CONNECTING_ROUNDS && fullAnswers + smallAnswers == 0) {
+      fallSilent(out);
+    }
     if (rounds < ROUNDS) {
       rounds++;
       send(now, SMALL_BYTES, true, out);
@@ -370,12 +398,16 @@ final class PeerPath {
     state = next;
     passesBytes = passes;
     if (changed) {
-      outcomes.clear();
-      // Probes still outstanding from an outage are no loss of the recovered path.
-      List<Sent> earlier = List.copyOf(sent);
-      sent.clear();
-      earlier.forEach(p -> sent.add(new Sent(p.number(), p.atNanos(), p.bytes(), false)));
+      forgetLoss();
       out.changed(status());
     }
+  }
+
+  /** Probes still outstanding from an outage are no loss of the recovered path. */
+  private void forgetLoss() {
+    outcomes.clear();
+    List<Sent> earlier = List.copyOf(sent);
+    sent.clear();
+    earlier.forEach(p -> sent.add(new Sent(p.number(), p.atNanos(), p.bytes(), false)));
   }
 }

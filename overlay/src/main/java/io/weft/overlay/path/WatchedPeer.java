@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id who it is
  * @param name its name, for people
- * @param address where its tunnels end
+ * @param address the tunnel's handle in the data plane: the peer's address, or a local alias
  * @param member what membership says of it
  * @param ready whether frames could go: keys are agreed, or none are wanted
  * @param fullBytes length of the longest IP packet that a network lets through to it
@@ -29,7 +29,8 @@ public record WatchedPeer(
     int fullBytes,
     int probeBytes,
     @Nullable Encapsulation encapsulation,
-    int udpPort) {
+    int udpPort,
+    SelectedPath path) {
 
   /** Checks what must be there. */
   public WatchedPeer {
@@ -46,7 +47,22 @@ public record WatchedPeer(
       int fullBytes,
       @Nullable Encapsulation encapsulation,
       int udpPort) {
-    this(id, name, address, member, ready, fullBytes, fullBytes, encapsulation, udpPort);
+    this(
+        id,
+        name,
+        address,
+        member,
+        ready,
+        fullBytes,
+        fullBytes,
+        encapsulation,
+        udpPort,
+        SelectedPath.direct(address));
+  }
+
+  public WatchedPeer withPath(SelectedPath next) {
+    return new WatchedPeer(
+        id, name, address, member, ready, fullBytes, probeBytes, encapsulation, udpPort, next);
   }
 
   /** Whether membership holds it alive, or only suspects it. */

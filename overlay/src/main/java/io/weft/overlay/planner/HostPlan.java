@@ -45,7 +45,7 @@ record HostPlan(
             peer.id(),
             host == null
                 ? new HostRoute(peer.present(), null, 0)
-                : new HostRoute(peer.present(), host.vtep(), host.innerMtu()));
+                : new HostRoute(peer.present(), peer.handle(host), host.innerMtu()));
       }
     }
     return new HostPlan(input, List.copyOf(tunnels.tunnels()), routes, findings);

@@ -3,6 +3,8 @@ package io.weft.overlay.planner;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.TunnelPath;
+import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +15,26 @@ import org.jspecify.annotations.Nullable;
  * @param host its record; the last one known also while it is held failed, for as long as {@code
  *     keys} holds associations (see {@link PeerKeys}); null when none was ever seen
  * @param keys the security associations between it and this host
+ * @param alias the tunnel's handle, if another host has the peer's address
  */
 public record PlannedPeer(
-    NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
+    NodeId id,
+    MemberState state,
+    long generation,
+    @Nullable HostRecord host,
+    PeerKeys keys,
+    @Nullable InetAddress alias,
+    TunnelPath path) {
+  /** A peer that is reached at its own address. */
+  public PlannedPeer(
+      NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
+    this(id, state, generation, host, keys, null, TunnelPath.HOME);
+  }
+
+  /** The address that stands for the peer in the data plane. */
+  InetAddress handle(HostRecord record) {
+    return alias != null ? alias : record.vtep();
+  }
 
   /** Whether it is alive, or only suspected. */
   boolean present() {

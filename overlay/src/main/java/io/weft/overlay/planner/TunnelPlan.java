@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tunnels, one for each address.
+ * The tunnels, one for each handle.
  *
  * @param tunnels sorted by address
  * @param addresses the host records of the peers that have a tunnel and get frames
@@ -41,12 +41,12 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
       if (host == null || !(peer.present() || !peer.keys().isEmpty())) {
         continue;
       }
-      if (host.vtep().equals(input.localVtep())) {
+      if (peer.handle(host).equals(input.localVtep())) {
         findings.add(new Finding.SharedTunnelAddress(host.vtep(), input.self(), peer.id()));
         continue;
       }
       Candidate candidate = new Candidate(peer, host);
-      byAddress.merge(host.vtep(), candidate, (a, b) -> stronger(a, b, findings));
+      byAddress.merge(peer.handle(host), candidate, (a, b) -> stronger(a, b, findings));
     }
     List<DesiredTunnel> tunnels = new ArrayList<>();
     SortedMap<NodeId, HostRecord> addresses = new TreeMap<>();
@@ -77,8 +77,9 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
   private static DesiredTunnel tunnel(
       PlannerInput input, Candidate candidate, List<Finding> findings) {
     HostRecord host = candidate.host();
+    InetAddress handle = candidate.peer().handle(host);
     PeerKeys keys = candidate.peer().keys();
-    if (!keys.isEmpty() && !host.vtep().equals(keys.madeFor())) {
+    if (!keys.isEmpty() && !handle.equals(keys.madeFor())) {
       findings.add(new Finding.StaleKeys(candidate.peer().id()));
       keys = PeerKeys.NONE;
     }
@@ -88,6 +89,11 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
     Encapsulation encapsulation =
         kernels && !udpWanted ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
     return new DesiredTunnel(
-        host.vtep(), host.espPort(), encapsulation, keys.inbound(), keys.outbound());
+        handle,
+        host.espPort(),
+        encapsulation,
+        keys.inbound(),
+        keys.outbound(),
+        candidate.peer().path());
   }
 }

@@ -41,6 +41,7 @@ final class HostWorld {
 
   final VirtualClock clock;
   final ModelNetwork network;
+  final ModelUnderlay underlay = new ModelUnderlay(this);
   final SortedMap<Integer, SimHost> hosts = new TreeMap<>();
   final List<Throwable> thrown = new ArrayList<>();
   private final Path directory;

@@ -39,6 +39,11 @@ final class ModelEffects implements HostEffects {
   }
 
   @Override
+  public void sendPathProbe(PeerAddress to, byte[] bytes) {
+    host.world.underlay.probe(host, to, bytes);
+  }
+
+  @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
     host.world.network.dial(host, linkId, to, expected);
   }

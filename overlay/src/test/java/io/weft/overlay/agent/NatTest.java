@@ -101,7 +101,8 @@ class NatTest {
                     .filter(watched -> watched.id().equals(world.get(peer).id))
                     .map(
                         watched ->
-                            new PathStatus(watched, PathState.DOWN, 0, -1, 100, false, false))
+                            new PathStatus(
+                                watched, PathState.DOWN, 0, -1, 100, false, false, true, false))
                     .toList()));
   }
 

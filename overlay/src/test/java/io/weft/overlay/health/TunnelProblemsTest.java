@@ -67,6 +67,6 @@ class TunnelProblemsTest {
     WatchedPeer peer =
         new WatchedPeer(
             id, "h" + n, InetAddress.ofLiteral("10.0.0." + n), member, true, 1400, null, 7942);
-    return new PathStatus(peer, state, 0, -1, lossPercent, false, false);
+    return new PathStatus(peer, state, 0, -1, lossPercent, false, false, false, false);
   }
 }

@@ -88,8 +88,22 @@ class PathCoreTest {
   void usersTrafficBringsABlackHoleToLightSooner() {
     TwoWays world = new TwoWays(4).connected();
     world.one.out.mtu = 1300;
-    world.one.step(new PathInput.Carried(world.two.address, 1000));
+    world.one.step(new PathInput.Active(world.two.address));
     assertThat(world.until(world.one, PathState.DEGRADED, 22_000)).isLessThanOrEqualTo(6_000);
+  }
+
+  @Test
+  void anActiveTunnelIsSilentLongBeforeItIsDown() {
+    TwoWays world = new TwoWays(11).connected();
+    world.one.step(new PathInput.Active(world.two.address));
+    world.run(10);
+    world.one.out.cut = true;
+    world.run(900);
+    assertThat(world.one.status().silent()).isTrue();
+    assertThat(world.one.status().state()).isEqualTo(PathState.UP);
+    world.one.out.cut = false;
+    world.run(400);
+    assertThat(world.one.status().silent()).isFalse();
   }
 
   @Test

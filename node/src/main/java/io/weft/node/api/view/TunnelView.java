@@ -1,5 +1,7 @@
 package io.weft.node.api.view;
 
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param authDrops packets dropped as forged or broken
  * @param roamedTo address and port to which frames go, since the peer's come from there; null while
  *     they go to {@code address}
+ * @param path "direct", "relay", or "tls" for the direct TLS link
+ * @param via the names of the relays, in order
+ * @param overTls whether any hop uses a TLS link
  */
 public record TunnelView(
     String peer,
@@ -40,4 +45,59 @@ public record TunnelView(
     long replayDrops,
     long authDrops,
     @Nullable String roamedTo,
-    @Nullable String lastError) {}
+    @Nullable String lastError,
+    String path,
+    List<String> via,
+    boolean overTls) {
+  /** An older agent reports no path. */
+  public TunnelView {
+    path = Objects.requireNonNullElse(path, "direct");
+    via = List.copyOf(Objects.requireNonNullElse(via, List.of()));
+  }
+
+  /** A direct tunnel. */
+  public TunnelView(
+      String peer,
+      String address,
+      String driver,
+      String state,
+      int mtu,
+      int pathMtu,
+      double rttMillis,
+      int lossPercent,
+      long spiIn,
+      long spiOut,
+      @Nullable String rekeyedAt,
+      long txPackets,
+      long rxPackets,
+      long txBytes,
+      long rxBytes,
+      long replayDrops,
+      long authDrops,
+      @Nullable String roamedTo,
+      @Nullable String lastError) {
+    this(
+        peer,
+        address,
+        driver,
+        state,
+        mtu,
+        pathMtu,
+        rttMillis,
+        lossPercent,
+        spiIn,
+        spiOut,
+        rekeyedAt,
+        txPackets,
+        rxPackets,
+        txBytes,
+        rxBytes,
+        replayDrops,
+        authDrops,
+        roamedTo,
+        lastError,
+        "direct",
+        List.of(),
+        false);
+  }
+}

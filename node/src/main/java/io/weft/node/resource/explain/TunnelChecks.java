@@ -5,6 +5,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dataplane.TunnelPinger;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.driver.EspOverhead;
@@ -67,14 +68,28 @@ final class TunnelChecks {
           tunnel.failed(
               "no response from " + peer.name(),
               "check that %s is up, and allow %s to and from %s"
-                  .formatted(peer.name(), paths.text().needs(peer), IpAddress.of(peer.address()))));
+                  .formatted(
+                      peer.name(), paths.text().needs(peer), IpAddress.of(peer.path().home()))));
     }
     return List.of(
         link,
         key,
         tunnel.met(
-            String.format(Locale.ROOT, "%s responds in %.1f ms", peer.name(), rtt.getAsDouble())),
+            String.format(
+                Locale.ROOT,
+                "%s responds in %.1f ms, %s",
+                peer.name(),
+                rtt.getAsDouble(),
+                path(peer))),
         mtu(peer, Math.min(networkMtu, peer.fullBytes()), rtt.getAsDouble()));
+  }
+
+  private static String path(WatchedPeer peer) {
+    SelectedPath path = peer.path();
+    return path.isDirect()
+        ? path.describe()
+        : "%s (a direct path needs UDP port %d between the hosts)"
+            .formatted(path.describe(), peer.udpPort());
   }
 
   private StepView link(Member member) {
@@ -83,7 +98,10 @@ final class TunnelChecks {
       return step.failed(
           "no connection to " + member.name(), CheckDispatcher.unreachableHint(member));
     }
-    return member.degraded()
+    boolean workedAround =
+        paths.statuses().stream()
+            .anyMatch(s -> s.peer().id().equals(member.id()) && !s.peer().path().isDirect());
+    return member.degraded() && !workedAround
         ? step.failed(
             member.name() + " " + Member.DEGRADED_CAUSE,
             "allow UDP to and from " + member.address())
@@ -110,7 +128,7 @@ final class TunnelChecks {
         "MTU black hole: packets over about %d bytes are lost".formatted(passes),
         "raise the underlay MTU on the path to %s to %d"
                 .formatted(
-                    IpAddress.of(peer.address()),
+                    IpAddress.of(peer.path().home()),
                     EspOverhead.outerBytes(mtu, peer.address(), peer.encapsulation()))
             + (passes < DesiredNetwork.MIN_MTU ? "" : ", or wait for Weft to lower its own"));
   }

@@ -57,7 +57,7 @@ public final class PingResource {
                 peer.address(), bytes, timeoutMillis == 0 ? DEFAULT_TIMEOUT_MILLIS : timeoutMillis);
     return new PingView(
         peer.name(),
-        IpAddress.of(peer.address()).toString(),
+        IpAddress.of(peer.path().home()).toString(),
         paths.text().needs(peer),
         bytes,
         rtt.isPresent() ? rtt.getAsDouble() : null,

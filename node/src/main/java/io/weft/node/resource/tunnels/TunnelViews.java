@@ -8,6 +8,7 @@ import io.weft.node.dataplane.PathMonitor;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
 import io.weft.security.tunnel.TunnelKeyStatus;
@@ -45,7 +46,12 @@ final class TunnelViews {
       TunnelKeyStatus keys = keysByPeer.get(peer);
       String fault = path == null ? null : paths.text().fault(path);
       String state = state(tunnel, path);
-      if (member != null && member.degraded() && state.equals(PathState.UP.label())) {
+      SelectedPath selected =
+          path == null ? SelectedPath.direct(tunnel.peer()) : path.peer().path();
+      if (member != null
+          && member.degraded()
+          && selected.isDirect()
+          && state.equals(PathState.UP.label())) {
         state = PathState.DEGRADED.label();
         fault =
             "frames pass, but %s %s; allow UDP to and from %s"
@@ -54,7 +60,7 @@ final class TunnelViews {
       views.add(
           new TunnelView(
               peer == null ? "" : peer.hex(),
-              IpAddress.of(tunnel.peer()).toString(),
+              IpAddress.of(selected.home()).toString(),
               tunnel.driver().label(),
               state,
               path == null ? tunnel.mtu() : path.peer().fullBytes(),
@@ -70,8 +76,11 @@ final class TunnelViews {
               tunnel.rxBytes(),
               tunnel.replayDrops(),
               tunnel.authDrops(),
-              text(tunnel.roamedTo()),
-              fault != null ? fault : tunnel.lastError()));
+              roamedTo(tunnel, selected),
+              fault != null ? fault : tunnel.lastError(),
+              selected.kind(),
+              selected.relays(),
+              selected.tls()));
     }
     views.sort(Comparator.comparing(TunnelView::peer));
     return views;
@@ -85,8 +94,14 @@ final class TunnelViews {
     };
   }
 
-  private static @Nullable String text(@Nullable InetSocketAddress address) {
-    return address == null ? null : PeerAddress.of(address).toString();
+  private static @Nullable String roamedTo(TunnelStats tunnel, SelectedPath selected) {
+    if (!selected.isDirect()) {
+      return null;
+    }
+    InetSocketAddress roamed = tunnel.roamedTo();
+    PeerAddress address =
+        selected.nextHop() != null || roamed == null ? selected.nextHop() : PeerAddress.of(roamed);
+    return address == null ? null : address.toString();
   }
 
   private static double millis(long nanos) {

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.membership.NatDetector;
+import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -44,6 +45,7 @@ public final class PlanController implements Controller {
   private final TakeoverController takeover;
   private final EndpointController local;
   private final NatDetector nats;
+  private final PathController paths;
   private final PlanLog log;
   private final PolicyPlanner policies = new PolicyPlanner();
   private List<NetworkEndpoints> networks = List.of();
@@ -59,7 +61,9 @@ public final class PlanController implements Controller {
       TunnelController tunnels,
       TakeoverController takeover,
       EndpointController local,
-      NatDetector nats) {
+      NatDetector nats,
+      PathController paths) {
+    this.paths = paths;
     this.local = local;
     this.nats = nats;
     this.takeover = takeover;
@@ -91,6 +95,7 @@ public final class PlanController implements Controller {
       topologyRevision++;
       replan(hosts);
       tunnels.planned(context.planVersion());
+      paths.planned(context.planVersion());
       local.planned(context.planVersion());
     }
   }
@@ -118,7 +123,9 @@ public final class PlanController implements Controller {
               member.state(),
               member.generation(),
               directory.host(member.id()),
-              tunnels.keys(member.id())));
+              tunnels.keys(member.id()),
+              directory.isAliased(member.id()) ? directory.tunnelHandle(member.id()) : null,
+              paths.path(member.id())));
     }
     HostOptions options = context.options;
     return new PlannerInput(
@@ -147,6 +154,7 @@ public final class PlanController implements Controller {
         takeover
             .addedTo(policies.addTo(plan, replica.view(), local::netnsOf))
             .onDemand(topology.isSparse());
+    desired = paths.addedTo(desired);
     if (!desired.equals(last)) {
       context.plan(desired);
       log.planned(context.planVersion(), hostsChanged, last, desired);

@@ -34,6 +34,7 @@ public final class Directory {
 
   private final RemoteEndpoints endpoints = new RemoteEndpoints();
 
+  private final TreeMap<NodeId, InetAddress> aliases = new TreeMap<>();
   private long malformed;
 
   public Directory(NodeId self, GossipCore gossip) {
@@ -134,6 +135,26 @@ public final class Directory {
   /** What is known of a member's host, or null. */
   public @Nullable HostRecord host(NodeId id) {
     return hosts.get(id);
+  }
+
+  /** The address that stands for a peer in the data plane: its alias, or else its own. */
+  public @Nullable InetAddress tunnelHandle(NodeId id) {
+    HostRecord host = hosts.get(id);
+    return host == null ? null : aliases.getOrDefault(id, host.vtep());
+  }
+
+  public boolean isAliased(NodeId id) {
+    return aliases.containsKey(id);
+  }
+
+  /** Sets a peer's alias, unless another peer has it. */
+  public boolean alias(NodeId id, InetAddress alias) {
+    aliases.keySet().retainAll(hosts.keySet());
+    if (aliases.containsValue(alias)) {
+      return false;
+    }
+    aliases.put(id, alias);
+    return true;
   }
 
   /** The other members' endpoints. */

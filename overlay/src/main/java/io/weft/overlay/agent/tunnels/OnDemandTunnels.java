@@ -81,8 +81,8 @@ public final class OnDemandTunnels implements Controller {
     directory
         .hosts()
         .forEach(
-            (peer, host) -> {
-              if (handles.contains(host.vtep())) {
+            (peer, _) -> {
+              if (handles.contains(directory.tunnelHandle(peer))) {
                 use(peer);
               }
             });

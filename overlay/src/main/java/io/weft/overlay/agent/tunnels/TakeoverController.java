@@ -10,7 +10,6 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
@@ -140,9 +139,9 @@ public final class TakeoverController implements Controller {
       boolean done = member.state() == MemberState.LEFT || isGone(id) || isHeardOut(id);
       TreeSet<InetAddress> where = done ? roll.done : roll.awaited;
       where.add(member.address().ip());
-      HostRecord host = directory.host(id);
-      if (host != null) {
-        where.add(host.vtep());
+      InetAddress handle = directory.tunnelHandle(id);
+      if (handle != null) {
+        where.add(handle);
       }
       if (done) {
         roll.heard.add(id);

@@ -38,9 +38,12 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     final Map<Integer, SecurityAssociation> inbound = new LinkedHashMap<>();
 
     @Nullable SecurityAssociation outbound;
+
+    /** The next outbound association, while it waits for a path. */
+    @Nullable SecurityAssociation staged;
 
     /** The associations in use that others took from the kernel, as last heard. */
     Set<Integer> lost = Set.of();
@@ -94,6 +100,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   private Set<InetAddress> keysPending = Set.of();
 
   private Set<NodeId> wanted = Set.of();
+  private Predicate<NodeId> holdsOutbound = _ -> false;
   private boolean installed;
   private long appliedVersion;
   private long plannedVersion;
@@ -140,7 +147,8 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     if (host == null || clear || displaced.contains(peer)) {
       return;
     }
-    boolean moved = tunnel != null && !host.vtep().equals(tunnel.madeFor);
+    InetAddress handle = directory.tunnelHandle(peer);
+    boolean moved = tunnel != null && !Objects.equals(handle, tunnel.madeFor);
     if (moved) {
       gone(peer);
       tunnel = null;
@@ -152,7 +160,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     }
     if (tunnel == null) {
       tunnel = new Tunnel();
-      tunnel.madeFor = host.vtep();
+      tunnel.madeFor = handle;
       tunnels.put(peer, tunnel);
     }
     if (linked != tunnel.up) {
@@ -366,7 +374,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   private boolean isPending(NodeId peer) {
     Tunnel tunnel = tunnels.get(peer);
-    return tunnel != null && tunnel.madeFor != null && keysPending.contains(tunnel.madeFor);
+    return tunnel != null
+        && (tunnel.staged != null
+            || (tunnel.madeFor != null && keysPending.contains(tunnel.madeFor)));
   }
 
   @Override
@@ -397,8 +407,41 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   public void useOutbound(NodeId peer, SaKeys keys) {
     Tunnel tunnel = tunnels.get(peer);
     if (tunnel != null) {
+      tunnel.staged = association(keys);
+      if (!holdsOutbound.test(peer)) {
+        releaseOutbound(peer);
+      }
+    }
+  }
+
+  /** Lets {@code gate} hold each new outbound association back until {@link #releaseOutbound}. */
+  public void holdOutboundIf(Predicate<NodeId> gate) {
+    holdsOutbound = gate;
+  }
+
+  /** The SPIs that this host sends with, or is about to. */
+  public List<Integer> outboundSpis(NodeId peer) {
+    Tunnel tunnel = tunnels.get(peer);
+    return tunnel == null
+        ? List.of()
+        : Stream.of(tunnel.outbound, tunnel.staged)
+            .filter(Objects::nonNull)
+            .map(SecurityAssociation::spi)
+            .toList();
+  }
+
+  /** Starts to send with the held association, if there is one. */
+  public void releaseOutbound(NodeId peer) {
+    Tunnel tunnel = tunnels.get(peer);
+    if (tunnel != null && tunnel.staged != null) {
       boolean first = tunnel.outbound == null;
-      tunnel.outbound = association(keys);
+      tunnel.outbound = tunnel.staged;
+      tunnel.staged = null;
+      for (int left = held.size(); left > 0; left--) {
+        Held next = held.removeFirst();
+        held.addLast(
+            next.peer().equals(peer) ? new Held(plannedVersion + 1, peer, next.payload()) : next);
+      }
       installed = true; // who hears that it is used lets go of the one before
       context.planIsStale();
       context.event(
@@ -420,7 +463,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   public void removeOutbound(NodeId peer, int spi) {
     Tunnel tunnel = tunnels.get(peer);
     SecurityAssociation outbound = tunnel == null ? null : tunnel.outbound;
-    if (tunnel != null && outbound != null && outbound.spi() == spi) {
+    if (tunnel != null && outbound != null && outbound.spi() == spi && tunnel.staged == null) {
       tunnel.outbound = null;
       context.planIsStale();
       context.event(

@@ -29,9 +29,9 @@ public final class WatchedPeers {
     SortedMap<InetAddress, Integer> mtus = networkMtus(plan);
     SortedMap<InetAddress, Member> members = new TreeMap<>(AddressOrder.BY_OCTETS);
     for (Member member : directory.others()) {
-      HostRecord host = directory.host(member.id());
-      if (host != null) {
-        members.merge(host.vtep(), member, WatchedPeers::later);
+      InetAddress handle = directory.tunnelHandle(member.id());
+      if (handle != null) {
+        members.merge(handle, member, WatchedPeers::later);
       }
     }
     List<WatchedPeer> peers = new ArrayList<>();

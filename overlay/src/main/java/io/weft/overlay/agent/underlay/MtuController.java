@@ -13,6 +13,7 @@ import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -127,9 +128,9 @@ public final class MtuController implements Controller {
   }
 
   private boolean sharesNetwork(NodeId peer) {
-    HostRecord host = cluster.directory().host(peer);
-    return host != null
-        && networks.stream().anyMatch(network -> network.floodTo().contains(host.vtep()));
+    InetAddress handle = cluster.directory().tunnelHandle(peer);
+    return handle != null
+        && networks.stream().anyMatch(network -> network.floodTo().contains(handle));
   }
 
   /** The largest overlay packet that the underlay interface carries. */
@@ -179,7 +180,8 @@ public final class MtuController implements Controller {
         full,
         Math.max(full, ceiling),
         peer.encapsulation(),
-        peer.udpPort());
+        peer.udpPort(),
+        peer.path());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.weft.overlay.agent.underlay;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.path.PathStatus;
+import java.net.InetAddress;
 import java.util.List;
 
 /** What the agent observes about the host and its underlay. */
@@ -13,6 +14,9 @@ public sealed interface UnderlayInput extends HostInput {
 
   /** The previous agent had lowered the tunnel MTU to this because of a narrow path. */
   record FormerMtu(int innerMtu) implements UnderlayInput {}
+
+  /** The ESP socket is bound to this address, which may differ from the advertised one. */
+  record Bound(InetAddress address) implements UnderlayInput {}
 
   /** The probe results of all tunnels, about once a second. */
   record Paths(List<PathStatus> statuses) implements UnderlayInput {}

@@ -1,0 +1,67 @@
+package io.weft.node.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.lab.Partition;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Real agents route frames around broken paths. */
+@Tag("netns")
+final class RelayTest {
+  @Test
+  @Tag("ci")
+  void aConnectionSurvivesARelayTheTlsLinkAndTheReturnToDirect() throws Exception {
+    try (var mesh = new MeshLab(3, List.of(), List.of())) {
+      AcceptanceLab lab = mesh.lab;
+      mesh.attachAll();
+      try (var connection = mesh.connect(1, 3)) {
+        lab.lab().partition(Partition.parse("1,2/2,3", false, 3));
+        connection.transfer();
+        mesh.untilPath(1, 3, "relay");
+        assertThat(lab.weft(1, "tunnels").out()).containsPattern("host3 .* relay:host2");
+        AcceptanceLab.until(
+            "explain names the relay",
+            () -> {
+              var explained = lab.weft(1, "explain", "e1", "e3");
+              return explained.code() == 0 && explained.out().contains("via host2");
+            });
+
+        lab.nftOnWire(
+            "add table inet no_udp; add chain inet no_udp c { type filter hook forward priority 0; };"
+                + " add rule inet no_udp c meta l4proto { udp, esp } drop");
+        connection.transfer();
+        AcceptanceLab.until("the relay uses TLS", () -> mesh.tunnel(1, 3).overTls());
+
+        lab.nftOnWire("delete table inet no_udp");
+        lab.lab().heal();
+        mesh.untilPath(1, 3, "direct");
+        connection.transfer();
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void framesTakeTwoRelaysAroundAHostThatDeclines() throws Exception {
+    try (var mesh = new MeshLab(5, List.of(), List.of("5:relay.enabled=false"))) {
+      AcceptanceLab lab = mesh.lab;
+      mesh.attachAll();
+      try (var connection = mesh.connect(1, 4)) {
+        lab.lab().partition(Partition.parse("1,2/2,3/3,4/4,5/5,1", false, 5));
+        connection.transfer();
+        mesh.untilPath(1, 4, "relay");
+        assertThat(mesh.tunnel(1, 4).via()).containsExactly("host2", "host3");
+
+        long spi = mesh.tunnel(1, 4).spiOut();
+        lab.lab().kill(4);
+        connection.transfer();
+        lab.lab().start(4);
+        AcceptanceLab.until("the tunnel has new keys", () -> mesh.tunnel(1, 4).spiOut() != spi);
+        connection.transfer();
+        mesh.untilAllPing();
+      }
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.weft.overlay.agent.paths;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.Host;
+import io.weft.security.identity.NodeId;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Gives a local alias to a peer that shares its address with another host, since VXLAN identifies
+ * tunnels by address. Without a NAT or distinct ports, a shared address means a reinstalled host,
+ * which the planner resolves instead.
+ *
+ * <p>An alias derives from the node ID and the oldest host keeps the real address, so neither a
+ * restart nor a join disturbs existing tunnels.
+ */
+public final class AliasController implements Controller {
+  private final Cluster cluster;
+  private final HostContext context;
+  private final Directory directory;
+
+  public AliasController(Cluster cluster) {
+    this.cluster = cluster;
+    context = cluster.context();
+    directory = cluster.directory();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Signal.MembersChanged.class, _ -> assign());
+  }
+
+  private void assign() {
+    if (!cluster.routing().enabled() || context.options.driver() == DriverKind.CLEAR) {
+      return;
+    }
+    Map<InetAddress, List<NodeId>> claims = new LinkedHashMap<>();
+    claims.put(context.options.address().ip(), new ArrayList<>(List.of(context.self)));
+    directory
+        .hosts()
+        .forEach((id, host) -> claims.computeIfAbsent(host.vtep(), _ -> new ArrayList<>()).add(id));
+    for (List<NodeId> hosts : claims.values()) {
+      if (hosts.size() > 1 && areDistinctMachines(hosts)) {
+        hosts.stream()
+            .filter(id -> !directory.isAliased(id))
+            .sorted(Comparator.comparingLong(this::joinedMillis))
+            .skip(1)
+            .toList()
+            .forEach(id -> alias(id, claims.keySet()));
+      }
+    }
+  }
+
+  private boolean areDistinctMachines(List<NodeId> hosts) {
+    return hosts.stream().anyMatch(cluster.routing()::behindNat)
+        || hosts.stream().mapToInt(this::espPort).distinct().count() > 1;
+  }
+
+  private int espPort(NodeId id) {
+    HostRecord host = directory.host(id);
+    return host == null ? context.options.espPort() : host.espPort();
+  }
+
+  private long joinedMillis(NodeId id) {
+    return id.equals(context.self)
+        ? Long.MIN_VALUE
+        : cluster.replica().view().host(id).map(Host::sinceMillis).orElse(Long.MAX_VALUE);
+  }
+
+  private void alias(NodeId id, Set<InetAddress> advertised) {
+    long bits = id.prefix();
+    while (advertised.contains(address(bits)) || !directory.alias(id, address(bits))) {
+      bits++;
+    }
+    context.planIsStale();
+  }
+
+  /** In 240.0.0.0/5 (reserved) or 100::/64 (discard-only). */
+  private InetAddress address(long bits) {
+    ByteBuffer octets =
+        context.options.address().ip() instanceof Inet4Address
+            ? ByteBuffer.allocate(4).putInt(0xf000_0000 | ((int) bits & 0x07ff_ffff))
+            : ByteBuffer.allocate(16).putLong(1L << 56).putLong(bits);
+    return PeerAddress.of(octets.array(), 0).ip();
+  }
+}

@@ -1,0 +1,261 @@
+package io.weft.overlay.agent.paths;
+
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.paths.proto.CandidateOffer;
+import io.weft.overlay.agent.paths.proto.PathMessage;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.agent.underlay.UnderlayInput;
+import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.SelectedPath;
+import io.weft.overlay.path.WatchedPeer;
+import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.records.HostRecord;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.GossipKeyring;
+import io.weft.security.tunnel.TunnelKeyStatus;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.TunnelPath;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Connects path selection and relaying to the tunnels, the plan and the operator. */
+public final class PathController implements Controller {
+  /** How long new keys wait for a path. After that, frames are lost either way. */
+  private static final long KEY_HOLD_MILLIS = 4_000;
+
+  private final Cluster cluster;
+  private final HostContext context;
+  private final TunnelController tunnels;
+  private final OwnAddresses local;
+  private final ProbeTransport transport;
+  private final Sessions sessions;
+  private final Circuits circuits;
+  private final ProbeResponder responder;
+
+  /** The peers whose new outbound SA is held, with the deadlines, earliest first. */
+  private final LinkedHashMap<NodeId, Long> heldKeys = new LinkedHashMap<>();
+
+  /** Offers that arrived before their sender's host record, as they do after a restart. */
+  private final Map<NodeId, CandidateOffer> earlyOffers = new TreeMap<>();
+
+  private boolean enabled;
+  private long routingRevision;
+  private long localRevision;
+
+  public PathController(Cluster cluster, GossipKeyring keyring, TunnelController tunnels) {
+    this.cluster = cluster;
+    context = cluster.context();
+    this.tunnels = tunnels;
+    local = new OwnAddresses(context);
+    transport = new ProbeTransport(cluster, keyring, local);
+    sessions = new Sessions(cluster, tunnels, transport);
+    circuits = new Circuits(context, cluster.routing()::isPresent);
+    responder = new ProbeResponder(cluster, transport, sessions, circuits);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    tunnels.holdOutboundIf(this::holdKeys);
+    bus.on(
+        HostInput.PathProbe.class,
+        datagram -> {
+          ProbeTransport.Received received = transport.open(datagram);
+          if (received != null) {
+            received(received.from(), received.message());
+          }
+        });
+    bus.onMessage(
+        RegistryMessage.BodyCase.PATH,
+        (peer, message) -> received(new Neighbour(peer, null), message.getPath()));
+    bus.on(UnderlayInput.Bound.class, bound -> local.bound(bound.address()));
+    bus.on(UnderlayInput.Paths.class, paths -> paths.statuses().forEach(this::measured));
+    bus.on(HostInput.PlanApplied.class, plan -> circuits.applied(plan.version()));
+    bus.on(Signal.LinkUp.class, link -> sessions.find(link.peer()).ifPresent(PathSession::linkUp));
+    bus.on(Signal.LinkDown.class, link -> earlyOffers.remove(link.peer()));
+    bus.on(Signal.MembersChanged.class, _ -> membersChanged());
+    bus.on(
+        Signal.PeerGone.class,
+        gone -> {
+          sessions.close(gone.peer());
+          circuits.remove(gone.peer());
+        });
+  }
+
+  private void received(Neighbour from, PathMessage message) {
+    if (!enabled) {
+      return;
+    }
+    switch (message.getBodyCase()) {
+      case REQUEST -> responder.received(from, message.getRequest());
+      case RESPONSE -> transport.received(from, message.getResponse());
+      case OFFER -> offered(from.id(), message.getOffer());
+      case RETRY_HOME -> sessions.find(from.id()).ifPresent(PathSession::retryHome);
+      case BODY_NOT_SET -> {}
+    }
+  }
+
+  private void offered(NodeId peer, CandidateOffer offer) {
+    sessions
+        .open(peer)
+        .ifPresentOrElse(session -> session.offered(offer), () -> earlyOffers.put(peer, offer));
+  }
+
+  private void measured(PathStatus status) {
+    NodeId peer = status.peer().id();
+    if (enabled && (status.silent() || status.poor())) {
+      sessions.open(peer).ifPresent(PathSession::need);
+    }
+    sessions.find(peer).ifPresent(session -> session.tunnelMeasured(status));
+  }
+
+  private void membersChanged() {
+    sessions.prune();
+    if (!enabled || routingRevision == cluster.routing().revision()) {
+      return;
+    }
+    routingRevision = cluster.routing().revision();
+    for (TunnelKeyStatus keys : tunnels.statuses()) {
+      if (!cluster.routing().directAllowed(keys.peer())) {
+        sessions.open(keys.peer());
+      }
+    }
+    sessions.forEach(PathSession::routesChanged);
+  }
+
+  /** Frames under a new SA would be lost until there is a path and its relays know the SPI. */
+  private boolean holdKeys(NodeId peer) {
+    CandidateOffer early = earlyOffers.remove(peer);
+    if (early != null) {
+      offered(peer, early);
+    }
+    if (enabled && isFirstKey(peer) && sessions.isDoubtful(peer)) {
+      sessions.open(peer);
+    }
+    if (isReady(peer)) {
+      return false;
+    }
+    sessions
+        .find(peer)
+        .ifPresent(
+            session -> {
+              session.need();
+              session.search();
+            });
+    heldKeys.putIfAbsent(peer, context.inMillis(KEY_HOLD_MILLIS));
+    return true;
+  }
+
+  private boolean isFirstKey(NodeId peer) {
+    return tunnels.keys(peer).outbound() == null;
+  }
+
+  private boolean isReady(NodeId peer) {
+    PathSession session = sessions.find(peer).orElse(null);
+    if (session == null) {
+      return true;
+    }
+    boolean needsProof = isFirstKey(peer) && (sessions.isDoubtful(peer) || !session.isDefault());
+    return (!needsProof || session.isVerified())
+        && tunnels.outboundSpis(peer).stream().allMatch(session::forwards);
+  }
+
+  @Override
+  public void runDue() {
+    if (!enabled && cluster.routing().enabled() && context.options.driver() != DriverKind.CLEAR) {
+      enabled = true;
+      context.planIsStale();
+      membersChanged();
+    }
+    if (localRevision != local.revision()) {
+      localRevision = local.revision();
+      sessions.forEach(PathSession::searchIfIndirect);
+    }
+    for (var held = heldKeys.entrySet().iterator(); held.hasNext(); ) {
+      Map.Entry<NodeId, Long> entry = held.next();
+      if (isReady(entry.getKey()) || context.now() >= entry.getValue()) {
+        held.remove();
+        tunnels.releaseOutbound(entry.getKey());
+      }
+    }
+    sessions.runDue();
+    circuits.runDue();
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    long next = Math.min(sessions.nextDeadlineNanos(), circuits.nextDeadlineNanos());
+    return heldKeys.isEmpty() ? next : Math.min(next, heldKeys.firstEntry().getValue());
+  }
+
+  /** Where the data plane is to send a peer's frames. */
+  public TunnelPath path(NodeId peer) {
+    Sessions.Published published = sessions.published().get(peer);
+    if (published != null) {
+      return published.path();
+    }
+    return cluster.directory().isAliased(peer) ? new Neighbour(peer, null).hop() : TunnelPath.HOME;
+  }
+
+  /** Adds the relay table to a plan. */
+  public DesiredState addedTo(DesiredState plan) {
+    return enabled ? plan.relaying(circuits.entries()) : plan;
+  }
+
+  /** The plan of this step has this version. */
+  public void planned(long version) {
+    circuits.planned(version);
+  }
+
+  /** The peer with the path that was selected for it. */
+  public WatchedPeer withPath(WatchedPeer peer) {
+    Sessions.Published published = sessions.published().get(peer.id());
+    HostRecord host = cluster.directory().host(peer.id());
+    return published != null
+        ? peer.withPath(published.selected())
+        : host == null ? peer : peer.withPath(SelectedPath.direct(host.vtep()));
+  }
+
+  /** How many tunnels of other hosts pass through this one, counting each direction. */
+  public int circuits() {
+    return circuits.size();
+  }
+
+  /** A relay is normal between NATs and between confined regions; elsewhere it hides a fault. */
+  @Override
+  public void problems(Consumer<Problem> report) {
+    List<String> peers = new ArrayList<>();
+    Routing routing = cluster.routing();
+    sessions
+        .published()
+        .forEach(
+            (peer, published) -> {
+              boolean expected =
+                  !routing.directAllowed(peer)
+                      || (routing.behindNat(peer) && routing.behindNat(context.self));
+              if (!published.selected().isDirect() && routing.isPresent(peer) && !expected) {
+                peers.add(cluster.directory().nameOf(peer));
+              }
+            });
+    if (!peers.isEmpty()) {
+      String more = peers.size() > 1 ? " and " + (peers.size() - 1) + " more" : "";
+      report.accept(
+          Problem.warn(
+              "tunnels-indirect",
+              "traffic to " + peers.getFirst() + more + " uses a relay or the TLS link",
+              "see 'weft tunnels'; for a direct path, allow UDP port %d in both directions and check for packet loss"
+                  .formatted(context.options.espPort())));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.weft.overlay.agent.paths;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The outcomes of the recent probes of one candidate. */
+final class ProbeHistory {
+  private static final int WINDOW = 32;
+  private static final int RTT_SAMPLES = 8;
+
+  /** This many consecutive misses are an outage, which says nothing about the path afterwards. */
+  private static final int OUTAGE = 4;
+
+  private static final long MIN_TIMEOUT_NANOS = 90_000_000L;
+
+  /** One probe. */
+  static final class Sample {
+    private final long sentNanos;
+    private long rttNanos = -1;
+
+    private Sample(long sentNanos) {
+      this.sentNanos = sentNanos;
+    }
+
+    private boolean answered() {
+      return rttNanos >= 0;
+    }
+  }
+
+  /** Up to and including the newest answered probe. */
+  private final List<Sample> settled = new ArrayList<>();
+
+  private final List<Sample> outstanding = new ArrayList<>();
+
+  Sample sent(long now) {
+    var sample = new Sample(now);
+    outstanding.add(sample);
+    trim(outstanding);
+    return sample;
+  }
+
+  void answered(Sample sample, long now) {
+    sample.rttNanos = now - sample.sentNanos;
+    int missed = outstanding.indexOf(sample);
+    List<Sample> passed = outstanding.subList(0, missed + 1);
+    if (missed >= OUTAGE || settled.isEmpty()) {
+      settled.clear();
+      settled.add(sample);
+    } else {
+      settled.addAll(passed);
+    }
+    passed.clear();
+    trim(settled);
+  }
+
+  private static void trim(List<Sample> samples) {
+    samples.subList(0, Math.max(0, samples.size() - WINDOW)).clear();
+  }
+
+  int samples() {
+    return settled.size();
+  }
+
+  /** The recent minimum, which excludes delays in the agents; 0 if there is none. */
+  long rttNanos() {
+    return settled.reversed().stream()
+        .filter(Sample::answered)
+        .limit(RTT_SAMPLES)
+        .mapToLong(s -> s.rttNanos)
+        .min()
+        .orElse(0);
+  }
+
+  /** From 0 to 1. One lost probe is ignored, since it weighs too much in so small a window. */
+  double loss() {
+    long lost = settled.stream().filter(s -> !s.answered()).count();
+    return lost <= 1 ? 0 : (lost - 1.0) / settled.size();
+  }
+
+  /** How many of the latest probes are overdue. */
+  long misses(long now) {
+    long timeout = Math.max(MIN_TIMEOUT_NANOS, 2 * rttNanos());
+    return outstanding.stream().filter(s -> now - s.sentNanos >= timeout).count();
+  }
+
+  boolean works(long now) {
+    return !settled.isEmpty() && misses(now) < OUTAGE;
+  }
+
+  /** Whether the path has answered, with no loss and nothing overdue. */
+  boolean isClean(long now) {
+    return !settled.isEmpty() && misses(now) == 0 && loss() == 0;
+  }
+
+  /** How many of this path's probes were answered since the other's last answered one. */
+  long answersSince(ProbeHistory other) {
+    long since = other.settled.isEmpty() ? Long.MIN_VALUE : other.settled.getLast().sentNanos;
+    return settled.stream().filter(s -> s.answered() && s.sentNanos > since).count();
+  }
+}

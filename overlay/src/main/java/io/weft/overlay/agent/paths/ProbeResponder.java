@@ -1,0 +1,101 @@
+package io.weft.overlay.agent.paths;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.paths.proto.ProbeRequest;
+import io.weft.overlay.agent.paths.proto.ProbeResponse;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.RelayRoute;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+
+/** Answers the probes that end at this host, and forwards those that it relays. */
+final class ProbeResponder {
+  private static final int MAX_ROUTE = RelayRoute.MAX_RELAYS + 2;
+
+  private final Cluster cluster;
+  private final ProbeTransport transport;
+  private final Sessions sessions;
+  private final Circuits circuits;
+
+  ProbeResponder(Cluster cluster, ProbeTransport transport, Sessions sessions, Circuits circuits) {
+    this.cluster = cluster;
+    this.transport = transport;
+    this.sessions = sessions;
+    this.circuits = circuits;
+  }
+
+  void received(Neighbour from, ProbeRequest request) {
+    List<NodeId> route = route(request);
+    int position = route.indexOf(cluster.context().self);
+    // A probe for a private address at another site may well reach the wrong host.
+    if (position < 1
+        || !route.get(position - 1).equals(from.id())
+        || !cluster.routing().directAllowed(from.id())) {
+      return;
+    }
+    if (position == route.size() - 1) {
+      answer(from, route.getFirst(), request);
+    } else {
+      forward(from, route, route.get(position + 1), request);
+    }
+    PeerAddress source = from.udp();
+    if (source != null) {
+      sessions.find(from.id()).ifPresent(session -> session.heardFrom(source));
+    }
+  }
+
+  /** Empty if the route is malformed or has a loop. */
+  private List<NodeId> route(ProbeRequest request) {
+    List<ByteString> ids = request.getRouteList();
+    if (ids.size() > MAX_ROUTE
+        || ids.stream().filter(id -> id.size() == NodeId.BYTES).distinct().count() != ids.size()) {
+      cluster.context().reject("MALFORMED_PATH_PROBE");
+      return List.of();
+    }
+    return ids.stream().map(id -> NodeId.ofBytes(id.toByteArray())).toList();
+  }
+
+  private void answer(Neighbour from, NodeId origin, ProbeRequest request) {
+    if (request.getMutual() || request.getDetour()) {
+      sessions.open(origin);
+    }
+    sessions
+        .find(origin)
+        .ifPresent(
+            session -> {
+              if (request.getMutual()) {
+                session.requested();
+              }
+              session.peerDetours(request.getDetour());
+            });
+    transport.respond(
+        from, request, ProbeResponse.newBuilder().setDetour(sessions.detours(origin)));
+  }
+
+  private void forward(Neighbour from, List<NodeId> route, NodeId next, ProbeRequest request) {
+    Neighbour to = mayRelay(route) ? sessions.hopTo(next) : null;
+    if (to == null) {
+      return;
+    }
+    transport.request(
+        to,
+        request.toBuilder(),
+        response -> {
+          Runnable confirm = () -> transport.respond(from, request, response.toBuilder());
+          if (!request.hasSetup()) {
+            confirm.run();
+          } else if (mayRelay(route)) {
+            circuits.install(route, request.getSetup(), from, to, confirm);
+          }
+        });
+  }
+
+  private boolean mayRelay(List<NodeId> route) {
+    NodeId self = cluster.context().self;
+    return cluster.routing().willRelay(self)
+        && circuits.hasRoomFor(route)
+        && route.stream()
+            .allMatch(host -> host.equals(self) || cluster.directory().host(host) != null);
+  }
+}

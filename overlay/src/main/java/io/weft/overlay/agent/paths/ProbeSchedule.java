@@ -1,0 +1,65 @@
+package io.weft.overlay.agent.paths;
+
+import io.weft.overlay.agent.control.HostContext;
+
+/** Times a session's probe rounds: a fast burst when something changes, then a backoff. */
+final class ProbeSchedule {
+  private static final int BURST_ROUNDS = 12;
+
+  /** A burst ends after this many rounds if the direct path is fine. */
+  private static final int SHORT_BURST_ROUNDS = 3;
+
+  private static final long BURST_MILLIS = 100;
+  private static final long CHALLENGE_MILLIS = 250;
+  private static final long SEARCH_MILLIS = 2_000;
+
+  /** After about two minutes, a search slows to the keepalive rate. */
+  private static final int SEARCH_ROUNDS = 75;
+
+  /** Well below the 30 s after which NATs commonly drop a UDP mapping. */
+  private static final long KEEPALIVE_MILLIS = 4_000;
+
+  private final HostContext context;
+  private long dueNanos;
+  private long earliestNanos = Long.MIN_VALUE;
+  private long intervalMillis = BURST_MILLIS;
+  private int rounds;
+
+  ProbeSchedule(HostContext context) {
+    this.context = context;
+    dueNanos = context.now();
+  }
+
+  long dueNanos() {
+    return dueNanos;
+  }
+
+  void burst() {
+    rounds = 0;
+    soon();
+  }
+
+  /** Brings the next round forward, but never beyond the burst rate. */
+  void soon() {
+    dueNanos = Math.min(dueNanos, Math.max(context.now(), earliestNanos));
+  }
+
+  void roundSent(boolean fine, boolean challenged) {
+    rounds = Math.min(rounds + 1, SEARCH_ROUNDS);
+    earliestNanos = context.inMillis(BURST_MILLIS);
+    if (rounds < (fine ? SHORT_BURST_ROUNDS : BURST_ROUNDS)) {
+      intervalMillis = BURST_MILLIS;
+    } else if (challenged) {
+      intervalMillis = CHALLENGE_MILLIS;
+    } else if (fine || rounds == SEARCH_ROUNDS) {
+      intervalMillis = KEEPALIVE_MILLIS;
+    } else {
+      intervalMillis = Math.min(2 * intervalMillis, SEARCH_MILLIS);
+    }
+    dueNanos = context.inMillis(intervalMillis + context.random.nextLong(intervalMillis / 10));
+  }
+
+  void skip() {
+    dueNanos = context.inMillis(KEEPALIVE_MILLIS);
+  }
+}

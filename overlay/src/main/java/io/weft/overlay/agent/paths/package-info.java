@@ -1,0 +1,5 @@
+/** Finds and selects the path of each tunnel, and sets up relays (docs/internals/paths.md). */
+@NullMarked
+package io.weft.overlay.agent.paths;
+
+import org.jspecify.annotations.NullMarked;
