@@ -82,13 +82,13 @@ final class Outbox {
     if (agenda.tidings()) {
       news.fill(draft, receiver, members.clusterSize());
     }
-    send(turn, route, draft.encode(body));
+    transmit(turn, route, receiver, draft.encode(body));
   }
 
   /** Sends this and nothing else, not a word of who this node is: it may fill a datagram. */
   void sendAlone(Turn turn, MemberEntry to, Body body) {
     Draft draft = new Draft(codec, null, body, budgetBytes(to.id()));
-    send(turn, routeTo(to), draft.encode(body));
+    transmit(turn, routeTo(to), to.id(), draft.encode(body));
   }
 
   void datagram(
@@ -97,7 +97,18 @@ final class Outbox {
   }
 
   void datagram(Turn turn, MemberEntry to, Body body, @Nullable MemberItem first) {
-    send(turn, new Route.Datagram(to.item.address()), to, body, first);
+    // Pings stay on UDP, to notice when it works again.
+    boolean blocked = to.linkOnly && !(body instanceof Body.Ping);
+    send(turn, blocked ? routeTo(to) : new Route.Datagram(to.item.address()), to, body, first);
+  }
+
+  /** Encodes a message without updates, because it may never be sent. */
+  byte[] encode(Body body, @Nullable MemberItem first) {
+    Draft draft = new Draft(codec, members.self(), body, config.datagramBudgetBytes());
+    if (first != null) {
+      draft.addFirst(first);
+    }
+    return draft.encode(body);
   }
 
   /** Tells members what fits one datagram of these items; it uses up no turns of the news. */
@@ -106,7 +117,7 @@ final class Outbox {
     Draft draft = new Draft(codec, null, body, config.datagramBudgetBytes());
     items.forEach(draft::add);
     byte[] message = draft.encode(body);
-    to.forEach(member -> turn.out().sendDatagram(member.item.address(), message));
+    to.forEach(member -> turn.out().sendDatagram(member.id(), member.item.address(), message));
   }
 
   /** The link if there is one: a path may lose all datagrams. */
@@ -130,12 +141,18 @@ final class Outbox {
 
   /** Sends a finished message: over the link that {@link #draft} has seen, else by datagram. */
   void sendDraft(Turn turn, NodeId receiver, PeerAddress address, Draft draft, Body body) {
-    send(turn, route(receiver, address), draft.encode(body));
+    transmit(turn, route(receiver, address), receiver, draft.encode(body));
   }
 
-  private static void send(Turn turn, Route route, byte[] bytes) {
+  private static void transmit(Turn turn, Route route, @Nullable NodeId receiver, byte[] bytes) {
     switch (route) {
-      case Route.Datagram d -> turn.out().sendDatagram(d.from(), bytes);
+      case Route.Datagram d -> {
+        if (receiver == null) {
+          turn.out().sendDatagram(d.from(), bytes);
+        } else {
+          turn.out().sendDatagram(receiver, d.from(), bytes);
+        }
+      }
       case Route.Link l -> turn.out().sendLink(l.peer(), bytes);
     }
   }

@@ -290,6 +290,10 @@ final class Prober {
           Body.Ping.to(probe.target, probe.sequence),
           accusation(target));
     }
+    turn.out()
+        .retryProbe(
+            probe.target,
+            () -> outbox.encode(Body.Ping.to(probe.target, probe.sequence), accusation(target)));
   }
 
   /**
@@ -336,7 +340,9 @@ final class Prober {
 
   /** What it should know is believed of it: that it is suspected, or lives at another address. */
   private @Nullable MemberItem ofSender(Route route, MemberEntry entry) {
-    return route instanceof Route.Datagram d && !d.from().equals(entry.item.address())
+    return route instanceof Route.Datagram d
+            && !route.relayed()
+            && !d.from().equals(entry.item.address())
         ? entry.item
         : accusation(entry);
   }
@@ -392,7 +398,9 @@ final class Prober {
     if (probe.reason == Probe.Reason.TURN && !probe.over) {
       health.better();
       // In time, or by the link: blocked datagrams are another illness than hearing little.
-      if (!probe.asked || route instanceof Route.Link) {
+      if (!probe.asked
+          || route instanceof Route.Link
+          || (route.relayed() && probe.target.equals(sender))) {
         restraint.answered();
       } else {
         restraint.unanswered(turn.nowNanos());
@@ -406,6 +414,7 @@ final class Prober {
             && probe.introduction.equals(members.self())
             && entry.item.generation() == probe.generation;
     switch (route) {
+      case Route.Datagram _ when route.relayed() && probe.asked -> {} // may answer the retry
       case Route.Datagram d -> {
         double millis = (turn.nowNanos() - probe.sentNanos) / NANOS_PER_MILLI;
         locator.measured(entry, millis, ack.coordinate());

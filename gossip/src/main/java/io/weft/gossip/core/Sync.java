@@ -301,6 +301,8 @@ final class Sync {
       if (labelsChanged && labelled) {
         String cause = "its labels changed; reported by " + sender.shortForm();
         turn.out().emit(new GossipEvent.MemberUpdated(members.view(entry), cause));
+      } else if (labelsChanged) {
+        turn.out().labelsReceived(entry.id());
       }
       if (records.behind()) {
         if (full) {

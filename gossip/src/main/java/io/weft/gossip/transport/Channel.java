@@ -10,6 +10,8 @@ public enum Channel {
   TUNNEL(4),
   /** The only one that a peer without a certificate may use. */
   JOIN(5),
+  /** Control traffic that members forward for each other. */
+  RELAY(6),
   /** ESP packets, where UDP is blocked. */
   FRAMES(7);
 
@@ -32,6 +34,7 @@ public enum Channel {
       case 3 -> REGISTRY;
       case 4 -> TUNNEL;
       case 5 -> JOIN;
+      case 6 -> RELAY;
       case 7 -> FRAMES;
       default -> null;
     };

@@ -26,6 +26,7 @@ import io.weft.overlay.endpoint.WireOrder;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,6 +101,11 @@ final class AgentEffects implements HostEffects {
   @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
     transport.dial(linkId, to, expected);
+  }
+
+  @Override
+  public SecureStream newStream(boolean client) {
+    return transport.newStream(client);
   }
 
   @Override

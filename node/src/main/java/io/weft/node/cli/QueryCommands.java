@@ -166,7 +166,7 @@ final class QueryCommands {
             host(p.id()),
             p.address(),
             p.udp(),
-            p.tcp(),
+            p.via().isEmpty() ? p.tcp() : "via:" + String.join(",", p.via()),
             rtt(p.rttMillis()),
             p.backoffUntil(),
             p.lastError());

@@ -16,6 +16,7 @@ import io.weft.node.health.Health;
 import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.paths.PathController;
+import io.weft.overlay.agent.relay.RelayedLinks;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.health.AddressUse;
 import io.weft.overlay.health.Quorum;
@@ -109,6 +110,13 @@ public final class AgentMetrics {
     long links = core.links().stream().filter(PeerLink::up).count();
     long rejected = core.rejected().values().stream().mapToLong(Long::longValue).sum();
     sample.gauge("weft.links", "Established TLS links", links, "state", "up");
+    RelayedLinks relayed = core.controller(RelayedLinks.class);
+    sample.gauge(
+        "weft.links",
+        "Established TLS links",
+        core.links().stream().filter(link -> !relayed.via(link.id()).isEmpty()).count(),
+        "state",
+        "relayed");
     sample.gauge(
         "weft.inputs.rejected", "Inputs rejected since the start", rejected, "state", "total");
     sample.gauge(

@@ -30,6 +30,11 @@ import io.weft.overlay.agent.paths.AliasController;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.policy.PolicyController;
+import io.weft.overlay.agent.relay.Forwarder;
+import io.weft.overlay.agent.relay.GossipRouter;
+import io.weft.overlay.agent.relay.ReachabilityController;
+import io.weft.overlay.agent.relay.RelayDialer;
+import io.weft.overlay.agent.relay.RelayedLinks;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.RegistryController;
 import io.weft.overlay.agent.replication.RegistryFeed;
@@ -61,6 +66,10 @@ final class Controllers {
       KeyExchange exchange,
       RecordSigner signer) {
     var nats = new NatDetector(cluster);
+    var forwarder = new Forwarder(cluster, keyring);
+    var relayedLinks = new RelayedLinks(cluster, forwarder);
+    var dialer = new RelayDialer(cluster, forwarder, relayedLinks);
+    var router = new GossipRouter(cluster, keyring, forwarder);
     var keys = new KeyringController(cluster, keyring);
     var voters = new VoterController(cluster);
     var tunnels = new TunnelController(cluster, exchange);
@@ -79,9 +88,13 @@ final class Controllers {
     var replication = new ReplicationController(cluster);
     return List.of(
         new UpgradeController(cluster),
-        new GossipController(cluster, keyring, gossip, nats),
+        new GossipController(cluster, keyring, gossip, nats, router),
         new LinkController(cluster.context(), cluster.links(), cluster.replica()),
         cluster.topology(),
+        forwarder,
+        relayedLinks,
+        dialer,
+        new ReachabilityController(cluster, dialer, router),
         nats,
         mtu,
         new EspFallbackController(cluster, nats),

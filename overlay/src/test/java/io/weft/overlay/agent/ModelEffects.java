@@ -15,6 +15,8 @@ import io.weft.overlay.registry.Blob;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.security.testing.ModelStream;
+import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
@@ -46,6 +48,11 @@ final class ModelEffects implements HostEffects {
   @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
     host.world.network.dial(host, linkId, to, expected);
+  }
+
+  @Override
+  public SecureStream newStream(boolean client) {
+    return new ModelStream(host.identity, client);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
@@ -11,6 +12,7 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
@@ -19,8 +21,11 @@ import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.security.testing.ModelStream;
+import io.weft.security.tls.SecureStream;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.DesiredState;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -92,6 +97,11 @@ final class SimulatedEffects implements HostEffects {
   }
 
   @Override
+  public SecureStream newStream(boolean client) {
+    return new ModelStream(Objects.requireNonNull(host.disk().identity).identity(), client);
+  }
+
+  @Override
   public void closeLink(long linkId) {
     then(() -> fabric().close(host.number(), linkId));
   }
@@ -110,6 +120,7 @@ final class SimulatedEffects implements HostEffects {
     return switch (channel) {
       case GOSSIP, RAFT, TUNNEL, FRAMES -> bytes.length;
       case JOIN -> JOIN_WEIGHT;
+      case RELAY -> relayedWeight(bytes);
       case REGISTRY -> {
         try {
           yield switch (RegistryMessage.parseFrom(bytes).getBodyCase()) {
@@ -121,6 +132,29 @@ final class SimulatedEffects implements HostEffects {
         }
       }
     };
+  }
+
+  /** Applies {@link #weight} to a message inside a relayed link. */
+  private static int relayedWeight(byte[] bytes) {
+    RelayPacket packet;
+    try {
+      packet = RelayPacket.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode a locally encoded message", e);
+    }
+    ByteString payload = packet.getPayload();
+    int start = ModelStream.HEADER_BYTES + Integer.BYTES + 1;
+    ByteBuffer record = payload.asReadOnlyByteBuffer().slice();
+    boolean whole =
+        packet.getType() == RelayPacket.PacketType.DATA
+            && payload.size() > start
+            && record.getInt(ModelStream.HEADER_BYTES) == payload.size() - start
+            && record.get(start - 1) == Channel.REGISTRY.code();
+    return whole
+        ? bytes.length
+            - payload.size()
+            + weight(Channel.REGISTRY, payload.substring(start).toByteArray())
+        : bytes.length;
   }
 
   @Override

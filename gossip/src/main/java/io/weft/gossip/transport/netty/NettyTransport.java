@@ -28,7 +28,9 @@ import io.weft.gossip.transport.TransportListener;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tls.PeerCheck;
+import io.weft.security.tls.SecureStream;
 import io.weft.security.tls.TlsContexts;
+import io.weft.security.tls.TlsStream;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -122,6 +124,11 @@ public final class NettyTransport implements Transport {
   public final void use(NodeIdentity identity) {
     serverTls = TlsContexts.server(identity, peerCheck);
     clientTls = TlsContexts.client(identity, peerCheck);
+  }
+
+  /** One end of a TLS stream with the certificates and checks of this transport's links. */
+  public SecureStream newStream(boolean client) {
+    return new TlsStream(client ? clientTls : serverTls);
   }
 
   private record Sockets(io.netty.channel.Channel tcp, io.netty.channel.Channel udp) {}

@@ -1,14 +1,16 @@
 package io.weft.node.api.view;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The paths to one peer.
  *
  * @param udp "up" or "down": whether datagrams are answered
- * @param tcp "up", "connecting" or "down": the TLS link
+ * @param tcp "up", "connecting" or "down": the direct TLS link
  * @param rttMillis the last measured round trip, -1 when none is known
  * @param backoffUntil the instant (ISO 8601) of the next attempt while the link is down, else null
+ * @param via the names of the hosts that relay the link, in order; empty if it is direct or down
  */
 public record PeerView(
     String id,
@@ -17,4 +19,23 @@ public record PeerView(
     String tcp,
     double rttMillis,
     @Nullable String backoffUntil,
-    @Nullable String lastError) {}
+    @Nullable String lastError,
+    List<String> via) {
+
+  /** An older agent sends no {@code via}. */
+  public PeerView {
+    via = via == null ? List.of() : List.copyOf(via);
+  }
+
+  /** Without relays. */
+  public PeerView(
+      String id,
+      String address,
+      String udp,
+      String tcp,
+      double rttMillis,
+      @Nullable String backoffUntil,
+      @Nullable String lastError) {
+    this(id, address, udp, tcp, rttMillis, backoffUntil, lastError, List.of());
+  }
+}

@@ -15,6 +15,8 @@ import io.weft.node.api.view.RttView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.membership.GossipController;
+import io.weft.overlay.agent.relay.RelayedLinks;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +105,8 @@ public final class MemberResource {
           member != null
               && member.state() == MemberState.ALIVE
               && member.rttMillis() >= 0
-              && !member.degraded();
+              && !member.degraded()
+              && !core.controller(GossipController.class).usesLink(member);
       views.add(
           new PeerView(
               link.id().hex(),
@@ -114,7 +117,8 @@ public final class MemberResource {
               link.up() || link.backoffUntilNanos() == 0
                   ? null
                   : CoreClient.timestamp(link.backoffUntilNanos()),
-              link.up() || link.lastError().isEmpty() ? null : link.lastError()));
+              link.up() || link.lastError().isEmpty() ? null : link.lastError(),
+              core.controller(RelayedLinks.class).via(link.id())));
     }
     return views;
   }

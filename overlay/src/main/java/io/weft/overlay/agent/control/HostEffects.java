@@ -8,6 +8,7 @@ import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
 import java.net.InetAddress;
 import java.time.Instant;
@@ -35,6 +36,9 @@ public interface HostEffects {
 
   /** Sends on a link. */
   void sendLink(long linkId, Channel channel, byte[] bytes);
+
+  /** Creates one end of the TLS stream of a relayed link. */
+  SecureStream newStream(boolean client);
 
   /** Gives the consensus engine a task; {@link HostInput.EngineTaskEnded} follows. */
   void engineTask(EngineTask task);

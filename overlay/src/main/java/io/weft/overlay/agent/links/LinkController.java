@@ -38,14 +38,12 @@ public final class LinkController implements Controller {
 
   @Override
   public void runDue() {
-    if (nextDeadlineNanos() <= context.now()) {
-      links.step(new LinkInput.Timer());
-    }
+    links.runDue();
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return links.core().nextDeadlineNanos();
+    return links.nextDeadlineNanos();
   }
 
   /** A link that this host dialled is open. */
@@ -62,7 +60,7 @@ public final class LinkController implements Controller {
   void accepted(HostInput.Accepted link) {
     if (replica.view().revoked(link.peer())) {
       context.reject("LINK_OF_REVOKED");
-      context.out().closeLink(link.linkId());
+      LinkOutput.close(context, link.linkId());
     } else {
       links.step(new LinkInput.Accepted(link.linkId(), link.peer(), link.from()));
     }

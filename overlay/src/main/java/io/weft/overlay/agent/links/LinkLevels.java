@@ -59,12 +59,11 @@ public final class LinkLevels {
         .setRegistryTimeMillis(replica.view().timeMillis())
         .setSupportedLevel(context.options.maxFeatureLevel())
         .setClusterLevel(clusterLevel());
-    context
-        .out()
-        .sendLink(
-            linkId,
-            Channel.REGISTRY,
-            RegistryMessage.newBuilder().setHello(hello).build().toByteArray());
+    LinkOutput.send(
+        context,
+        linkId,
+        Channel.REGISTRY,
+        RegistryMessage.newBuilder().setHello(hello).build().toByteArray());
   }
 
   void closed(long linkId) {
@@ -78,9 +77,9 @@ public final class LinkLevels {
     }
     if (handshake.pending.isEmpty()
         && handshake.level.orElse(FeatureLevel.BASE) >= clusterLevel()) {
-      context.out().sendLink(linkId, channel, bytes);
+      LinkOutput.send(context, linkId, channel, bytes);
     } else if (handshake.pending.size() >= MAX_PENDING) {
-      context.out().closeLink(linkId);
+      LinkOutput.close(context, linkId);
     } else if (handshake.level.isEmpty()) {
       handshake.pending.add(() -> send(linkId, channel, bytes));
     }

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.links;
 
+import com.google.protobuf.ByteString;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.link.LinkCore;
 import io.weft.gossip.link.LinkEffects;
@@ -9,23 +10,31 @@ import io.weft.gossip.transport.Transport;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.Hello;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which link leads to which peer; messages go by peer, the transport knows only links. */
+/**
+ * Maps peers to links. Messages take the direct link if there is one, and otherwise a relayed one.
+ */
 public final class Links {
+  public static final String CONFINED = "traffic between the regions is confined to their gateways";
 
   private final HostContext context;
   private final LinkCore core;
   private final LinkLevels levels;
   private final InstanceFence fence;
+  private final Routing routing;
+  private final SeedDials seeds;
+  private final LinkHealth health;
+  private final TreeMap<NodeId, Long> relayedOf = new TreeMap<>();
 
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
 
@@ -40,20 +49,23 @@ public final class Links {
 
   private final Deque<Runnable> news = new ArrayDeque<>();
 
-  /** The newest dial of each seed, whose peer is unknown, and why the one before it failed. */
-  private record SeedDial(long linkId, String lastCause) {}
+  /** The source of each accepted direct link. */
+  private final TreeMap<Long, InetAddress> sources = new TreeMap<>();
 
-  /** As many as the core has seeds; those that answer go. */
-  private final TreeMap<PeerAddress, SeedDial> seedDials = new TreeMap<>();
-
+  private long revision;
   private boolean stepping;
 
   private final LinkEffects effects =
       new LinkEffects() {
         @Override
         public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
+          String obstacle = obstacle(to, expected);
+          if (obstacle != null) {
+            feed(new LinkInput.DialFailed(linkId, obstacle));
+            return;
+          }
           if (expected == null) {
-            seedDials.put(to, new SeedDial(linkId, lastCause(to)));
+            seeds.dialling(linkId, to);
           }
           context.out().dial(linkId, to, expected);
         }
@@ -65,20 +77,23 @@ public final class Links {
 
         @Override
         public void linkUp(NodeId peer, long linkId) {
-          if (linkOf.put(peer, linkId) == null) {
-            news.addLast(() -> context.bus.publish(new Signal.LinkUp(peer)));
-          }
+          use(peer, linkId);
         }
 
         @Override
         public void linkDown(NodeId peer, String cause) {
-          if (linkOf.remove(peer) != null) {
-            news.addLast(() -> context.bus.publish(new Signal.LinkDown(peer, cause)));
+          lost(peer, cause);
+          Long relayed = relayedOf.get(peer);
+          if (relayed != null) {
+            use(peer, relayed);
           }
         }
       };
 
-  public Links(HostContext context, RegistryReplica replica) {
+  public Links(HostContext context, RegistryReplica replica, Routing routing) {
+    this.routing = routing;
+    this.seeds = new SeedDials(context);
+    this.health = new LinkHealth(context, routing, this);
     this.levels = new LinkLevels(context, replica);
     this.context = context;
     this.fence = new InstanceFence(context.self);
@@ -91,20 +106,29 @@ public final class Links {
       case LinkInput.Dialed d -> {
         peerOf.put(d.linkId(), d.peer());
         levels.opened(d.linkId(), d.peer(), fence.hello(d.peer()));
-        seedDials.values().removeIf(dial -> dial.linkId() == d.linkId());
+        seeds.answered(d);
       }
       case LinkInput.Accepted a -> {
         peerOf.put(a.linkId(), a.peer());
-        levels.opened(a.linkId(), a.peer(), fence.hello(a.peer()));
+        Hello.Builder hello = fence.hello(a.peer());
+        if (!LinkOutput.isRelayed(a.linkId())) {
+          sources.put(a.linkId(), a.from().ip());
+          hello.setObservedIp(ByteString.copyFrom(a.from().ip().getAddress()));
+        }
+        levels.opened(a.linkId(), a.peer(), hello);
       }
       case LinkInput.Closed c -> {
         peerOf.remove(c.linkId());
+        sources.remove(c.linkId());
         levels.closed(c.linkId());
       }
-      case LinkInput.Want w -> {}
-      case LinkInput.Unwant u -> {}
+      case LinkInput.Want w -> {
+        seeds.advertised(w.peer(), w.address());
+        revision++;
+      }
+      case LinkInput.Unwant u -> revision++;
       case LinkInput.Seed s -> {}
-      case LinkInput.DialFailed f -> seedFailed(f);
+      case LinkInput.DialFailed f -> seeds.failed(f);
       case LinkInput.Evidence e -> {}
       case LinkInput.Timer t -> {}
     }
@@ -122,7 +146,7 @@ public final class Links {
     stepping = true;
     while (!inputs.isEmpty() || !news.isEmpty()) {
       if (!inputs.isEmpty()) {
-        core.step(context.now(), inputs.removeFirst(), effects);
+        apply(inputs.removeFirst());
       } else {
         news.removeFirst().run();
       }
@@ -130,23 +154,84 @@ public final class Links {
     stepping = false;
   }
 
-  /**
-   * A seed is in no list of peers, so that its failures would be seen nowhere: a seed of another
-   * cluster, for example. Each cause is told once until it changes.
-   */
-  private void seedFailed(LinkInput.DialFailed failed) {
-    for (Map.Entry<PeerAddress, SeedDial> entry : seedDials.entrySet()) {
-      SeedDial dial = entry.getValue();
-      if (dial.linkId() == failed.linkId() && !dial.lastCause().equals(failed.cause())) {
-        entry.setValue(new SeedDial(dial.linkId(), failed.cause()));
-        context.event("seed-failed", entry.getKey().toString(), failed.cause());
+  /** The core knows only direct links, so it keeps dialling while a relayed one is in use. */
+  private void apply(LinkInput input) {
+    switch (input) {
+      case LinkInput.Accepted a when LinkOutput.isRelayed(a.linkId()) -> {
+        dropRelayed(a.peer(), "replaced by a link over another route");
+        relayedOf.put(a.peer(), a.linkId());
+        if (!isUp(a.peer())) {
+          use(a.peer(), a.linkId());
+        }
+      }
+      case LinkInput.Closed c when LinkOutput.isRelayed(c.linkId()) ->
+          relayedOf.keySet().stream()
+              .filter(peer -> relayedLink(peer) == c.linkId())
+              .findAny()
+              .ifPresent(peer -> dropRelayed(peer, c.cause()));
+      case LinkInput.Unwant u -> {
+        dropRelayed(u.peer(), "no longer needed");
+        core.step(context.now(), input, effects);
+      }
+
+      default -> core.step(context.now(), input, effects);
+    }
+  }
+
+  private void dropRelayed(NodeId peer, String cause) {
+    Long link = relayedOf.remove(peer);
+    if (link != null) {
+      LinkOutput.close(context, link);
+      if (link.equals(linkOf.get(peer))) {
+        lost(peer, cause);
       }
     }
   }
 
-  private String lastCause(PeerAddress seed) {
-    SeedDial before = seedDials.get(seed);
-    return before == null ? "" : before.lastCause();
+  private void use(NodeId peer, long linkId) {
+    if (linkOf.put(peer, linkId) == null) {
+      news.addLast(() -> context.bus.publish(new Signal.LinkUp(peer)));
+    }
+    health.clear(peer);
+    changed(peer);
+  }
+
+  private void lost(NodeId peer, String cause) {
+    if (linkOf.remove(peer) != null) {
+      news.addLast(() -> context.bus.publish(new Signal.LinkDown(peer, cause)));
+    }
+    health.clear(peer);
+    changed(peer);
+  }
+
+  private void changed(NodeId peer) {
+    revision++;
+    routing.setNeighbour(peer, works(peer) && directLink(peer) >= 0);
+  }
+
+  /** Why the address must not be dialled, or null. */
+  private @Nullable String obstacle(PeerAddress to, @Nullable NodeId peer) {
+    if (peer != null && to.equals(context.options.address())) {
+      return "the peer advertises this host's own address";
+    }
+    boolean allowed =
+        peer == null
+            ? context.options.seeds().contains(to) || routing.seedAllowed(to)
+            : routing.directAllowed(peer);
+    return allowed ? null : CONFINED;
+  }
+
+  void runDue() {
+    if (core.nextDeadlineNanos() <= context.now()) {
+      step(new LinkInput.Timer());
+    }
+    if (health.nextDeadlineNanos() <= context.now()) {
+      health.expire().forEach(this::changed);
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return Math.min(core.nextDeadlineNanos(), health.nextDeadlineNanos());
   }
 
   /** The member at the other end, or null when the link is unknown or a joiner's. */
@@ -168,13 +253,51 @@ public final class Links {
     return core.linkOf(peer);
   }
 
+  /** The ID of the relayed link to the peer, or -1. */
+  public long relayedLink(NodeId peer) {
+    return relayedOf.getOrDefault(peer, -1L);
+  }
+
+  /** Whether the link to the peer is up and not stalled. */
+  public boolean works(NodeId peer) {
+    return isUp(peer) && !health.isStalled(peer);
+  }
+
+  /** Checks the link now, because other traffic to the peer is being lost. */
+  public void suspect(NodeId peer) {
+    health.check(peer);
+  }
+
+  /**
+   * Increases when a link opens, closes, stalls or recovers, or the wanted peers may have changed.
+   */
+  public long revision() {
+    return revision;
+  }
+
+  /** Where the peer is known to accept links, such as the public side of a one-to-one NAT. */
+  public PeerAddress dialAddress(NodeId peer, PeerAddress advertised) {
+    return seeds.address(peer, advertised);
+  }
+
+  /** Whether the direct link shows the peer at another address than it advertises. */
+  public boolean isTranslated(NodeId peer, PeerAddress advertised) {
+    InetAddress source = sources.get(directLink(peer));
+    return !advertised.ip().equals(source != null ? source : dialAddress(peer, advertised).ip());
+  }
+
+  /** Closes a link; what still arrives on it is ignored. */
+  public void close(long linkId, String cause) {
+    LinkOutput.close(context, linkId);
+    step(new LinkInput.Closed(linkId, cause));
+  }
+
   /** Ends every link with a peer that is shut out; what still comes on one of them is ignored. */
   public void cut(NodeId peer) {
     step(new LinkInput.Unwant(peer));
     for (var link : List.copyOf(peerOf.entrySet())) {
       if (link.getValue().equals(peer)) {
-        context.out().closeLink(link.getKey());
-        step(new LinkInput.Closed(link.getKey(), "the peer's identity is revoked"));
+        close(link.getKey(), "the peer's identity is revoked");
       }
     }
   }
@@ -202,6 +325,9 @@ public final class Links {
     if (!closeIfOutdated(linkId) && hello != null && peer != null) {
       greeted(linkId, peer, hello);
     }
+    if (peer != null && linkOf.getOrDefault(peer, -1L) == linkId && health.clear(peer)) {
+      changed(peer);
+    }
     return peerOf.containsKey(linkId);
   }
 
@@ -211,8 +337,7 @@ public final class Links {
     }
     for (long superseded : levels.below(peer, fence.epoch(peer))) {
       context.reject("LINK_OF_SUPERSEDED");
-      context.out().closeLink(superseded);
-      step(new LinkInput.Closed(superseded, "the host has moved to another machine"));
+      close(superseded, "the host has moved to another machine");
     }
     if (peerOf.containsKey(linkId)) {
       feed(fence.release(linkId));
@@ -232,8 +357,7 @@ public final class Links {
   private boolean closeIfOutdated(long linkId) {
     String reason = levels.refuseIfOutdated(linkId);
     if (reason != null) {
-      context.out().closeLink(linkId);
-      step(new LinkInput.Closed(linkId, reason));
+      close(linkId, reason);
     }
     return reason != null;
   }

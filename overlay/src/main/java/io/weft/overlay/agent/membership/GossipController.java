@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.membership;
 
+import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipCounts;
@@ -10,10 +11,11 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.relay.GossipRouter;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
@@ -23,6 +25,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Feeds the gossip core, seals and opens its datagrams. What the core tells leads to further inputs
@@ -35,6 +39,8 @@ public final class GossipController implements Controller {
   private final GossipCore core;
   private final Links links;
   private final NatDetector nats;
+  private final GossipRouter router;
+  private final Routing routing;
   private final Directory directory;
   private final RegistryReplica replica;
   private final Deque<GossipInput> inputs = new ArrayDeque<>();
@@ -46,7 +52,22 @@ public final class GossipController implements Controller {
       new GossipEffects() {
         @Override
         public void sendDatagram(PeerAddress to, byte[] payload) {
-          context.out().sendDatagram(to, keyring.seal(payload));
+          router.sendToSeed(to, payload);
+        }
+
+        @Override
+        public void sendDatagram(NodeId receiver, PeerAddress to, byte[] payload) {
+          router.send(receiver, to, payload);
+        }
+
+        @Override
+        public void retryProbe(NodeId target, Supplier<byte[]> ping) {
+          core.member(target).ifPresent(member -> router.retryProbe(member, ping));
+        }
+
+        @Override
+        public void labelsReceived(NodeId member) {
+          routing.refresh(member);
         }
 
         @Override
@@ -61,7 +82,13 @@ public final class GossipController implements Controller {
       };
 
   public GossipController(
-      Cluster cluster, GossipKeyring keyring, GossipCore core, NatDetector nats) {
+      Cluster cluster,
+      GossipKeyring keyring,
+      GossipCore core,
+      NatDetector nats,
+      GossipRouter router) {
+    this.router = router;
+    this.routing = cluster.routing();
     this.context = cluster.context();
     this.keyring = keyring;
     this.core = core;
@@ -73,7 +100,7 @@ public final class GossipController implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
-    bus.on(HostInput.Datagram.class, d -> datagram(d.from(), d.bytes()));
+    router.subscribe(bus, this::datagram);
     bus.on(Signal.ToGossip.class, s -> step(s.input()));
     bus.on(Signal.LinkUp.class, l -> step(new GossipInput.LinkUp(l.peer())));
     bus.on(Signal.LinkDown.class, l -> step(new GossipInput.LinkDown(l.peer(), l.cause())));
@@ -96,7 +123,7 @@ public final class GossipController implements Controller {
     stepping = false;
   }
 
-  void datagram(PeerAddress from, byte[] sealed) {
+  void datagram(PeerAddress from, byte[] sealed, Consumer<byte[]> respond) {
     switch (keyring.open(sealed)) {
       case Opened.Rejected r -> rejected.merge(r.cause().name(), 1L, Long::sum);
       case Opened.Accepted a -> {
@@ -107,8 +134,11 @@ public final class GossipController implements Controller {
         } else if (links.isOutdated(a.sender())) {
           rejected.merge("SENDER_OUTDATED", 1L, Long::sum);
         } else {
-          nats.heard(a.sender(), from.ip());
-          step(new GossipInput.DatagramReceived(from, a.sender(), a.payload()));
+          if (!from.equals(GossipEffects.RELAYED)) {
+            nats.heard(a.sender(), from.ip());
+          }
+          router.dispatch(
+              new GossipInput.DatagramReceived(from, a.sender(), a.payload()), respond, this::step);
         }
       }
     }
@@ -124,6 +154,11 @@ public final class GossipController implements Controller {
   @Override
   public long nextDeadlineNanos() {
     return core.nextDeadlineNanos();
+  }
+
+  /** Whether gossip to the member takes its link instead of UDP. */
+  public boolean usesLink(Member member) {
+    return router.usesLink(member.id(), member.address());
   }
 
   public GossipCounts counts() {

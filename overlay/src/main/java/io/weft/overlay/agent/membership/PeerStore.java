@@ -8,7 +8,9 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.HostState;
@@ -43,6 +45,8 @@ public final class PeerStore implements Controller {
   private final HostContext context;
   private final Directory directory;
   private final RegistryReplica replica;
+  private final Routing routing;
+  private final Links links;
   private boolean changed;
 
   /** Those that this host began with, and of whom it has heard nothing since. */
@@ -58,6 +62,8 @@ public final class PeerStore implements Controller {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.replica = cluster.replica();
+    this.routing = cluster.routing();
+    this.links = cluster.links();
     saved = context.options.former();
     unheard = new ArrayList<>(saved);
   }
@@ -86,11 +92,28 @@ public final class PeerStore implements Controller {
       others.sort(Comparator.comparing(member -> member.id().compareTo(context.self) < 0));
     }
     strikeOut(unheard, context.options.former().size(), others, replica.view());
-    List<KnownPeer> kept = kept(others, unheard);
+    List<KnownPeer> kept = contacts(others);
     // Most of what happens to members does not move them.
     if (!kept.equals(saved) && context.out().savePeers(kept)) {
       saved = kept;
     }
+  }
+
+  /** Prefers the addresses that this host can dial, and leaves out those that it must not. */
+  private List<KnownPeer> contacts(List<Member> others) {
+    List<Member> allowed =
+        others.stream()
+            .filter(member -> routing.directAllowed(member.id()))
+            .sorted(Comparator.comparing(member -> !routing.dialable(member.id())))
+            .toList();
+    List<KnownPeer> contacts = new ArrayList<>(kept(allowed, unheard));
+    for (Member member : allowed) {
+      PeerAddress address = links.dialAddress(member.id(), member.address());
+      if (!address.equals(member.address()) && member.state() != MemberState.LEFT) {
+        contacts.addFirst(new KnownPeer(address, member.id()));
+      }
+    }
+    return contacts.stream().distinct().limit(MAX_KEPT).toList();
   }
 
   /**

@@ -32,7 +32,7 @@ public record Cluster(
                 RegistryState.restore(saved.state().toByteArray()), saved.index());
     Directory directory = new Directory(context.self, gossip);
     Routing routing = new Routing(context, gossip, replica);
-    Links links = new Links(context, replica);
+    Links links = new Links(context, replica, routing);
     Topology topology = new Topology(context, directory, replica, links);
     Voters voters = new Voters(context.self, directory, links, topology, replica);
     return new Cluster(

@@ -86,7 +86,10 @@ final class HostGraph {
     if (lists(a, b, Reachability::linked)) {
       return Edge.CONFIRMED;
     }
-    return sameSide(a, b) ? Edge.ASSUMED : Edge.NONE;
+    // Gossip crosses an edge without a link by UDP.
+    return sameSide(a, b) && !a.reach().udpBlocked() && !b.reach().udpBlocked()
+        ? Edge.ASSUMED
+        : Edge.NONE;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.weft.overlay.agent.routing;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.gossip.PeerAddress;
 import io.weft.gossip.RoundTrip;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipEvent;
@@ -43,6 +44,7 @@ public final class Routing {
   private static final double HOP_COST = 20;
   private static final double UNMEASURED_COST = 20;
   private static final double UNCONFIRMED_COST = 10;
+  private static final double UNLISTED_COST = 300;
   private static final double SUSPECT_COST = 1_000;
 
   private final HostContext context;
@@ -115,9 +117,17 @@ public final class Routing {
         && (!behindNat(peer) || graph.sameSide(vertex(context.self), vertex(peer)));
   }
 
-  /** Whether the published records imply a direct path between this host and the peer. */
-  public boolean adjacent(NodeId peer) {
-    return graph.edge(vertex(context.self), vertex(peer)) != Edge.NONE;
+  /** Whether confinement allows contact with whoever is at a seed's address. */
+  public boolean seedAllowed(PeerAddress seed) {
+    if (!graph.hasGateways()) {
+      return true;
+    }
+    List<NodeId> there =
+        gossip.members().stream()
+            .filter(m -> m.address().equals(seed) && m.state() != MemberState.LEFT)
+            .map(Member::id)
+            .toList();
+    return there.isEmpty() || there.stream().anyMatch(this::directAllowed);
   }
 
   public boolean willRelay(NodeId host) {
@@ -162,11 +172,21 @@ public final class Routing {
     return vertex == null ? null : vertex.id();
   }
 
+  /** Measured from this host, estimated between others, and a default if unknown. */
+  public double roundTripMillis(NodeId a, NodeId b) {
+    return gossip.roundTrip(a, b).map(RoundTrip::millis).orElse(UNMEASURED_COST);
+  }
+
   /** Records whether this host has a working direct link to the peer. */
   public void setNeighbour(NodeId peer, boolean linked) {
     if (linked ? neighbours.add(peer) : neighbours.remove(peer)) {
       changed();
     }
+  }
+
+  /** Whether this host has a direct link to the peer that works and is allowed. */
+  public boolean hasDirectPath(NodeId peer) {
+    return neighbours.contains(peer) && directAllowed(peer);
   }
 
   /** The peers with a working direct link. */
@@ -186,9 +206,13 @@ public final class Routing {
     switch (event) {
       case GossipEvent.OfUser _ -> {}
       case GossipEvent.RecordChanged record when !record.key().equals(Reachability.KEY) -> {}
-      case GossipEvent.MemberForgotten _ -> put(event.member().id(), null);
-      default -> update(event.member());
+      default -> refresh(event.member().id());
     }
+  }
+
+  /** Rereads a member. An event's own copy may predate the member's labels. */
+  public void refresh(NodeId id) {
+    gossip.member(id).ifPresentOrElse(this::update, () -> put(id, null));
   }
 
   private void update(Member member) {
@@ -257,9 +281,10 @@ public final class Routing {
     if (edge == Edge.NONE) {
       return Double.POSITIVE_INFINITY;
     }
+    double unconfirmed = to.reach().linked().isEmpty() ? UNCONFIRMED_COST : UNLISTED_COST;
     return HOP_COST
-        + gossip.roundTrip(from.id(), to.id()).map(RoundTrip::millis).orElse(UNMEASURED_COST)
-        + (edge == Edge.CONFIRMED ? 0 : UNCONFIRMED_COST)
+        + roundTripMillis(from.id(), to.id())
+        + (edge == Edge.CONFIRMED ? 0 : unconfirmed)
         + (to.state() == MemberState.SUSPECT ? SUSPECT_COST : 0);
   }
 }

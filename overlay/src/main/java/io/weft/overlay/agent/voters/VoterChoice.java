@@ -4,6 +4,7 @@ import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,7 +16,8 @@ import java.util.function.Function;
  * <p>One votes for one or two hosts (two would stop when either fails), three for three and more,
  * five from seven on: then two hosts are left to take a failed voter's place. As many as there are
  * stay five until there are fewer than five hosts. They are spread over regions, then over zones,
- * so that no single one holds a majority where that is possible.
+ * so that no single one holds a majority where that is possible. Hosts that all can reach directly
+ * come before that.
  *
  * <p>Of several voters a majority always stays, and one that votes stays for as long as it may.
  * What only improves the choice is done one voter at a time, and never while a voter is missing.
@@ -43,8 +45,9 @@ final class VoterChoice {
    *
    * @param region where it is, or empty
    * @param zone where in the region, or empty
+   * @param unreachableFrom how many hosts cannot connect to it directly
    */
-  record Candidate(NodeId id, Standing standing, String region, String zone) {}
+  record Candidate(NodeId id, Standing standing, String region, String zone, int unreachableFrom) {}
 
   private final TreeMap<NodeId, Candidate> hosts = new TreeMap<>();
   private final TreeSet<NodeId> voters;
@@ -63,7 +66,7 @@ final class VoterChoice {
    * The voters from now on, by id.
    *
    * @param voters who should vote until now
-   * @param leader is not taken out for the sake of a better choice, as that costs an election
+   * @param leader is not taken out for the sake of a better spread, as that costs an election
    * @param settled whether all of them do vote, and nobody else
    */
   static List<NodeId> of(
@@ -147,6 +150,7 @@ final class VoterChoice {
             Comparator.comparing((NodeId id) -> policy.pinned().contains(id))
                 .thenComparing(id -> id.equals(leader))
                 .thenComparing(this::fit)
+                .thenComparing(id -> unreachability(without(among, id)))
                 .thenComparing(id -> spread(without(among, id))))
         .orElseThrow();
   }
@@ -158,6 +162,7 @@ final class VoterChoice {
         .min(
             Comparator.comparing((NodeId id) -> !policy.pinned().contains(id))
                 .thenComparing(id -> !id.equals(leader))
+                .thenComparing(id -> unreachability(with(present, id)))
                 .thenComparing(id -> spread(with(present, id))))
         .orElseThrow();
   }
@@ -171,10 +176,12 @@ final class VoterChoice {
           continue;
         }
         SortedSet<NodeId> other = with(without(present, out), in);
-        if (misplaced(other) < misplaced(best)
-            || (misplaced(other) == misplaced(best)
-                && !out.equals(leader)
-                && spread(other).compareTo(spread(best)) < 0)) {
+        int order =
+            Comparator.comparingLong(this::misplaced)
+                .thenComparingLong(this::unreachability)
+                .compare(other, best);
+        if (order < 0
+            || (order == 0 && !out.equals(leader) && spread(other).compareTo(spread(best)) < 0)) {
           best = other;
         }
       }
@@ -187,6 +194,14 @@ final class VoterChoice {
     return policy.pinned().isEmpty()
         ? 0
         : chosen.stream().filter(id -> !policy.pinned().contains(id)).count();
+  }
+
+  private long unreachability(SortedSet<NodeId> chosen) {
+    return chosen.stream()
+        .map(hosts::get)
+        .filter(Objects::nonNull)
+        .mapToLong(Candidate::unreachableFrom)
+        .sum();
   }
 
   /** How uneven voters lie: less is better, and regions count before zones. */

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.voters.VoterChoice.Candidate;
@@ -32,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * a command.
  */
 public final class VoterController implements Controller {
-  /** The label that says in which region a host is. */
-  static final String REGION = "region";
 
   /** The label that says in which zone of its region a host is. */
   static final String ZONE = "zone";
@@ -43,6 +42,7 @@ public final class VoterController implements Controller {
   private final Voters voters;
   private final RegistryReplica replica;
   private final Proposer proposer;
+  private final BrokenPaths paths;
 
   /** Since when hosts have been held failed, or missed by this one. */
   private final TreeMap<NodeId, Long> awaySince = new TreeMap<>();
@@ -55,6 +55,7 @@ public final class VoterController implements Controller {
     this.voters = cluster.voters();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
+    this.paths = new BrokenPaths(cluster);
   }
 
   @Override
@@ -77,8 +78,11 @@ public final class VoterController implements Controller {
       return;
     }
     List<NodeId> wanted = view.wantedVoters();
+    paths.refresh(wanted);
+    boolean mayImprove =
+        settled(view) && (paths.isStable() || !view.voterPolicy().pinned().isEmpty());
     List<NodeId> chosen =
-        VoterChoice.of(candidates(view), wanted, context.self, view.voterPolicy(), settled(view));
+        VoterChoice.of(candidates(view), wanted, context.self, view.voterPolicy(), mayImprove);
     if (!chosen.equals(wanted)) {
       asked = true;
       proposer.submit(
@@ -112,8 +116,9 @@ public final class VoterController implements Controller {
             new Candidate(
                 host.id(),
                 standing,
-                labels.getOrDefault(REGION, ""),
-                labels.getOrDefault(ZONE, "")));
+                labels.getOrDefault(Routing.REGION_LABEL, ""),
+                labels.getOrDefault(ZONE, ""),
+                paths.unreachableFrom(host.id())));
       }
     }
     return candidates;

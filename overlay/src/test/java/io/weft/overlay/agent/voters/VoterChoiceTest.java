@@ -40,7 +40,7 @@ class VoterChoiceTest {
     Cluster allWell() {
       return new Cluster(
           hosts.stream()
-              .map(h -> new Candidate(h.id(), Standing.FIT, h.region(), h.zone()))
+              .map(h -> new Candidate(h.id(), Standing.FIT, h.region(), h.zone(), 0))
               .toList(),
           voters.stream().filter(v -> hosts.stream().anyMatch(h -> h.id().equals(v))).toList(),
           leader,
@@ -68,7 +68,7 @@ class VoterChoiceTest {
   }
 
   private static Candidate host(int number, Standing standing, String region, String zone) {
-    return new Candidate(id(number), standing, region, zone);
+    return new Candidate(id(number), standing, region, zone, 0);
   }
 
   private static List<NodeId> ids(int... numbers) {
@@ -152,7 +152,7 @@ class VoterChoiceTest {
               .map(
                   h ->
                       h.id().equals(away)
-                          ? new Candidate(h.id(), Standing.AWAY, h.region(), h.zone())
+                          ? new Candidate(h.id(), Standing.AWAY, h.region(), h.zone(), 0)
                           : h)
               .toList();
       assertThat(

@@ -1,0 +1,63 @@
+package io.weft.overlay.agent.links;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.link.LinkInput;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.security.identity.NodeId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The dials to seeds, whose peers are unknown until they answer. */
+final class SeedDials {
+  /** The newest dial of a seed, and why the one before it failed. */
+  private record Dial(long linkId, String lastCause) {}
+
+  private final HostContext context;
+  private final TreeMap<PeerAddress, Dial> dials = new TreeMap<>();
+
+  /** Where peers answered, unless they are known to advertise that address. */
+  private final TreeMap<NodeId, PeerAddress> answeredAt = new TreeMap<>();
+
+  SeedDials(HostContext context) {
+    this.context = context;
+  }
+
+  void dialling(long linkId, PeerAddress seed) {
+    dials.compute(seed, (_, before) -> new Dial(linkId, before == null ? "" : before.lastCause()));
+  }
+
+  void answered(LinkInput.Dialed link) {
+    find(link.linkId())
+        .map(Map.Entry::getKey)
+        .ifPresentOrElse(
+            seed -> {
+              dials.remove(seed);
+              answeredAt.put(link.peer(), seed);
+            },
+            () -> answeredAt.remove(link.peer()));
+  }
+
+  /** A seed is in no list of peers, so each new cause of failure is reported as an event. */
+  void failed(LinkInput.DialFailed failed) {
+    find(failed.linkId())
+        .filter(dial -> !dial.getValue().lastCause().equals(failed.cause()))
+        .ifPresent(
+            dial -> {
+              dial.setValue(new Dial(failed.linkId(), failed.cause()));
+              context.event("seed-failed", dial.getKey().toString(), failed.cause());
+            });
+  }
+
+  void advertised(NodeId peer, PeerAddress address) {
+    answeredAt.remove(peer, address);
+  }
+
+  PeerAddress address(NodeId peer, PeerAddress advertised) {
+    return answeredAt.getOrDefault(peer, advertised);
+  }
+
+  private Optional<Map.Entry<PeerAddress, Dial>> find(long linkId) {
+    return dials.entrySet().stream().filter(e -> e.getValue().linkId() == linkId).findAny();
+  }
+}

@@ -1,0 +1,57 @@
+package io.weft.overlay.agent.relay;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.transport.Transport;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.proto.RelayPacket;
+import io.weft.overlay.agent.proto.RelayPacket.PacketType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+
+/** Halves a datagram that would exceed the byte budget with its route, as a hop may use UDP. */
+final class GossipFragments {
+  private static final int MAX_INCOMPLETE = 64;
+
+  private final HostContext context;
+  private final LinkedHashMap<Long, RelayPacket> incomplete = new LinkedHashMap<>();
+
+  GossipFragments(HostContext context) {
+    this.context = context;
+  }
+
+  List<RelayPacket> split(SourceRoute route, byte[] sealed) {
+    RelayPacket whole = route.packet(PacketType.GOSSIP, 0, sealed);
+    if (Forwarder.DATAGRAM_MAGIC.size() + whole.getSerializedSize()
+        <= context.options.gossip().datagramBudgetBytes()) {
+      return List.of(whole);
+    }
+    RelayPacket.Builder half = whole.toBuilder().setId(context.random.nextLong());
+    int middle = sealed.length / 2;
+    return List.of(
+        half.setFragment(1).setPayload(whole.getPayload().substring(0, middle)).build(),
+        half.setFragment(2).setPayload(whole.getPayload().substring(middle)).build());
+  }
+
+  /** The sealed datagram, once it is complete. */
+  Optional<ByteString> reassemble(RelayPacket packet) {
+    if (packet.getSerializedSize() > Transport.MAX_DATAGRAM_BYTES) {
+      return Optional.empty();
+    }
+    if (packet.getFragment() == 0) {
+      return Optional.of(packet.getPayload());
+    }
+    RelayPacket other = incomplete.remove(packet.getId());
+    if (other != null && other.getFragment() != packet.getFragment()) {
+      return Optional.of(
+          other.getFragment() == 1
+              ? other.getPayload().concat(packet.getPayload())
+              : packet.getPayload().concat(other.getPayload()));
+    }
+    incomplete.put(packet.getId(), packet);
+    if (incomplete.size() > MAX_INCOMPLETE) {
+      incomplete.pollFirstEntry();
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,205 @@
+package io.weft.overlay.agent.relay;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.weft.gossip.Member;
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.core.GossipEffects;
+import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.proto.RelayPacket.PacketType;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Reachability;
+import io.weft.overlay.agent.routing.RelayRoute;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.state.Directory;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.GossipKeyring;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Seals each gossip datagram and chooses its path: UDP, the peer's link, or a source route. */
+public final class GossipRouter {
+  /** UDP counts as blocked after this many probe timeouts and intervals without a datagram. */
+  private static final int SILENT_PROBES = 2;
+
+  /** The datagram being handled, whose response takes the same path back. */
+  private record Request(NodeId sender, PeerAddress from, Consumer<byte[]> respond) {}
+
+  /** Opens and handles sealed datagrams. */
+  public interface Receiver {
+    void receive(PeerAddress from, byte[] sealed, Consumer<byte[]> respond);
+  }
+
+  private final HostContext context;
+  private final Links links;
+  private final Routing routing;
+  private final Directory directory;
+  private final GossipKeyring keyring;
+  private final Forwarder forwarder;
+  private final GossipFragments fragments;
+
+  /** The latest source of datagrams from each peer behind another NAT. */
+  private final TreeMap<NodeId, PeerAddress> mappings = new TreeMap<>();
+
+  private @Nullable Request request;
+  private long udpSilentNanos = Long.MIN_VALUE;
+  private int udpTimeouts;
+
+  public GossipRouter(Cluster cluster, GossipKeyring keyring, Forwarder forwarder) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.routing = cluster.routing();
+    this.directory = cluster.directory();
+    this.keyring = keyring;
+    this.forwarder = forwarder;
+    this.fragments = new GossipFragments(context);
+  }
+
+  /** Passes on the datagrams from every path. */
+  public void subscribe(Bus bus, Receiver receiver) {
+    bus.on(Signal.PeerGone.class, gone -> mappings.remove(gone.peer()));
+    bus.on(
+        HostInput.Datagram.class,
+        d -> receiver.receive(d.from(), d.bytes(), response -> sendUdp(d.from(), response)));
+    bus.on(
+        Forwarder.LinkDatagram.class,
+        d ->
+            receiver.receive(
+                GossipEffects.RELAYED,
+                d.sealed().toByteArray(),
+                response -> sendOnLink(d.peer(), response)));
+    bus.on(
+        Forwarder.Delivered.class,
+        d -> {
+          if (d.packet().getType() == PacketType.GOSSIP) {
+            fragments
+                .reassemble(d.packet())
+                .ifPresent(
+                    whole ->
+                        receiver.receive(
+                            GossipEffects.RELAYED,
+                            whole.toByteArray(),
+                            response -> sendRouted(d.back(), response)));
+          }
+        });
+  }
+
+  /** Hands an authentic datagram to the gossip core, unless it holds a relay packet. */
+  public void dispatch(
+      GossipInput.DatagramReceived datagram, Consumer<byte[]> respond, Consumer<GossipInput> core) {
+    NodeId sender = datagram.sender();
+    if (!datagram.from().equals(GossipEffects.RELAYED) && !sender.equals(context.self)) {
+      udpTimeouts = 0;
+      udpSilentNanos =
+          context.inMillis(SILENT_PROBES * context.options.gossip().probeIntervalMillis());
+      if (!routing.dialable(sender)) {
+        mappings.put(sender, datagram.from());
+      }
+      ByteString payload = UnsafeByteOperations.unsafeWrap(datagram.payload());
+      if (payload.startsWith(Forwarder.DATAGRAM_MAGIC)) {
+        forwarder.receive(sender, payload.substring(Forwarder.DATAGRAM_MAGIC.size()), false);
+        return;
+      }
+    }
+    request = new Request(sender, datagram.from(), respond);
+    core.accept(datagram);
+    request = null;
+  }
+
+  public void sendToSeed(PeerAddress seed, byte[] payload) {
+    if (routing.seedAllowed(seed)) {
+      sendUdp(seed, payload);
+    }
+  }
+
+  public void send(NodeId peer, PeerAddress to, byte[] payload) {
+    Request current = request;
+    if (current != null && current.sender().equals(peer) && current.from().equals(to)) {
+      current.respond().accept(payload);
+    } else if (to.equals(GossipEffects.RELAYED)) {
+      directory.member(peer).ifPresent(member -> route(peer, member.address(), payload));
+    } else {
+      route(peer, to, payload);
+    }
+  }
+
+  private void route(NodeId peer, PeerAddress to, byte[] payload) {
+    if (usesLink(peer, to)) {
+      sendOnLink(peer, payload);
+      return;
+    }
+    List<RelayRoute> routes = expectsUdp(peer) ? List.of() : routing.routes(peer);
+    if (!routes.isEmpty()) {
+      sendRouted(SourceRoute.of(context.self, routes.getFirst(), peer), payload);
+    }
+    if (routes.isEmpty() || routing.dialable(peer)) {
+      sendDirect(peer, to, payload);
+    }
+  }
+
+  /** Whether datagrams to the peer take its link instead of UDP. */
+  public boolean usesLink(NodeId peer, PeerAddress advertised) {
+    return routing.enabled()
+        && links.works(peer)
+        && (links.directLink(peer) < 0
+            || !routing.dialable(peer)
+            || links.isTranslated(peer, advertised));
+  }
+
+  private boolean expectsUdp(NodeId peer) {
+    Reachability own = routing.reachability(context.self);
+    return routing.hasDirectPath(peer)
+        || (routing.dialable(peer)
+            && !own.udpBlocked()
+            && !own.unreachable().contains(peer.prefix())
+            && !routing.reachability(peer).udpBlocked());
+  }
+
+  /** Tries every other path, so that a broken path or relay does not make the peer a suspect. */
+  public void retryProbe(Member target, Supplier<byte[]> encoder) {
+    if (!routing.enabled()) {
+      return;
+    }
+    NodeId peer = target.id();
+    byte[] ping = encoder.get();
+    if (usesLink(peer, target.address())) {
+      sendDirect(peer, target.address(), ping);
+    } else if (expectsUdp(peer)) {
+      udpTimeouts = Math.min(udpTimeouts + 1, SILENT_PROBES);
+    }
+    routing
+        .routes(peer)
+        .forEach(route -> sendRouted(SourceRoute.of(context.self, route, peer), ping));
+    links.suspect(peer);
+  }
+
+  boolean udpBlocked() {
+    return udpTimeouts == SILENT_PROBES && udpSilentNanos <= context.now();
+  }
+
+  private void sendDirect(NodeId peer, PeerAddress to, byte[] payload) {
+    if (routing.directAllowed(peer)) {
+      sendUdp(routing.dialable(peer) ? to : mappings.getOrDefault(peer, to), payload);
+    }
+  }
+
+  private void sendUdp(PeerAddress to, byte[] payload) {
+    context.out().sendDatagram(to, keyring.seal(payload));
+  }
+
+  private void sendOnLink(NodeId peer, byte[] payload) {
+    forwarder.sendOnLink(peer, PacketType.GOSSIP, keyring.seal(payload));
+  }
+
+  private void sendRouted(SourceRoute route, byte[] payload) {
+    fragments.split(route, keyring.seal(payload)).forEach(forwarder::send);
+  }
+}

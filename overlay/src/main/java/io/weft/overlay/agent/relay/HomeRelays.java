@@ -1,0 +1,71 @@
+package io.weft.overlay.agent.relay;
+
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** In a sparse mesh, the relays to which a host that is hard to reach keeps links open. */
+final class HomeRelays {
+  private static final int COUNT = 3;
+
+  /** Limits passes over all members. */
+  private static final long SEARCH_MILLIS = 3_000;
+
+  private static final String PURPOSE = "home relays";
+
+  private final Cluster cluster;
+  private final Routing routing;
+  private final Review review;
+  private final TreeSet<NodeId> chosen = new TreeSet<>();
+  private long nextSearchNanos = Long.MIN_VALUE;
+
+  HomeRelays(Cluster cluster, Review review) {
+    this.cluster = cluster;
+    this.routing = cluster.routing();
+    this.review = review;
+  }
+
+  /** Replaces unusable relays, and returns those that are linked. */
+  List<NodeId> maintain(List<NodeId> unreachable) {
+    HostContext context = cluster.context();
+    Predicate<NodeId> usable =
+        id ->
+            !id.equals(context.self)
+                && routing.willRelay(id)
+                && routing.dialable(id)
+                && !routing.behindNat(id)
+                && !unreachable.contains(id);
+    chosen.removeIf(usable.negate());
+    if (chosen.size() < COUNT && review.passed(nextSearchNanos)) {
+      nextSearchNanos = context.inMillis(SEARCH_MILLIS);
+      List<NodeId> candidates = new ArrayList<>(routing.present());
+      Collections.shuffle(candidates, context.random);
+      candidates.removeAll(chosen);
+      candidates.stream().filter(usable).limit((long) COUNT - chosen.size()).forEach(chosen::add);
+    }
+    TreeSet<NodeId> kept = new TreeSet<>(chosen);
+    if (kept.stream().noneMatch(routing::hasDirectPath)) {
+      routing.neighbours().stream()
+          .filter(routing::willRelay)
+          .filter(routing::directAllowed)
+          .limit(COUNT)
+          .forEach(kept::add);
+    }
+    if (routing.isGateway(context.self)) {
+      routing.gateways().stream().filter(id -> !id.equals(context.self)).forEach(kept::add);
+    }
+    cluster.topology().keep(PURPOSE, kept);
+    return kept.stream().filter(routing::hasDirectPath).toList();
+  }
+
+  void release() {
+    chosen.clear();
+    cluster.topology().keep(PURPOSE, chosen);
+  }
+}

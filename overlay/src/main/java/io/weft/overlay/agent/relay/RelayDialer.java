@@ -1,0 +1,197 @@
+package io.weft.overlay.agent.relay;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.link.LinkInput;
+import io.weft.gossip.link.PeerLink;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.links.Links;
+import io.weft.overlay.agent.proto.RelayPacket.PacketType;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.RelayRoute;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Opens a relayed link to each wanted, live peer without a direct path. It sends an echo request
+ * over every route, and takes the one that replies first.
+ */
+public final class RelayDialer implements Controller {
+  /** The head start of a direct dial. */
+  private static final long DIRECT_MILLIS = 2_000;
+
+  /** The same, if only the peer's dial can succeed. */
+  private static final long REVERSE_MILLIS = 300;
+
+  /** The higher ID waits this much longer, to save a simultaneous handshake. */
+  private static final long YIELD_MILLIS = 200;
+
+  private static final long MIN_RETRY_MILLIS = 250;
+  private static final long MAX_RETRY_MILLIS = 5_000;
+  private static final long SHORTEN_MILLIS = 30_000;
+
+  /** A link that violates confinement lasts this long, so that a joiner can find its region. */
+  private static final long FORBIDDEN_MILLIS = 10_000;
+
+  /** A NAT can drop a mapping silently, so a host behind one replaces a stalled link early. */
+  private static final long NAT_REDIAL_MILLIS = 1_000;
+
+  private final class Outage {
+    final long sinceNanos = context.now();
+    final long echoId = context.random.nextLong();
+    long directLink = -1;
+    long directSinceNanos;
+    boolean confirmed;
+    List<RelayRoute> tried = List.of();
+    long triedNanos = sinceNanos;
+    long retryMillis = MIN_RETRY_MILLIS;
+  }
+
+  private final HostContext context;
+  private final Links links;
+  private final Routing routing;
+  private final Forwarder forwarder;
+  private final RelayedLinks relayed;
+  private final Review review;
+  private TreeMap<NodeId, Outage> outages = new TreeMap<>();
+  private List<NodeId> unreachable = List.of();
+
+  public RelayDialer(Cluster cluster, Forwarder forwarder, RelayedLinks relayed) {
+    this.context = cluster.context();
+    this.links = cluster.links();
+    this.routing = cluster.routing();
+    this.forwarder = forwarder;
+    this.relayed = relayed;
+    this.review = new Review(cluster);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(Forwarder.Delivered.class, this::delivered);
+  }
+
+  /** The live peers to which a direct link is wanted but cannot be had. */
+  List<NodeId> unreachable() {
+    return unreachable;
+  }
+
+  @Override
+  public void runDue() {
+    if (!review.begin()) {
+      return;
+    }
+    TreeMap<NodeId, Outage> current = new TreeMap<>();
+    List<NodeId> confirmed = new ArrayList<>();
+    for (PeerLink link : links.core().links()) {
+      NodeId peer = link.id();
+      PeerAddress seed = links.dialAddress(peer, link.address());
+      if (!link.up() && !seed.equals(link.address()) && routing.directAllowed(peer)) {
+        links.step(new LinkInput.Seed(seed));
+      }
+      if (routing.isPresent(peer) && !routing.hasDirectPath(peer)) {
+        Outage outage = outages.computeIfAbsent(peer, _ -> new Outage());
+        current.put(peer, outage);
+        expireDirect(peer, outage);
+        outage.confirmed |=
+            elapsed(
+                outage.sinceNanos,
+                headStartMillis(link) + (context.self.compareTo(peer) > 0 ? YIELD_MILLIS : 0));
+        if (outage.confirmed) {
+          confirmed.add(peer);
+          probe(peer, outage);
+        }
+      }
+    }
+    outages = current;
+    unreachable = confirmed;
+  }
+
+  private long headStartMillis(PeerLink link) {
+    if (link.up()) {
+      // A link can seem forbidden only because the peer's labels have yet to arrive.
+      return links.works(link.id()) ? DIRECT_MILLIS : 0;
+    }
+    return routing.dialable(link.id()) ? DIRECT_MILLIS : REVERSE_MILLIS;
+  }
+
+  private void expireDirect(NodeId peer, Outage outage) {
+    long link = links.directLink(peer);
+    if (link != outage.directLink) {
+      outage.directLink = link;
+      outage.directSinceNanos = context.now();
+    }
+    if (link < 0) {
+      return;
+    }
+    if (!routing.directAllowed(peer)) {
+      if (elapsed(outage.directSinceNanos, FORBIDDEN_MILLIS)) {
+        links.close(link, Links.CONFINED);
+      }
+    } else if (routing.behindNat(context.self)
+        && elapsed(outage.directSinceNanos, NAT_REDIAL_MILLIS)) {
+      links.close(link, "no response through the NAT");
+    }
+  }
+
+  private void probe(NodeId peer, Outage outage) {
+    int hops = workingHops(peer);
+    boolean works = hops != Integer.MAX_VALUE;
+    if (works) {
+      outage.retryMillis = MIN_RETRY_MILLIS;
+      if (hops == 1 || !elapsed(outage.triedNanos, SHORTEN_MILLIS)) {
+        return;
+      }
+    }
+    List<RelayRoute> routes =
+        routing.routes(peer).stream().filter(route -> route.relays().size() < hops).toList();
+    if (!outage.tried.containsAll(routes)) {
+      outage.retryMillis = MIN_RETRY_MILLIS;
+    } else if (!elapsed(outage.triedNanos, outage.retryMillis)) {
+      return;
+    } else {
+      outage.retryMillis = Math.min(2 * outage.retryMillis, MAX_RETRY_MILLIS);
+    }
+    outage.tried = routes;
+    outage.triedNanos = context.now();
+    review.at(context.inMillis(outage.retryMillis));
+    for (RelayRoute route : routes) {
+      forwarder.send(
+          SourceRoute.of(context.self, route, peer).packet(PacketType.ECHO_REQUEST, outage.echoId));
+    }
+  }
+
+  private void delivered(Forwarder.Delivered reply) {
+    NodeId peer = routing.resolve(reply.back().destination());
+    if (peer == null || reply.packet().getType() != PacketType.ECHO_REPLY) {
+      return;
+    }
+    Outage outage = outages.get(peer);
+    if (outage != null
+        && outage.echoId == reply.packet().getId()
+        && outage.tried.stream()
+            .anyMatch(route -> SourceRoute.of(context.self, route, peer).equals(reply.back()))
+        && reply.back().relays().size() < workingHops(peer)
+        && !relayed.isOpening(peer)) {
+      relayed.open(peer, reply.back());
+    }
+  }
+
+  /** The number of relays on the working relayed link; the maximum value if there is none. */
+  private int workingHops(NodeId peer) {
+    int hops = relayed.via(peer).size();
+    return hops > 0 && links.works(peer) ? hops : Integer.MAX_VALUE;
+  }
+
+  private boolean elapsed(long sinceNanos, long millis) {
+    return review.passed(sinceNanos + millis * HostContext.NANOS_PER_MILLI);
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return review.nextNanos();
+  }
+}

@@ -1,0 +1,47 @@
+package io.weft.overlay.agent.relay;
+
+import io.weft.overlay.agent.replication.Cluster;
+
+/** Schedules a controller's pass over its peers: when links or routes change, or at a deadline. */
+final class Review {
+  private final Cluster cluster;
+  private long revision;
+  private long dueNanos = Long.MAX_VALUE;
+
+  Review(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns whether a pass is due. If so, the pass must set its deadlines again. */
+  boolean begin() {
+    if (nextNanos() > cluster.context().now()) {
+      return false;
+    }
+    revision = currentRevision();
+    dueNanos = Long.MAX_VALUE;
+    return true;
+  }
+
+  void at(long nanos) {
+    dueNanos = Math.min(dueNanos, nanos);
+  }
+
+  /** Returns whether the time has come, and otherwise schedules a pass for it. */
+  boolean passed(long nanos) {
+    if (nanos <= cluster.context().now()) {
+      return true;
+    }
+    at(nanos);
+    return false;
+  }
+
+  long nextNanos() {
+    return revision == currentRevision() ? dueNanos : cluster.context().now();
+  }
+
+  private long currentRevision() {
+    return cluster.routing().enabled()
+        ? cluster.routing().revision() + cluster.links().revision()
+        : 0;
+  }
+}

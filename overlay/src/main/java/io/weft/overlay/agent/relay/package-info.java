@@ -1,0 +1,5 @@
+/** Control traffic through other members. See docs/internals/control-mesh.md. */
+@NullMarked
+package io.weft.overlay.agent.relay;
+
+import org.jspecify.annotations.NullMarked;

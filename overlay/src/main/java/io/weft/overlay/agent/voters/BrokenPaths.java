@@ -1,0 +1,60 @@
+package io.weft.overlay.agent.voters;
+
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Counts, for voter selection, the hosts that cannot connect to each host. */
+final class BrokenPaths {
+  /** A shorter outage moves no voter. */
+  private static final long STABLE_MILLIS = 30_000;
+
+  private final HostContext context;
+  private final Routing routing;
+  private final TreeMap<NodeId, Set<NodeId>> cutOff = new TreeMap<>();
+  private long revision = -1;
+  private List<NodeId> affectedVoters = List.of();
+  private long stableNanos;
+
+  BrokenPaths(Cluster cluster) {
+    this.context = cluster.context();
+    this.routing = cluster.routing();
+  }
+
+  void refresh(List<NodeId> voters) {
+    if (revision != routing.revision()) {
+      revision = routing.revision();
+      cutOff.clear();
+      routing.present().forEach(this::addPathsOf);
+    }
+    List<NodeId> affected = voters.stream().filter(cutOff::containsKey).toList();
+    if (!affected.equals(affectedVoters)) {
+      affectedVoters = affected;
+      stableNanos = context.inMillis(STABLE_MILLIS);
+    }
+  }
+
+  private void addPathsOf(NodeId host) {
+    for (long prefix : routing.reachability(host).unreachable()) {
+      NodeId peer = routing.resolve(prefix);
+      if (peer != null && routing.isPresent(peer)) {
+        cutOff.computeIfAbsent(host, _ -> new TreeSet<>()).add(peer);
+        cutOff.computeIfAbsent(peer, _ -> new TreeSet<>()).add(host);
+      }
+    }
+  }
+
+  /** A host behind NAT ranks last. */
+  int unreachableFrom(NodeId host) {
+    return routing.behindNat(host) ? Integer.MAX_VALUE : cutOff.getOrDefault(host, Set.of()).size();
+  }
+
+  boolean isStable() {
+    return affectedVoters.isEmpty() || stableNanos <= context.now();
+  }
+}
