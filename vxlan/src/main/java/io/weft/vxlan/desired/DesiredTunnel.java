@@ -48,6 +48,11 @@ public record DesiredTunnel(
     return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path);
   }
 
+  /** Whether this host's kernel or encryptor sends and receives it as ESP in UDP. */
+  public boolean usesUdp() {
+    return encapsulation == Encapsulation.ESP_IN_UDP || path instanceof TunnelPath.Hop;
+  }
+
   /** The same keys on another path. */
   public DesiredTunnel withPath(TunnelPath next) {
     return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, next);

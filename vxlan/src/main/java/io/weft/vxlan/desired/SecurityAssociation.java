@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
@@ -60,6 +61,12 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int proce
   /** The SPI of {@link #inUdp}. Negotiated SPIs never have the top bit set. */
   public static int udpSpi(int spi) {
     return spi | Integer.MIN_VALUE;
+  }
+
+  /** Its own SPI and those of all SAs derived from it. */
+  public IntStream spis() {
+    return IntStream.concat(
+        IntStream.rangeClosed(0, processors).map(i -> spi + i), IntStream.of(udpSpi(spi)));
   }
 
   private SecurityAssociation derive(int derivedSpi, String label) {

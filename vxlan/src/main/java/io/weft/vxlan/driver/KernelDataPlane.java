@@ -8,12 +8,15 @@ import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.roaming.KernelRoaming;
 import io.weft.vxlan.xfrm.LinuxXfrm;
+import io.weft.vxlan.xfrm.SaState;
 import io.weft.vxlan.xfrm.XfrmProbe;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +53,7 @@ final class KernelDataPlane implements DataPlane {
   private final NetworkNamespace namespace = NetworkNamespace.current();
   private final GuardTable table;
   private final KernelRoaming roaming;
+  private final KernelForwarding forwarding;
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
 
@@ -80,6 +85,7 @@ final class KernelDataPlane implements DataPlane {
     roaming =
         new KernelRoaming(
             namespace, xfrm, new InetSocketAddress(config.local(), config.espUdpPort()));
+    forwarding = new KernelForwarding(namespace, config);
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
   }
@@ -173,10 +179,13 @@ final class KernelDataPlane implements DataPlane {
     if (wasGuarded && !isNothing(desired)) {
       guard(); // first, as the next line throws while the host has lost its address
     }
-    mtu = innerMtu(networks.underlayMtu(config.local()));
+    LinkState underlay = networks.underlay(config.local());
+    mtu = innerMtu(underlay.mtu());
     last = desired;
     if (isNothing(desired)) {
-      return removeAll(desired);
+      return removeAll(desired)
+          .and(forwarding.beforeKeys(desired, List.of(), underlay.index()))
+          .and(forwarding.afterKeys(desired, Set.of()));
     }
     if (!wasGuarded) {
       guard(); // an exception here leaves no device up that was not guarded before
@@ -184,16 +193,19 @@ final class KernelDataPlane implements DataPlane {
     List<String> found = new ArrayList<>(guarded);
     guarded.clear();
     List<String> damage = new ArrayList<>(wasGuarded ? found : List.of());
-    remember();
+    List<SaState> installed = xfrm.associations();
+    remember(desired, installed);
     // Devices before keys: what a key opens for a port without a socket, the kernel sends back in
     // clear, in an ICMP error. The probes' device holds the port while there is no network here.
     List<ApplyFailure> unprobed =
         desired.tunnels().isEmpty() ? List.of() : probes.apply(desired.tunnels());
     ApplyReport devices = networks.apply(desired).and(unprobed);
-    if (desired.tunnels().stream().anyMatch(t -> t.encapsulation() == Encapsulation.ESP_IN_UDP)) {
+    if (desired.tunnels().stream().anyMatch(DesiredTunnel::usesUdp)) {
       devices = devices.and(encapsulation.keep(namespace));
     }
+    devices = devices.and(forwarding.beforeKeys(desired, installed, underlay.index()));
     XfrmReport keys = associations.reconcile(desired);
+    devices = devices.and(forwarding.afterKeys(desired, associations.keyedPeers()));
     List<ApplyFailure> failures = new ArrayList<>(table.failures());
     keys.failures().forEach(text -> failures.add(new ApplyFailure(null, text)));
     xfrm.rivals(config.vxlanPort()).forEach(text -> failures.add(new ApplyFailure(null, text)));
@@ -217,7 +229,7 @@ final class KernelDataPlane implements DataPlane {
 
   /** After the keys, as it has to know the new ones before the peer is told to use them. */
   private ApplyReport follow() {
-    KernelRoaming.Report report = roaming.look();
+    KernelRoaming.Report report = roaming.look(forwarding.paths()::hasHop);
     List<ApplyFailure> failures =
         report.failures().stream().map(text -> new ApplyFailure(null, text)).toList();
     return new ApplyReport(report.mended(), report.mended(), failures);
@@ -237,13 +249,10 @@ final class KernelDataPlane implements DataPlane {
   }
 
   /** The kernel forgets an SA's counters with the SA: they are read before one can go. */
-  private void remember() {
-    DesiredState desired = last;
-    if (desired != null) {
-      Set<InetAddress> peers = new TreeSet<>(AddressOrder.BY_OCTETS);
-      desired.tunnels().forEach(tunnel -> peers.add(tunnel.peer()));
-      counters.read(xfrm.associations(), peers);
-    }
+  private void remember(DesiredState desired, List<SaState> installed) {
+    Set<InetAddress> peers = new TreeSet<>(AddressOrder.BY_OCTETS);
+    desired.tunnels().forEach(tunnel -> peers.add(tunnel.peer()));
+    counters.read(installed, peers);
   }
 
   @Override
@@ -252,7 +261,7 @@ final class KernelDataPlane implements DataPlane {
     if (desired == null) {
       return List.of();
     }
-    remember();
+    remember(desired, xfrm.associations());
     return desired.tunnels().stream()
         .sorted(Comparator.comparing(DesiredTunnel::peer, AddressOrder.BY_OCTETS))
         .map(this::stats)
@@ -283,7 +292,7 @@ final class KernelDataPlane implements DataPlane {
 
   @Override
   public ApplyReport applyEndpoints(DesiredState planned) {
-    return networks.reconcile(Setting.local(config, planned));
+    return networks.reconcile(Setting.local(config, planned)).and(forwarding.applyHold(planned));
   }
 
   @Override
@@ -292,9 +301,20 @@ final class KernelDataPlane implements DataPlane {
   }
 
   @Override
+  public void listen(Consumer<SidebandMessage> agent) {
+    forwarding.listen(agent);
+  }
+
+  @Override
+  public void inject(SidebandMessage message) {
+    forwarding.paths().inject(message);
+  }
+
+  @Override
   public SortedMap<String, Long> drops() {
     SortedMap<String, Long> drops = XfrmDrops.read();
     drops.putAll(table.drops());
+    drops.put("not_relayed", forwarding.paths().dropped());
     return drops;
   }
 
@@ -311,6 +331,7 @@ final class KernelDataPlane implements DataPlane {
     closed = true;
     policies.close();
     roaming.close();
+    forwarding.close();
     probes.close();
     encapsulation.close();
     xfrm.close();

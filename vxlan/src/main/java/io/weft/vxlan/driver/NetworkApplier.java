@@ -6,6 +6,7 @@ import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
@@ -96,6 +97,10 @@ final class NetworkApplier implements AutoCloseable {
    * @throws DriverUnavailableException when no link carries it
    */
   int underlayMtu(InetAddress local) {
+    return underlay(local).mtu();
+  }
+
+  LinkState underlay(InetAddress local) {
     return host.addresses().stream()
         .filter(address -> address.prefix().address().equals(local))
         .findFirst()
@@ -103,8 +108,7 @@ final class NetworkApplier implements AutoCloseable {
         .orElseThrow(
             () ->
                 new DriverUnavailableException(
-                    "no interface on this host has the address " + local.getHostAddress()))
-        .mtu();
+                    "no interface on this host has the address " + local.getHostAddress()));
   }
 
   /**
@@ -115,6 +119,7 @@ final class NetworkApplier implements AutoCloseable {
     cleanXfrm(config, XfrmReconciler::removeAll);
     GuardTable.remove();
     KernelRoaming.removeTable();
+    KernelForwarding.removeAll(config);
   }
 
   /**

@@ -35,6 +35,11 @@ public final class NetlinkNews implements AutoCloseable {
     fd = NetlinkSocket.bound(protocol, groups, NetlinkSocket.ANSWER_TIMEOUT_SECONDS);
   }
 
+  /** The socket, for poll(2). */
+  public int fd() {
+    return fd;
+  }
+
   /** Sends a request, such as a subscription. Only an error gets a response. */
   public void send(MessageWriter request) {
     try (Arena arena = Arena.ofConfined()) {

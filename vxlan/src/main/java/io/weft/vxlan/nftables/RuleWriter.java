@@ -67,6 +67,7 @@ public final class RuleWriter {
   private static final int IPV4_CHECKSUM_OFFSET = 10;
   private static final int CSUM_INET = 1;
   private static final int L4CSUM_PSEUDOHDR = 1;
+  private static final int QUEUE_BYPASS = 1;
   private static final int DROP = 0;
   private static final int ACCEPT = 1;
   private static final int JUMP = -3;
@@ -370,6 +371,11 @@ public final class RuleWriter {
     return set(TRANSPORT_HEADER, 2, port(port), false);
   }
 
+  /** Rewrites the source port; the conditions so far must say that it is UDP. */
+  public RuleWriter setUdpSourcePort(int port) {
+    return set(TRANSPORT_HEADER, 0, port(port), false);
+  }
+
   /** Sets the conntrack zone; the chain must run before connection tracking. */
   public RuleWriter setConntrackZone(int zone) {
     expressions.immediate(
@@ -404,6 +410,11 @@ public final class RuleWriter {
   /** Ends the rule without a verdict. */
   public void end() {
     sink.append(chain, rule.end(start));
+  }
+
+  /** Passes it to an NFQUEUE, or accepts it if that has no reader. */
+  public void queue(int number) {
+    expression("queue", () -> rule.attributeBe16(1, number).attributeBe16(3, QUEUE_BYPASS)).end();
   }
 
   /** Returns to the calling chain. */

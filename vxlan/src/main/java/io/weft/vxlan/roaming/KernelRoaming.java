@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,10 +65,18 @@ public final class KernelRoaming implements AutoCloseable {
     mappings = host.call(Mappings::new);
   }
 
-  /** Follows the peers; about once a second, and as soon as the associations have changed. */
-  public Report look() {
+  /**
+   * Follows the peers; about once a second, and as soon as the associations have changed.
+   *
+   * @param pinned the peers that must not be followed
+   */
+  public Report look(Predicate<InetAddress> pinned) {
     // Before the counters are read, so that they have the original of each copy among these.
-    List<Mapping> news = mappings.take();
+    List<Mapping> news =
+        mappings.take().stream()
+            .filter(each -> !pinned.test(each.peer()))
+            .filter(each -> !each.from().getAddress().equals(local)) // delivered from a TLS link
+            .toList();
     boolean rested = System.nanoTime() - triedNanos >= PAUSE_NANOS;
     if (failed != null && !table.isThere() && !rested) {
       return failed;
@@ -82,7 +91,7 @@ public final class KernelRoaming implements AutoCloseable {
     }
     List<SaState> inbound =
         xfrm.associations().stream()
-            .filter(sa -> sa.destination().equals(local))
+            .filter(sa -> sa.destination().equals(local) && !pinned.test(sa.source()))
             .sorted(SaState.ORDER)
             .toList();
     try {

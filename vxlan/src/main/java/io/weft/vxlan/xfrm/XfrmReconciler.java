@@ -4,6 +4,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelException;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +147,7 @@ public final class XfrmReconciler {
       int refusalsBefore = run.refusals;
       for (SecurityAssociation inbound : tunnel.inbound()) {
         run.add(inbound(tunnel, inbound), present, wanted);
+        run.addInUdp(tunnel, inbound(tunnel, inbound), present, wanted);
       }
       if (!tunnel.inbound().isEmpty()) {
         Policy accept = policy(Direction.IN, tunnel.peer(), local, new Policy.Protect(0));
@@ -153,9 +156,13 @@ public final class XfrmReconciler {
       }
       SecurityAssociation outbound = tunnel.outbound();
       if (outbound != null && run.add(outbound(tunnel, outbound), present, wanted)) {
-        Policy named =
-            policy(Direction.OUT, local, tunnel.peer(), new Policy.Protect(outbound.spi()));
-        Policy send = outbound.processors() == 0 ? named : named.withRule(new Policy.Protect(0));
+        boolean twin = run.addInUdp(tunnel, outbound(tunnel, outbound), present, wanted);
+        boolean home = tunnel.path() instanceof TunnelPath.Home;
+        int spi = twin && !home ? SecurityAssociation.udpSpi(outbound.spi()) : outbound.spi();
+        Policy named = policy(Direction.OUT, local, tunnel.peer(), new Policy.Protect(spi));
+        // Relays know no per-CPU SPIs, and the kernel must not pick the twin by itself.
+        boolean perCpu = outbound.processors() > 0 && home && !twin;
+        Policy send = perCpu ? named.withRule(new Policy.Protect(0)) : named;
         wantedPolicies.add(send);
         if (send.equals(named) || present.containsKey(new Id(tunnel.peer(), outbound.spi()))) {
           run.put(send, presentPolicies);
@@ -187,6 +194,16 @@ public final class XfrmReconciler {
     added.retainAll(wanted.keySet());
     wantedBefore = wantedPolicies;
     return new XfrmReport(run.found, run.damage, run.failures, run.lost, run.refusedPeers);
+  }
+
+  /** The peers that had an outbound SA, planned or inherited, after the last reconcile. */
+  public Set<InetAddress> keyedPeers() {
+    return wantedBefore.stream()
+        .filter(
+            policy ->
+                policy.direction() == Direction.OUT && policy.rule() instanceof Policy.Protect)
+        .map(policy -> policy.destination().address())
+        .collect(Collectors.toSet());
   }
 
   /** What a former run left and is still needed. */
@@ -231,15 +248,10 @@ public final class XfrmReconciler {
     if (outbound) {
       return tunnel.outbound() == null;
     }
-    for (SecurityAssociation newer : tunnel.inbound()) {
-      for (int i = 0; i <= newer.processors(); i++) {
-        SaState there = present.get(new Id(local, newer.spi() + i));
-        if (there != null && there.packets() > 0) {
-          return false;
-        }
-      }
-    }
-    return true;
+    return tunnel.inbound().stream()
+        .flatMapToInt(SecurityAssociation::spis)
+        .mapToObj(spi -> present.get(new Id(local, spi)))
+        .noneMatch(newer -> newer != null && newer.packets() > 0);
   }
 
   private void removeStale(
@@ -315,6 +327,27 @@ public final class XfrmReconciler {
         there.add(addOne(spec, agreed.keys().spi(), present, wanted));
       }
       return there.getFirst(); // it serves each processor that has none
+    }
+
+    /**
+     * Adds the UDP twin of a protocol 50 SA once its tunnel leaves home, and returns whether there
+     * is one. It stays as long as the original, since it must not be added twice.
+     */
+    private boolean addInUdp(
+        DesiredTunnel tunnel, SaSpec original, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
+      int spi = original.keys().spi();
+      Id id = new Id(original.destination(), SecurityAssociation.udpSpi(spi));
+      if (!added.contains(id) && (original.encapsulation() != null || !tunnel.usesUdp())) {
+        return false;
+      }
+      UdpEncapsulation udp =
+          original.source().equals(local)
+              ? new UdpEncapsulation(espUdpPort, tunnel.udpPort())
+              : new UdpEncapsulation(tunnel.udpPort(), espUdpPort);
+      SaSpec twin =
+          new SaSpec(
+              original.source(), original.destination(), vxlanPort, original.keys().inUdp(), udp);
+      return addOne(twin, spi, present, wanted);
     }
 
     private boolean addOne(

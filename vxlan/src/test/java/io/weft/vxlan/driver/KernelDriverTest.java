@@ -46,6 +46,12 @@ class KernelDriverTest {
         LinuxXfrmCases.class);
   }
 
+  @Test
+  @Tag("slow")
+  void kernelHostsWorkAsEndsAndAsRelays() throws Exception {
+    EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, KernelRelayCases.class);
+  }
+
   private static boolean thisKernelHasEsp() {
     try (NetworkNamespace here = Namespaces.create()) {
       DataPlaneConfig config =

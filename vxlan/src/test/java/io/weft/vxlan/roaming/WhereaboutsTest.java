@@ -9,6 +9,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,14 @@ class WhereaboutsTest {
     assertThat(where.away()).isNull();
     heard(at(address, port), true, QUIET_NANOS);
     assertThat(destination(QUIET_NANOS)).isEqualTo(at(address, port)).isEqualTo(where.away());
+  }
+
+  @Test
+  void aRelayIsNotMistakenForARoamingPeer() {
+    for (Whereabouts each : List.of(Whereabouts.pinned(HOME), Whereabouts.returned(HOME, 0))) {
+      each.heard(at("192.0.2.99", 7942), 2 * Whereabouts.QUIET_NANOS);
+      assertThat(each.away()).isNull();
+    }
   }
 
   @Test

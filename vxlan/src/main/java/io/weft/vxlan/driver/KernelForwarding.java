@@ -1,0 +1,125 @@
+package io.weft.vxlan.driver;
+
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.hold.KernelHold;
+import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.path.KernelPaths;
+import io.weft.vxlan.relay.SidebandMessage;
+import io.weft.vxlan.xfrm.SaState;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code kernel} driver's paths, relaying and held frames. Their failures spare direct tunnels.
+ */
+final class KernelForwarding implements AutoCloseable {
+  private static final String PATHS_FAILED =
+      "cannot use relays or NAT traversal: %s; use a kernel with nf_tables and policy routing, or the user driver";
+  private static final String HOLD_FAILED =
+      "cannot open tunnels on demand: %s; use a kernel with nft_queue, or the user driver";
+
+  private final NetworkNamespace host;
+  private final KernelPaths paths;
+  private volatile Consumer<SidebandMessage> agent = _ -> {};
+  private @Nullable KernelHold hold;
+  private Set<InetAddress> planned = Set.of();
+  private Set<InetAddress> keyed = Set.of();
+
+  KernelForwarding(NetworkNamespace host, DataPlaneConfig config) {
+    this.host = host;
+    paths = newPaths(config, message -> agent.accept(message));
+    KernelHold.removeTable();
+  }
+
+  private static KernelPaths newPaths(DataPlaneConfig config, Consumer<SidebandMessage> agent) {
+    return new KernelPaths(
+        new InetSocketAddress(config.local(), config.espUdpPort()), config.vxlanPort(), agent);
+  }
+
+  /** Removes what a previous agent left in the calling thread's network namespace. */
+  static void removeAll(DataPlaneConfig config) {
+    newPaths(config, _ -> {}).remove();
+    KernelHold.removeTable();
+  }
+
+  void listen(Consumer<SidebandMessage> receiver) {
+    agent = receiver;
+  }
+
+  KernelPaths paths() {
+    return paths;
+  }
+
+  /** Sets up the paths for new keys, and starts holding frames for the peers that lose theirs. */
+  ApplyReport beforeKeys(DesiredState desired, List<SaState> installed, int underlayIndex) {
+    Set<InetAddress> before = planned;
+    planned =
+        desired.tunnels().stream()
+            .filter(tunnel -> tunnel.outbound() != null)
+            .map(DesiredTunnel::peer)
+            .collect(Collectors.toSet());
+    if (hold != null) {
+      keyed =
+          keyed.stream()
+              .filter(peer -> planned.contains(peer) || !before.contains(peer))
+              .collect(Collectors.toSet());
+      ApplyReport _ = applyHold(desired); // repeated and reported by afterKeys
+    }
+    return attempt(PATHS_FAILED, () -> paths.apply(desired, installed, underlayIndex));
+  }
+
+  /** Releases the frames for the peers that the kernel can now send to. */
+  ApplyReport afterKeys(DesiredState desired, Set<InetAddress> keyedPeers) {
+    keyed = keyedPeers;
+    return applyHold(desired);
+  }
+
+  /** Follows a change of endpoints. */
+  ApplyReport applyHold(DesiredState desired) {
+    if (!desired.forwarding().onDemand()) {
+      closeHold();
+      return new ApplyReport(List.of(), List.of());
+    }
+    return attempt(
+        HOLD_FAILED,
+        () -> {
+          if (hold == null) {
+            hold = new KernelHold(message -> agent.accept(message));
+          }
+          hold.apply(desired.networks(), keyed);
+          return List.of();
+        });
+  }
+
+  private ApplyReport attempt(String failure, Callable<List<String>> change) {
+    try {
+      List<String> repaired = host.call(change);
+      return new ApplyReport(repaired, repaired, List.of());
+    } catch (LibcException | NetlinkException e) {
+      return new ApplyReport(
+          List.of(), List.of(new ApplyFailure(null, failure.formatted(e.getMessage()))));
+    }
+  }
+
+  private void closeHold() {
+    if (hold != null) {
+      host.run(hold::close);
+      hold = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    paths.close();
+    closeHold();
+  }
+}

@@ -1,0 +1,144 @@
+package io.weft.vxlan.hold;
+
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.ManagedTable;
+import io.weft.vxlan.nftables.NamedSet;
+import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.SetContents;
+import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.nftables.TableChange;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Sends frames for peers without keys to the {@link BridgeQueue}, before VXLAN sees them. */
+final class HoldTable implements AutoCloseable {
+  static final Table TABLE = Table.bridge("weft-hold");
+
+  private static final NamedSet ENDPOINTS =
+      NamedSet.of("endpoints", Field.OIFNAME, Field.DESTINATION_MAC);
+  private static final NamedSet FLOODS = NamedSet.of("floods", Field.OIFNAME);
+  private static final NamedSet PROXIED = NamedSet.of("proxied", Field.OIFNAME);
+  private static final String OUTPUT = "output";
+  private static final String UNKEYED = "unkeyed";
+
+  /** After policy and NAT, so that a denied frame opens no tunnel. */
+  private static final int PRIORITY = 400;
+
+  /** Beyond this rate floods bypass the agent, since one dead peer would divert them all. */
+  private static final int FLOODS_PER_SECOND = 100;
+
+  private static final int ETH_P_ARP = 0x0806;
+  private static final int IGMP = 2;
+  private static final int ICMPV6 = 58;
+  private static final int NEIGHBOUR_SOLICITATION = 135;
+
+  /** The ICMPv6 types of MLD, router solicitations and neighbour advertisements. */
+  private static final List<Integer> ANNOUNCEMENTS = List.of(130, 131, 132, 143, 133, 136);
+
+  private final NftConnection connection = new NftConnection(TABLE.name());
+  private final ManagedTable table = new ManagedTable(connection, TABLE, false);
+  private final Ruleset rules = rules();
+  private final SetContents contents = new SetContents();
+  private Map<Integer, DesiredNetwork> networks = Map.of();
+  private Set<InetAddress> keyed = Set.of();
+
+  private static Ruleset rules() {
+    Ruleset rules = new Ruleset(TABLE);
+    rules.chain(OUTPUT, TableChange.POSTROUTING, PRIORITY);
+    rules.rule(OUTPUT).in(ENDPOINTS).jump(UNKEYED);
+    multicast(rules, OUTPUT).in(FLOODS).jump(UNKEYED);
+    // The VXLAN device answers these itself.
+    rules.rule(UNKEYED).in(PROXIED).is(Field.ETHER_TYPE, ETH_P_ARP).accept();
+    rules.rule(UNKEYED).in(PROXIED).protocol(ICMPV6).icmpType(NEIGHBOUR_SOLICITATION).accept();
+    multicast(rules, UNKEYED).protocol(IGMP).accept();
+    ANNOUNCEMENTS.forEach(
+        type -> multicast(rules, UNKEYED).protocol(ICMPV6).icmpType(type).accept());
+    String held = rules.counter("held");
+    rules.rule(UNKEYED).in(ENDPOINTS).count(held).queue(BridgeQueue.NUMBER);
+    rules
+        .rule(UNKEYED)
+        .limit(FLOODS_PER_SECOND, FLOODS_PER_SECOND)
+        .count(held)
+        .queue(BridgeQueue.NUMBER);
+    return rules;
+  }
+
+  private static RuleWriter multicast(Ruleset rules, String chain) {
+    return rules.rule(chain).has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1);
+  }
+
+  /** Costs as much as the endpoints that changed, unless the keyed peers did. */
+  void apply(List<DesiredNetwork> desired, Set<InetAddress> nowKeyed) {
+    Map<Integer, DesiredNetwork> next =
+        desired.stream().collect(Collectors.toMap(DesiredNetwork::vni, network -> network));
+    networks.forEach(
+        (vni, before) -> {
+          floods(before, keyed).forEach(contents::remove);
+          if (!next.containsKey(vni)) {
+            before.fdb().forEach((mac, peer) -> update(before, mac, !keyed.contains(peer), false));
+          }
+        });
+    for (DesiredNetwork network : desired) {
+      floods(network, nowKeyed).forEach(contents::add);
+      DesiredNetwork before = networks.get(network.vni());
+      network
+          .fdb()
+          .diff(
+              before == null ? PersistentMap.<MacAddress, InetAddress>empty() : before.fdb(),
+              (mac, was, is) ->
+                  update(
+                      network,
+                      mac,
+                      was != null && !keyed.contains(was),
+                      is != null && !keyed.contains(is)));
+      if (!nowKeyed.equals(keyed)) {
+        network
+            .fdb()
+            .forEach(
+                (mac, peer) ->
+                    update(network, mac, !keyed.contains(peer), !nowKeyed.contains(peer)));
+      }
+    }
+    networks = next;
+    keyed = nowKeyed;
+    if (connection.takeModified()) {
+      table.invalidate();
+    }
+    table.apply(rules, contents, contents.takeChanges());
+  }
+
+  private static Stream<SetElement> floods(DesiredNetwork network, Set<InetAddress> keyed) {
+    return Stream.concat(
+            Stream.of(FLOODS).filter(_ -> !keyed.containsAll(network.floodTo())),
+            Stream.of(PROXIED).filter(_ -> !network.floodAndLearn()))
+        .map(set -> SetElement.of(set.name(), SetElement.device(network.vxlanName())));
+  }
+
+  private void update(DesiredNetwork network, MacAddress mac, boolean wasHeld, boolean held) {
+    if (held == wasHeld) {
+      return;
+    }
+    SetElement element =
+        SetElement.of(ENDPOINTS.name(), SetElement.device(network.vxlanName()), mac.octets());
+    if (held) {
+      contents.add(element);
+    } else {
+      contents.remove(element);
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

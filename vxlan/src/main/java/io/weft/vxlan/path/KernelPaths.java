@@ -1,0 +1,161 @@
+package io.weft.vxlan.path;
+
+import io.weft.vxlan.desired.DesiredForwarding;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.RelayEntry;
+import io.weft.vxlan.desired.TunnelPath;
+import io.weft.vxlan.desired.TunnelPath.Hop;
+import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.relay.RelayTable;
+import io.weft.vxlan.relay.SidebandMessage;
+import io.weft.vxlan.xfrm.SaState;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the kernel's tunnels to their next hops, and relays for other hosts. Works in the calling
+ * thread's network namespace. Only {@link #inject} and {@link #dropped} are thread-safe.
+ */
+public final class KernelPaths implements AutoCloseable {
+  private final InetSocketAddress esp;
+  private final int vxlanPort;
+  private final Consumer<SidebandMessage> agent;
+  private final PathRoutes routes;
+  private final LongAdder dropped = new LongAdder();
+  private PathTable table;
+  private Map<InetAddress, Hop> hops = PathTable.readHops();
+  private Map<InetAddress, Set<Integer>> inbound = Map.of();
+  private boolean removed;
+  private volatile @Nullable SidePort side;
+
+  /** Adopts the hops of the previous agent (INV-NET-4). */
+  public KernelPaths(InetSocketAddress esp, int vxlanPort, Consumer<SidebandMessage> agent) {
+    this.esp = esp;
+    this.vxlanPort = vxlanPort;
+    this.agent = agent;
+    table = new PathTable(esp, vxlanPort);
+    routes = new PathRoutes(esp.getAddress(), vxlanPort);
+  }
+
+  /**
+   * Applies a state before its keys are installed, and returns what it repaired.
+   *
+   * @param installed the kernel's SAs, which include those of the previous agent
+   * @param underlay the index of the underlay device
+   */
+  public List<String> apply(DesiredState desired, List<SaState> installed, int underlay) {
+    TunnelSpis spis = new TunnelSpis(desired, installed);
+    hops = nextHops(desired, spis);
+    inbound = acceptedFromAnywhere(desired, spis);
+    DesiredForwarding forwarding = desired.forwarding();
+    if (hops.isEmpty()
+        && inbound.isEmpty()
+        && !forwarding.pathProbes()
+        && forwarding.relays().isEmpty()) {
+      remove();
+      return List.of();
+    }
+    removed = false;
+    SidePort port = side == null ? SidePort.open(esp, agent, dropped) : side;
+    side = port;
+    port.relay(new RelayTable(withOwnLinks(forwarding, spis), spis::isInbound));
+    List<Integer> relayed = new RelayTable(forwarding, spis::isInbound).spis();
+    boolean modified = table.apply(new PathTable.Contents(port.port(), hops, inbound, relayed));
+    routes.apply(hops.keySet(), underlay);
+    return modified
+        ? List.of("the table " + PathTable.NAME + " was modified or deleted")
+        : List.of();
+  }
+
+  /** An inherited outbound SA stays on its path, since only those relays know its SPI. */
+  private Map<InetAddress, Hop> nextHops(DesiredState desired, TunnelSpis spis) {
+    Map<InetAddress, Hop> next = new HashMap<>(hops);
+    next.keySet().removeIf(peer -> spis.outbound(peer).isEmpty());
+    for (DesiredTunnel tunnel : desired.tunnels()) {
+      if (tunnel.outbound() != null) {
+        next.compute(tunnel.peer(), (_, _) -> tunnel.path() instanceof Hop hop ? hop : null);
+      }
+    }
+    return next;
+  }
+
+  /** An SPI stays after its tunnel has returned home, for the packets still under way. */
+  private Map<InetAddress, Set<Integer>> acceptedFromAnywhere(
+      DesiredState desired, TunnelSpis spis) {
+    Map<InetAddress, Set<Integer>> next = new HashMap<>();
+    inbound.forEach(
+        (peer, before) ->
+            next.put(
+                peer,
+                before.stream().filter(spis.inbound(peer)::contains).collect(Collectors.toSet())));
+    hops.keySet().forEach(peer -> next.put(peer, spis.inbound(peer)));
+    desired.tunnels().stream()
+        .filter(tunnel -> tunnel.path() instanceof Hop)
+        .forEach(tunnel -> next.put(tunnel.peer(), spis.inbound(tunnel.peer())));
+    next.values().removeIf(Set::isEmpty);
+    return next;
+  }
+
+  /** This host's own packets for a TLS link reach the side port as if to be relayed. */
+  private DesiredForwarding withOwnLinks(DesiredForwarding forwarding, TunnelSpis spis) {
+    List<RelayEntry> entries = new ArrayList<>();
+    hops.forEach(
+        (peer, hop) -> {
+          if (hop instanceof TunnelPath.Link) {
+            spis.outbound(peer)
+                .forEach(spi -> entries.add(new RelayEntry(new TunnelPath.Udp(esp), spi, hop)));
+          }
+        });
+    entries.addAll(forwarding.relays());
+    return new DesiredForwarding(forwarding.pathProbes(), forwarding.onDemand(), entries);
+  }
+
+  /** Whether a peer's tunnel has an explicit next hop, and so must not roam. */
+  public boolean hasHop(InetAddress peer) {
+    return hops.containsKey(peer);
+  }
+
+  /** Sends a probe, or delivers packets from a TLS link. */
+  public void inject(SidebandMessage message) {
+    SidePort open = side;
+    if (open != null) {
+      open.inject(message);
+    }
+  }
+
+  /** The packets that came from the wrong hop or could not be sent. */
+  public long dropped() {
+    return dropped.sum();
+  }
+
+  /** Removes the table and the routing rules, including those of a previous agent. */
+  public void remove() {
+    if (!removed) {
+      routes.remove();
+      OwnTable.remove(PathTable.NAME);
+      table = new PathTable(esp, vxlanPort);
+      close();
+      removed = true;
+    }
+  }
+
+  /** Stops relaying. This host's own tunnels keep their UDP hops (INV-NET-4). */
+  @Override
+  public void close() {
+    SidePort open = side;
+    side = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+}

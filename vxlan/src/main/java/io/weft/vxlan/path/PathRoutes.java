@@ -1,0 +1,143 @@
+package io.weft.vxlan.path;
+
+import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.SocketAddresses;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.netlink.Attributes;
+import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.vxlan.netlink.NetlinkSocket;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Gives VXLAN a route to the peers that are away from home. The kernel routes a frame before it
+ * encrypts it, and an alias or an unreachable address has no route. Other traffic is unaffected.
+ * Works in the calling thread's network namespace.
+ *
+ * <pre>
+ * ip rule add to PEER ipproto udp dport VXLAN lookup 7943
+ * ip route add default dev UNDERLAY table 7943
+ * </pre>
+ */
+final class PathRoutes {
+  private static final int TABLE = 7943;
+  private static final int PRIORITY = 7943;
+
+  // linux/rtnetlink.h and linux/fib_rules.h. Rules and routes share a header layout and attributes.
+  private static final int RTM_NEWROUTE = 24;
+  private static final int RTM_DELROUTE = 25;
+  private static final int RTM_NEWRULE = 32;
+  private static final int RTM_DELRULE = 33;
+  private static final int RTM_GETRULE = 34;
+  private static final int HEADER_BYTES = 12;
+  private static final int RTN_UNICAST = 1;
+  private static final int RTA_DST = 1;
+  private static final int RTA_OIF = 4;
+  private static final int RTA_PRIORITY = 6;
+  private static final int RTA_TABLE = 15;
+  private static final int FRA_IP_PROTO = 22;
+  private static final int FRA_DPORT_RANGE = 24;
+  private static final int UDP = 17;
+  private static final int LOOPBACK_INDEX = 1;
+
+  private final int family;
+  private final byte[] portRange;
+  private boolean clean;
+
+  PathRoutes(InetAddress local, int vxlanPort) {
+    family = SocketAddresses.family(local);
+    portRange =
+        ByteBuffer.allocate(Integer.BYTES)
+            .order(ByteOrder.nativeOrder())
+            .putChar((char) vxlanPort)
+            .putChar((char) vxlanPort)
+            .array();
+  }
+
+  /** Routes these peers, and no others, to the underlay device with this index. */
+  void apply(Set<InetAddress> peers, int device) {
+    if (peers.isEmpty() || device == LOOPBACK_INDEX) { // routes over loopback bypass IPsec
+      remove();
+      return;
+    }
+    clean = false;
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
+      execute(
+          socket,
+          message(RTM_NEWROUTE, Netlink.CREATE | Netlink.EXCLUSIVE, 0)
+              .attributeU32(RTA_OIF, device));
+      Set<InetAddress> missing = new HashSet<>(peers);
+      prune(socket, missing);
+      for (InetAddress peer : missing) {
+        execute(
+            socket,
+            rule(RTM_NEWRULE, peer.getAddress())
+                .attributeU8(FRA_IP_PROTO, UDP)
+                .attribute(FRA_DPORT_RANGE, portRange));
+      }
+    }
+  }
+
+  void remove() {
+    if (!clean) {
+      try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
+        prune(socket, new HashSet<>());
+        execute(socket, message(RTM_DELROUTE, 0, 0));
+      } catch (NetlinkException e) {
+        if (e.errno() != Errno.EOPNOTSUPP && e.errno() != Errno.EAFNOSUPPORT) { // no policy routing
+          throw e;
+        }
+      }
+      clean = true;
+    }
+  }
+
+  /** Deletes unwanted rules, and removes the peers that have theirs from the set. */
+  private void prune(NetlinkSocket socket, Set<InetAddress> wanted) {
+    for (NetlinkMessage message :
+        socket.dump(
+            new MessageWriter(RTM_GETRULE, Netlink.DUMP).u8(family).zeros(HEADER_BYTES - 1))) {
+      Attributes rule = message.attributes(HEADER_BYTES);
+      byte[] peer = rule.octets(RTA_DST);
+      if (peer == null || rule.u32(RTA_TABLE, 0) != TABLE) {
+        continue;
+      }
+      if (!Arrays.equals(rule.octets(FRA_DPORT_RANGE), portRange)
+          || !wanted.remove(IpAddress.ofBytes(peer).toInetAddress())) {
+        execute(socket, rule(RTM_DELRULE, peer));
+      }
+    }
+  }
+
+  private MessageWriter rule(int type, byte[] peer) {
+    return message(type, 0, peer.length * Byte.SIZE).attribute(RTA_DST, peer);
+  }
+
+  private MessageWriter message(int type, int flags, int prefixLength) {
+    return new MessageWriter(type, Netlink.ACK | flags)
+        .u8(family)
+        .u8(prefixLength)
+        .zeros(5)
+        .u8(RTN_UNICAST) // in a rule: FR_ACT_TO_TBL
+        .u32(0)
+        .attributeU32(RTA_TABLE, TABLE)
+        .attributeU32(RTA_PRIORITY, PRIORITY);
+  }
+
+  private static void execute(NetlinkSocket socket, MessageWriter request) {
+    try {
+      socket.execute(request);
+    } catch (NetlinkException e) {
+      if (e.errno() != Errno.EEXIST && e.errno() != Errno.ESRCH && e.errno() != Errno.ENOENT) {
+        throw e;
+      }
+    }
+  }
+}

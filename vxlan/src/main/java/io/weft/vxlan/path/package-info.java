@@ -1,0 +1,5 @@
+/** Tunnel paths and relaying for the {@code kernel} driver (docs/internals/forwarding.md). */
+@NullMarked
+package io.weft.vxlan.path;
+
+import org.jspecify.annotations.NullMarked;
