@@ -86,7 +86,7 @@ do_install() {
   made=${made%.}
   make_directory "$prefix/lib/weft"
   touch "$marker" 2>/dev/null || not_there
-  rm -rf "$prefix/lib/weft/weft.jsa" "$prefix/lib/weft/unsigned"
+  rm -rf "$prefix/lib/weft/weft.jsa" "$prefix/lib/weft/unsigned" "$prefix/lib/weft/cache"
   for part in lib jre agent-jars install.sh files; do
     target=$prefix/lib/weft/$part
     rm -rf "$target.new"

@@ -25,6 +25,7 @@ public final class AgentMain implements AgentLauncher {
   @Override
   public int run(@Nullable Path config, SortedMap<String, String> overrides)
       throws InterruptedException, IOException {
+
     // Of what the engine and others write, too, nothing is for anybody else.
     int _ = Processes.umask(OWNER_ONLY);
     NativeHeap.keepLittle();
@@ -84,6 +85,11 @@ public final class AgentMain implements AgentLauncher {
       case FAILED ->
           throw new ApiException(ErrorKind.REFUSED, "the agent failed: " + process.failure());
     };
+  }
+
+  /** Starts an agent that runs until it is closed. */
+  public static AutoCloseable open(EffectiveConfig settings) {
+    return AgentProcess.start(settings);
   }
 
   /** A network that has just changed may do so again: what ran before is not given up for that. */

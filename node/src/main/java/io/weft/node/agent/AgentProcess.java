@@ -178,7 +178,12 @@ final class AgentProcess implements AutoCloseable {
             new PeerAddress(underlay.advertised(), address.port()),
             seeds.addresses());
     DataPlane plane =
-        opened(DataPlane.open(Settings.dataPlane(settings, local).knownAs(underlay.advertised())));
+        Preload.during(
+            identity,
+            () ->
+                opened(
+                    DataPlane.open(
+                        Settings.dataPlane(settings, local).knownAs(underlay.advertised()))));
     int underlayMtu =
         settings.underlayMtu() > 0 ? Math.min(settings.underlayMtu(), linkMtu) : linkMtu;
     Inbox inbox = new Inbox(this::engineFailed);

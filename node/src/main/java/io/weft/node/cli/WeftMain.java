@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.agent.AgentLauncher;
 import io.weft.node.api.ApiException;
+import io.weft.node.api.Json;
 import io.weft.node.bootstrap.Bootstrap;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -42,11 +43,7 @@ public final class WeftMain extends CommandGroup {
 
   /** Entry point of the process. */
   public static void main(String[] args) {
-    if (!"1".equals(System.getenv(DEBUG_VARIABLE))) {
-      // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
-      TLS_PROVIDER.setLevel(Level.OFF);
-    }
-    OldGeneration.tend();
+    prepareProcess();
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     int code;
@@ -61,12 +58,30 @@ public final class WeftMain extends CommandGroup {
     System.exit(code);
   }
 
+  /** Process-wide setup that precedes any command. */
+  public static void prepareProcess() {
+    // Jackson takes as long to initialize as picocli, so it does that on another CPU.
+    Thread.ofPlatform().name("weft-preload").daemon().start(() -> Json.line(0));
+    // No option has these types, and picocli would load their modules.
+    System.setProperty("picocli.converters.excludes", "java.sql.*");
+    if (!"1".equals(System.getenv(DEBUG_VARIABLE))) {
+      // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
+      TLS_PROVIDER.setLevel(Level.OFF);
+    }
+    OldGeneration.tend();
+  }
+
   /**
    * Runs one command line in this process.
    *
    * @return the exit code
    */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
+    String first = GlobalFlags.firstCommand(args);
+    List<Object> queries = QueryCommands.all();
+    if (queries.stream().anyMatch(command -> runsAlone(command, first))) {
+      return run(queries, out, err, args); // without searching every jar for services
+    }
     List<Object> all =
         commands(
             ServiceLoader.load(AgentLauncher.class).findFirst(),

@@ -2,7 +2,7 @@ package io.weft.node.lab;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import java.io.IOException;
+import io.weft.vxlan.detached.JvmFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,21 +18,16 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
   /** More flags for Java, as the launcher takes them. */
   private static final String FLAGS_VARIABLE = "WEFT_JAVA_FLAGS";
 
-  private static final String ARCHIVE_FLAG = "-XX:SharedArchiveFile=";
-  private static final List<String> COMMON_FLAGS =
+  private static final List<String> AGENT_FLAGS =
       List.of(
-          "-XX:+UseSerialGC",
-          "-Xms40m",
-          "-Xmn24m",
+          "-Xms16m",
+          "-Xmn8m",
           "-Xmx1g",
+          "-XX:CompileThresholdScaling=4",
           "-XX:MaxHeapFreeRatio=40",
           "-XX:-ShrinkHeapInSteps",
           "-XX:TrimNativeHeapInterval=10000",
           "-XX:NmethodSweepActivity=100",
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          "-Xshare:auto",
-          "-Xlog:disable",
           "-Dfile.encoding=UTF-8");
 
   /** Copies the lists. */
@@ -43,8 +38,7 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
 
   /** The same Java, class path and archive that run this process, with that main class. */
   public static AgentProgram ofThisProcess(String mainClass) {
-    List<String> archive =
-        ownArguments().stream().filter(argument -> argument.startsWith(ARCHIVE_FLAG)).toList();
+    List<String> archive = JvmFlags.cache(System.getProperty(JvmFlags.CACHES_PROPERTY), "agent");
     return of(archive, System.getProperty("java.class.path"), mainClass);
   }
 
@@ -52,7 +46,8 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
   public static AgentProgram of(List<String> flags, String classPath, String mainClass) {
     List<String> java = new ArrayList<>();
     java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    java.addAll(COMMON_FLAGS);
+    java.addAll(JvmFlags.COMMON);
+    java.addAll(AGENT_FLAGS);
     java.addAll(flags);
     String more = System.getenv().getOrDefault(FLAGS_VARIABLE, "").strip();
     if (!more.isEmpty()) {
@@ -79,15 +74,6 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
     }
     List<String> command = List.of(launcher.toAbsolutePath().toString());
     return new AgentProgram(command, command);
-  }
-
-  /** From /proc, because {@link ProcessHandle} gives up on a long class path. */
-  private static List<String> ownArguments() {
-    try {
-      return List.of(Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1));
-    } catch (IOException e) {
-      return List.of();
-    }
   }
 
   /** The same program, advertising at most this feature level; level 1 builds ignore that. */

@@ -30,21 +30,17 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tunnel.HybridExchange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
-/** An agent's parts at work, on loopback and in a directory of its own that is removed. */
+/** An agent's parts at work, on loopback and without privileges. */
 final class AgentWarmUp {
   private static final long PATIENCE_SECONDS = 10;
   private static final int STEPS = 50;
@@ -53,31 +49,23 @@ final class AgentWarmUp {
 
   private AgentWarmUp() {}
 
-  static void run() throws Exception {
-    Path directory = Files.createTempDirectory("weft-training-");
-    try {
-      TreeMap<String, String> overrides = new TreeMap<>();
-      overrides.put("dataDir", directory.resolve("host").toString());
-      overrides.put("name", "rehearsal");
-      WeftConfig settings = Settings.load(null, overrides);
-      new HostBootstrap().init(null, overrides);
-      HostFiles files = new HostFiles(settings.dataDir());
-      NodeIdentity identity = files.loadIdentity();
-      kernel();
-      links(identity);
-      try (AtomixEngine engine =
-          new AtomixEngine(
-              EngineConfig.defaults(files.raft(), identity.id()),
-              new RegistryMachine(),
-              new Inbox(cause -> {}))) {
-        engine.bootstrap().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        core(files, identity, engine);
-      }
-      new RaftMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)).synced(0);
-      new AdminServer(new WeftConfig.Admin(0, "", false)).close();
-    } finally {
-      remove(directory);
+  static void run(Path config) throws Exception {
+    WeftConfig settings = Settings.load(config, new TreeMap<>());
+    new HostBootstrap().init(config, new TreeMap<>());
+    HostFiles files = new HostFiles(settings.dataDir());
+    NodeIdentity identity = files.loadIdentity();
+    kernel();
+    links(identity);
+    try (AtomixEngine engine =
+        new AtomixEngine(
+            EngineConfig.defaults(files.raft(), identity.id()),
+            new RegistryMachine(),
+            new Inbox(cause -> {}))) {
+      engine.bootstrap().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      core(files, identity, engine);
     }
+    new RaftMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)).synced(0);
+    new AdminServer(new WeftConfig.Admin(0, "", false)).close();
   }
 
   private static void kernel() throws IOException {
@@ -156,20 +144,6 @@ final class AgentWarmUp {
     core.step(0, new HostInput.Start(), nothing);
     for (int i = 1; i <= STEPS; i++) {
       core.step(i * STEP_NANOS, new HostInput.Timer(), nothing);
-    }
-  }
-
-  private static void remove(Path directory) throws IOException {
-    try (Stream<Path> all = Files.walk(directory)) {
-      all.sorted(Comparator.reverseOrder())
-          .forEach(
-              path -> {
-                try {
-                  Files.delete(path);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
     }
   }
 }

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.cli.WeftMain;
 import io.weft.node.lab.AgentProgram;
-import io.weft.node.startup.StartupTraining;
-import io.weft.node.startup.UnsignedJars;
+import io.weft.node.startup.CacheableJars;
+import io.weft.node.startup.StartupCaches;
+import io.weft.vxlan.detached.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,13 +22,13 @@ import java.util.stream.Stream;
 
 /**
  * The classes of this test run as the launcher has them: in jars, with an archive of those that a
- * start loads (JEP 350), which takes none from a folder. Tests start hundreds of processes.
+ * start loads (JEP 483), which takes none from a folder. Tests start hundreds of processes.
  *
  * <p>What is packed is used again until the class path changes, also by a machine in QEMU.
  */
 final class PackedProgram {
   private static final Path FOLDER = Path.of("target", "packed").toAbsolutePath();
-  private static final Path ARCHIVE = FOLDER.resolve("weft.jsa");
+  private static final Path ARCHIVE = FOLDER.resolve("agent.aot");
 
   /** Of what was packed; written last. */
   private static final Path STAMP = FOLDER.resolve("stamp");
@@ -53,7 +54,7 @@ final class PackedProgram {
       rebuild(entries, jars, classPath);
     }
     return AgentProgram.of(
-        List.of("-XX:SharedArchiveFile=" + ARCHIVE), classPath, WeftMain.class.getName());
+        JvmFlags.cache(FOLDER.toString(), "agent"), classPath, WeftMain.class.getName());
   }
 
   private static boolean isCurrent(List<Path> entries) {
@@ -85,12 +86,12 @@ final class PackedProgram {
   }
 
   private static boolean isCopied(Path entry) {
-    return Files.isDirectory(entry) || losesItsSignature(entry);
+    return Files.isDirectory(entry) || needsACopy(entry);
   }
 
-  private static boolean losesItsSignature(Path jar) {
+  private static boolean needsACopy(Path jar) {
     try {
-      return UnsignedJars.isToBeCopied(jar);
+      return CacheableJars.isToBeCopied(jar);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -114,19 +115,24 @@ final class PackedProgram {
       if (Files.isDirectory(entries.get(i))) {
         String[] line = {"-c0f", jars.get(i), "-C", entries.get(i).toString(), "."};
         assertThat(jar.run(System.out, System.err, line)).as("jar %s", List.of(line)).isZero();
-      } else if (losesItsSignature(entries.get(i))) {
-        UnsignedJars.copy(entries.get(i), Path.of(jars.get(i)));
+      } else if (needsACopy(entries.get(i))) {
+        CacheableJars.copy(entries.get(i), Path.of(jars.get(i)));
       }
     }
   }
 
   private static void train(String classPath) throws IOException {
-    Files.deleteIfExists(ARCHIVE);
-    List<String> flags = List.of("-XX:ArchiveClassesAtExit=" + ARCHIVE);
+    for (String cache : List.of("agent.aot", "cli.aot", "encryptor.aot")) {
+      Files.deleteIfExists(FOLDER.resolve(cache));
+    }
     Path log = FOLDER.resolve("training.log");
     Process training =
         new ProcessBuilder(
-                AgentProgram.of(flags, classPath, StartupTraining.class.getName()).shortPrefix())
+                System.getProperty("java.home") + "/bin/java",
+                "-cp",
+                classPath,
+                StartupCaches.class.getName(),
+                FOLDER.toString())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

@@ -2,6 +2,7 @@ package io.weft.node.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.vxlan.detached.JvmFlags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ final class LauncherTest {
   void aCopyWithoutSignatureStandsInUnlessItsJarIsNewerOrTheJdkWantsSignatures() throws Exception {
     addJars("a.jar");
     Path jar = home.toRealPath().resolve("lib/a.jar");
-    Path copy = Files.createDirectory(home.toRealPath().resolve("unsigned")).resolve("a.jar");
+    Path copy = Files.createDirectory(home.toRealPath().resolve("cache")).resolve("a.jar");
     Files.setLastModifiedTime(Files.createFile(copy), FileTime.fromMillis(2_000_000));
     assertThat(weft(jdk, "members").lines()).contains(jar.toString());
 
@@ -113,13 +114,24 @@ final class LauncherTest {
   @Test
   void prepareSaysSoWhenNoArchiveComesOfItAndLeavesNoOldOne() throws Exception {
     addJars("a.jar");
-    Files.createFile(home.resolve("weft.jsa"));
+    Path old = Files.createFile(Files.createDirectory(home.resolve("cache")).resolve("agent.aot"));
 
     Outcome outcome = weft(jdk, "prepare");
 
     assertThat(outcome.code()).isEqualTo(5);
-    assertThat(outcome.lines()).singleElement().asString().contains("did not create a class data");
-    assertThat(home.resolve("weft.jsa")).doesNotExist();
+    assertThat(outcome.lines()).singleElement().asString().contains("did not create an AOT cache");
+    assertThat(old).doesNotExist();
+  }
+
+  @Test
+  void aCacheIsIgnoredOnceAJarIsReplacedEvenByAnOlderOne() throws Exception {
+    addJars("a.jar");
+    weft(jdk, "prepare");
+    String flag = "-XX:AOTCache=" + Files.createFile(home.toRealPath().resolve("cache/cli.aot"));
+    assertThat(weft(jdk, "members").lines()).contains(flag).containsAll(JvmFlags.COMMON);
+
+    Files.setLastModifiedTime(home.resolve("lib/a.jar"), FileTime.fromMillis(1_000_000));
+    assertThat(weft(jdk, "members").lines()).doesNotContain(flag);
   }
 
   @Test

@@ -83,29 +83,20 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   /** What starts an encryptor of this build. */
   static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
       throws IOException {
-    Path code =
-        Path.of(
-            URI.create(
-                EncryptorMain.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toString()));
+    Path code = code();
     CRC32 build = new CRC32();
     if (Files.isRegularFile(code)) {
       build.update(Files.readAllBytes(code));
     }
-    Stream<String> java =
-        Stream.of(
+    List<String> java =
+        List.of(
             System.getProperty("java.home") + "/bin/java",
             MARK + System.getProperty("weft.home", ""),
             "-Dweft.build=%08x/%s".formatted(build.getValue(), Runtime.version()),
             handover(settings),
-            "--enable-native-access=ALL-UNNAMED",
-            "-XX:+UseSerialGC",
             "-XX:-UsePerfData",
-            "-Xms12m",
-            "-Xmn4m",
+            "-Xms6m",
+            "-Xmn2m",
             "-Xmx512m",
             "-XX:TrimNativeHeapInterval=10000",
             // Twenty times the optimising compiler's thresholds: a stream passes them within
@@ -115,21 +106,33 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             "-XX:Tier4CompileThreshold=300000",
             "-XX:Tier4BackEdgeThreshold=800000",
             "-cp",
-            classPath(code),
-            EncryptorMain.class.getName());
-    return Stream.concat(java, EncryptorMain.arguments(folder, settings).stream()).toList();
+            classPath());
+    return Stream.of(
+            java,
+            JvmFlags.COMMON,
+            JvmFlags.cache(System.getProperty(JvmFlags.CACHES_PROPERTY), "encryptor"),
+            List.of(EncryptorMain.class.getName()),
+            EncryptorMain.arguments(folder, settings))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static Path code() {
+    return Path.of(
+        URI.create(
+            EncryptorMain.class.getProtectionDomain().getCodeSource().getLocation().toString()));
   }
 
   /**
    * It needs no library; but classes in folders may stand in for ours, as they do in this process.
    */
-  private static String classPath(Path code) {
+  public static String classPath() {
     Stream<Path> folders =
         Stream.of(System.getProperty("java.class.path").split(":", -1))
             .filter(entry -> !entry.isEmpty())
             .map(Path::of)
             .filter(Files::isDirectory);
-    return Stream.concat(folders, Stream.of(code))
+    return Stream.concat(folders, Stream.of(code()))
         .map(entry -> entry.toAbsolutePath().toString())
         .collect(Collectors.joining(":"));
   }

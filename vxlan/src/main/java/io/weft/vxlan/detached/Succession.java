@@ -39,7 +39,7 @@ final class Succession {
    * On a free port and in an empty namespace: what can fail does so while the former one is at
    * work, and Java has loaded and linked what it needs.
    */
-  private static void rehearse(EncryptorSettings real, AeadProvider crypto) {
+  static void rehearse(EncryptorSettings real, AeadProvider crypto) {
     EncryptorSettings aside =
         new EncryptorSettings(real.local(), 0, real.vxlanPort(), real.tuning());
     SecurityAssociation noKey =

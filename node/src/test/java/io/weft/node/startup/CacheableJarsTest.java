@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -14,15 +17,16 @@ import java.util.List;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
-class UnsignedJarsTest {
+class CacheableJarsTest {
   private static final String SIGNED_CLASS = "org/bouncycastle/asn1/cms/ContentInfo.class";
 
   private final Path jars;
   private final Path copies;
   private final Path signed;
 
-  UnsignedJarsTest(@TempDir Path folder) throws Exception {
+  CacheableJarsTest(@TempDir Path folder) throws Exception {
     jars = Files.createDirectory(folder.resolve("lib"));
     copies = folder.resolve("unsigned");
     signed = Files.copy(jarOf("org.bouncycastle.asn1.cms.ContentInfo"), jars.resolve("signed.jar"));
@@ -36,7 +40,7 @@ class UnsignedJarsTest {
   private void copyAll() throws IOException {
     assumeFalse(
         System.getProperty("java.vendor").startsWith("Oracle"), "this JDK wants signatures");
-    UnsignedJars.main(new String[] {jars.toString(), copies.toString()});
+    CacheableJars.main(new String[] {jars.toString(), copies.toString()});
   }
 
   private static List<String> classes(JarFile jar) {
@@ -47,12 +51,32 @@ class UnsignedJarsTest {
   }
 
   @Test
+  void java5ClassesAreUpgradedAndStillVerify() throws Exception {
+    Path jar =
+        Path.of(CommandLine.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path copy = jars.resolve("copy.jar");
+    CacheableJars.copy(jar, copy);
+    try (var file = new JarFile(copy.toFile());
+        var loader =
+            new URLClassLoader(
+                new URL[] {copy.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
+      var classes = file.stream().filter(e -> e.getName().matches("picocli/.*class")).toList();
+      assertThat(classes).isNotEmpty();
+      for (var entry : classes) {
+        var model = ClassFile.of().parse(file.getInputStream(entry).readAllBytes());
+        assertThat(model.majorVersion()).isEqualTo(ClassFile.JAVA_7_VERSION);
+        Class.forName(model.thisClass().asInternalName().replace('/', '.'), true, loader);
+      }
+    }
+  }
+
+  @Test
   void onlyASignedJarIsCopiedAndLosesNothingButItsSignature() throws IOException {
     copyAll();
 
     Path copy = copies.resolve("signed.jar");
     assertThat(copies.toFile().list()).containsExactly("signed.jar");
-    assertThat(UnsignedJars.isSigned(copy)).isFalse();
+    assertThat(CacheableJars.isSigned(copy)).isFalse();
     try (JarFile before = new JarFile(signed.toFile());
         JarFile after = new JarFile(copy.toFile())) {
       assertThat(classes(after)).isNotEmpty().isEqualTo(classes(before));
@@ -70,7 +94,8 @@ class UnsignedJarsTest {
 
     Path copy = Files.createDirectory(copies).resolve("signed.jar");
 
-    assertThatThrownBy(() -> UnsignedJars.copy(signed, copy)).isInstanceOf(SecurityException.class);
+    assertThatThrownBy(() -> CacheableJars.copy(signed, copy))
+        .isInstanceOf(SecurityException.class);
     assertThat(copies).isEmptyDirectory();
   }
 }

@@ -4,6 +4,12 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,17 +23,16 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 
 /**
- * Copies of signed jars without their signatures (docs/internals/runtime.md). The JVM takes no
- * class of a signed jar into its archive, and checks the signature at each start, against no key it
- * trusts.
+ * Copies of the jars whose classes the JVM would not cache (docs/internals/runtime.md): signed jars
+ * lose their signatures, and Java 5 classes gain stack maps.
  */
-public final class UnsignedJars {
+public final class CacheableJars {
   /** JAR File Specification, "Signed JAR File". */
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(SF|DSA|RSA|EC)");
 
-  private UnsignedJars() {}
+  private CacheableJars() {}
 
-  /** Entry point: of the signed jars in the first folder, into the second, which it makes. */
+  /** Entry point: of the jars in the first folder, into the second, which it makes. */
   public static void main(String[] args) throws IOException {
     Path copies = Files.createDirectories(Path.of(args[1]));
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(args[0]), "*.jar")) {
@@ -39,9 +44,14 @@ public final class UnsignedJars {
     }
   }
 
-  /** Whether it is signed, and need not be: Oracle's JDK takes ciphers from no other provider. */
+  /** Signatures stay on Oracle's JDK, which takes ciphers from no other provider. */
   public static boolean isToBeCopied(Path jar) throws IOException {
-    return !System.getProperty("java.vendor").startsWith("Oracle") && isSigned(jar);
+    return isJava5(jar)
+        || (!System.getProperty("java.vendor").startsWith("Oracle") && isSigned(jar));
+  }
+
+  private static boolean isJava5(Path jar) {
+    return jar.getFileName().toString().startsWith("picocli-");
   }
 
   /** Whether it holds a signature, good or not. */
@@ -61,7 +71,7 @@ public final class UnsignedJars {
     try {
       try (JarFile from = new JarFile(jar.toFile(), true);
           OutputStream to = Files.newOutputStream(unfinished)) {
-        write(from, to);
+        write(from, to, isJava5(jar));
       }
       Files.setPosixFilePermissions(unfinished, Files.getPosixFilePermissions(jar));
       Files.move(unfinished, copy, StandardCopyOption.ATOMIC_MOVE);
@@ -70,7 +80,7 @@ public final class UnsignedJars {
     }
   }
 
-  private static void write(JarFile from, OutputStream file) throws IOException {
+  private static void write(JarFile from, OutputStream file, boolean java5) throws IOException {
     Manifest withoutDigests = new Manifest();
     withoutDigests.getMainAttributes().putAll(from.getManifest().getMainAttributes());
     try (JarOutputStream to = new JarOutputStream(new BufferedOutputStream(file), withoutDigests)) {
@@ -80,10 +90,31 @@ public final class UnsignedJars {
         if (!name.equals(JarFile.MANIFEST_NAME) && !SIGNATURE.matcher(name).matches()) {
           to.putNextEntry(new ZipEntry(name));
           try (InputStream content = from.getInputStream(entry)) {
-            content.transferTo(to);
+            byte[] bytes = content.readAllBytes();
+            to.write(java5 && name.endsWith(".class") ? withStackMaps(bytes) : bytes);
           }
         }
       }
     }
+  }
+
+  private static byte[] withStackMaps(byte[] bytes) {
+    ClassFile format =
+        ClassFile.of(
+            ClassFile.ClassHierarchyResolverOption.of(
+                ClassHierarchyResolver.ofResourceParsing(CacheableJars.class.getClassLoader())));
+    ClassModel model = format.parse(bytes);
+    if (model.majorVersion() >= ClassFile.JAVA_6_VERSION) {
+      return bytes;
+    }
+    return format.transformClass(
+        model,
+        ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
+            .andThen(
+                (builder, element) ->
+                    builder.with(
+                        element instanceof ClassFileVersion
+                            ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0)
+                            : element)));
   }
 }
