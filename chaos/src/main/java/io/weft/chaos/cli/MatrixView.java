@@ -3,7 +3,7 @@ package io.weft.chaos.cli;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunSummary;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.weft.gossip.GossipConfig;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputOption;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import io.weft.simulator.gossip.EndpointPlan;
 import io.weft.simulator.gossip.EndpointResult;
 import io.weft.simulator.gossip.EndpointRun;

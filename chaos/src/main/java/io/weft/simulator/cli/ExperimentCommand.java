@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputOption;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.ConfigResult;
 import io.weft.simulator.figures.Quantile;

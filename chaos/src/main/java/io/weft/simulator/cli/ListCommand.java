@@ -1,7 +1,7 @@
 package io.weft.simulator.cli;
 
 import io.weft.node.cli.OutputOption;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputOption;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import io.weft.simulator.detector.CutPlan;
 import io.weft.simulator.detector.CutResult;
 import io.weft.simulator.detector.CutRun;

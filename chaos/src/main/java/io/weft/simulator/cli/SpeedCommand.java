@@ -5,7 +5,7 @@ import io.weft.gossip.GossipConfig;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputOption;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import io.weft.simulator.gossip.GossipCrowd;
 import io.weft.simulator.network.NetworkProfile;
 import java.lang.management.ManagementFactory;

@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.RegistryRead;
+import io.weft.node.table.HostNames;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

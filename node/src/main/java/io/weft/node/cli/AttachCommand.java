@@ -6,6 +6,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ServiceView;
+import io.weft.node.table.Listings;
 import io.weft.overlay.registry.PolicyLabels;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,6 +168,6 @@ final class AttachCommand extends AgentCall<EndpointView> {
 
   @Override
   String text(EndpointView endpoint) {
-    return QueryCommands.endpoints(List.of(endpoint), this::host);
+    return Listings.endpoints(List.of(endpoint), this::host);
   }
 }

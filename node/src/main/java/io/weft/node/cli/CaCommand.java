@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.CaRotationView;
+import io.weft.node.table.Listings;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -49,7 +50,7 @@ final class CaCommand extends CommandGroup {
           () ->
               "CA %s %s%nhosts: %s%n"
                   .formatted(
-                      QueryCommands.shortId(begun.fingerprint()),
+                      Listings.shortId(begun.fingerprint()),
                       how,
                       String.join(", ", begun.hosts())));
       return ExitCodes.DONE;

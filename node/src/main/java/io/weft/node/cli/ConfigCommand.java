@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.config.Settings;
+import io.weft.node.table.Table;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.input.InputText;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.weft.node.doctor.AgentProbe;
 import io.weft.node.doctor.Check;
 import io.weft.node.doctor.Diagnosis;
 import io.weft.node.doctor.Level;
+import io.weft.node.table.Table;
 import io.weft.overlay.config.WeftConfig;
 import java.io.IOException;
 import java.util.concurrent.Callable;

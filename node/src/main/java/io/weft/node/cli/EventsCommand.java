@@ -5,6 +5,7 @@ import io.weft.node.api.Json;
 import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.UserEventView;
+import io.weft.node.table.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.resource.explain.ExplainView;
 import io.weft.node.resource.explain.StepView;
+import io.weft.node.table.Table;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ExposeRequest;
+import io.weft.node.table.Listings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,6 +54,6 @@ final class ExposeCommand extends AgentCall<EndpointView> {
 
   @Override
   String text(EndpointView endpoint) {
-    return QueryCommands.endpoints(List.of(endpoint), this::host);
+    return Listings.endpoints(List.of(endpoint), this::host);
   }
 }

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import io.weft.node.api.ApiClient;
 import io.weft.node.resource.policies.FlowView;
 import io.weft.node.resource.policies.FlowsView;
+import io.weft.node.table.Table;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

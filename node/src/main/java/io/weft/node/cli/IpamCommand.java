@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.IpamFindingView;
 import io.weft.node.api.view.SubnetUseView;
+import io.weft.node.table.Table;
 import picocli.CommandLine.Command;
 
 /** {@code weft ipam check}. */

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import io.weft.node.api.view.MembershipView;
 import io.weft.node.bootstrap.Bootstrap;
 import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.table.Listings;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -56,7 +57,7 @@ final class JoinCommand implements Callable<Integer> {
 
   static String text(MembershipView made, String verb) {
     return "node "
-        + QueryCommands.shortId(made.node())
+        + Listings.shortId(made.node())
         + " "
         + verb
         + " cluster "

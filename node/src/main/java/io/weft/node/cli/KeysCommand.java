@@ -4,6 +4,8 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.GossipKeysView;
 import io.weft.node.api.view.KeysView;
 import io.weft.node.api.view.TunnelKeyView;
+import io.weft.node.table.Listings;
+import io.weft.node.table.Table;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -37,7 +39,7 @@ final class KeysCommand extends AgentCall<KeysView> {
     }
     return table.format()
         + "CA "
-        + QueryCommands.shortId(keys.ca().fingerprint())
+        + Listings.shortId(keys.ca().fingerprint())
         + ", expires "
         + keys.ca().expires()
         + (keys.ca().waitingFor().isEmpty()

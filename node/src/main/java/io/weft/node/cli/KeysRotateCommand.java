@@ -6,6 +6,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.GossipKeysView;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.node.api.view.TunnelRotationView;
+import io.weft.node.table.Listings;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,9 +142,7 @@ final class KeysRotateCommand implements Callable<Integer> {
   }
 
   private static String peers(List<TunnelKeyView> keys) {
-    return keys.stream()
-        .map(key -> QueryCommands.shortId(key.peer()))
-        .collect(Collectors.joining(", "));
+    return keys.stream().map(key -> Listings.shortId(key.peer())).collect(Collectors.joining(", "));
   }
 
   private void say(String line) {

@@ -4,6 +4,7 @@ import io.weft.node.lab.AgentProgram;
 import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabView;
 import io.weft.node.lab.Partition;
+import io.weft.node.table.Table;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.weft.node.lab.LabView;
 import io.weft.node.lab.Partition;
 import io.weft.node.lab.WireProtocol;
 import io.weft.node.lab.WireView;
+import io.weft.node.table.Table;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.LabelsRequest;
 import io.weft.node.api.view.LabelsView;
+import io.weft.node.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
+import io.weft.node.table.Listings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,7 +28,7 @@ final class LeaveCommand extends AgentCall<LeftView> {
   @Override
   String text(LeftView left) {
     return "node "
-        + QueryCommands.shortId(left.node())
+        + Listings.shortId(left.node())
         + " has left"
         + (left.purged() ? "; its data directory is empty" : "")
         + "\n";

@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.Json;
+import io.weft.node.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -2,8 +2,9 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.EventView;
-import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.MembersView;
+import io.weft.node.table.HostNames;
+import io.weft.node.table.Listings;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ final class MembersCommand implements Callable<Integer> {
       watch(client);
     } else {
       MembersView members = client.members();
-      list.print(members, output, new HostNames(members.members())::of, MembersCommand::table);
+      list.print(members, output, new HostNames(members.members())::of, Listings::members);
     }
     return ExitCodes.DONE;
   }
@@ -121,25 +122,6 @@ final class MembersCommand implements Callable<Integer> {
         members,
         output,
         new HostNames(members.members())::of,
-        shown -> (change.isEmpty() ? "" : "\n" + change) + table(shown));
-  }
-
-  private static String table(MembersView members) {
-    Table table = new Table("ID", "NAME", "ADDRESS", "STATE", "INCARNATION", "RTT", "LABELS");
-    for (MemberView m : members.members()) {
-      table.row(
-          QueryCommands.shortId(m.id()),
-          m.name(),
-          m.address(),
-          m.degraded() != null && m.state().equals("alive") ? "degraded" : m.state(),
-          m.incarnation(),
-          QueryCommands.rtt(m.rttMillis()),
-          QueryCommands.labels(m.labels()));
-    }
-    return table.format()
-        + members.members().stream()
-            .filter(m -> m.degraded() != null)
-            .map(m -> Table.printable(m.name()) + " " + m.degraded() + "\n")
-            .collect(Collectors.joining());
+        shown -> (change.isEmpty() ? "" : "\n" + change) + Listings.members(shown));
   }
 }

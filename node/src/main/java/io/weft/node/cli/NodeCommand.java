@@ -9,6 +9,7 @@ import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.resource.keys.PendingRotationsView;
+import io.weft.node.table.Listings;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -50,7 +51,7 @@ final class NodeCommand extends CommandGroup {
     String text(RemovedView removed) {
       return "node %s (%s) is removed; address blocks fenced: %d, free after %d s%n"
           .formatted(
-              QueryCommands.shortId(removed.node()),
+              Listings.shortId(removed.node()),
               removed.name(),
               removed.fencedBlocks(),
               removed.freeAfterMillis() / 1000);
@@ -90,7 +91,7 @@ final class NodeCommand extends CommandGroup {
           () ->
               "node %s (%s) is revoked; address blocks fenced: %d%n%s%n"
                   .formatted(
-                      QueryCommands.shortId(revoked.node()),
+                      Listings.shortId(revoked.node()),
                       revoked.name(),
                       revoked.fencedBlocks(),
                       rotated));

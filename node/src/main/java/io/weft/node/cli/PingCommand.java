@@ -5,6 +5,8 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dataplane.TunnelPinger;
 import io.weft.node.resource.tunnels.PingView;
+import io.weft.node.table.Listings;
+import io.weft.node.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -102,7 +104,7 @@ final class PingCommand implements Callable<Integer> {
     return probe.rttMillis() == null
         ? "no reply from %s: %s".formatted(peer, probe.error())
         : "reply from %s: %d bytes in %s"
-            .formatted(peer, probe.bytes(), QueryCommands.rtt(probe.rttMillis()));
+            .formatted(peer, probe.bytes(), Listings.rtt(probe.rttMillis()));
   }
 
   private static String text(Summary summary, DoubleSummaryStatistics rtts) {

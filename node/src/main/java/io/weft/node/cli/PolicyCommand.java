@@ -7,6 +7,7 @@ import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.resource.policies.PolicyVerdictView;
 import io.weft.node.resource.policies.PolicyViews;
+import io.weft.node.table.Table;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.URLEncoder;

@@ -5,6 +5,7 @@ import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.AnswerView;
 import io.weft.node.api.view.QueryRequest;
 import io.weft.node.api.view.QueryView;
+import io.weft.node.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.weft.node.api.view.BackupView;
 import io.weft.node.api.view.RecoveryView;
 import io.weft.node.backup.Backup;
 import io.weft.node.bootstrap.Recovery;
+import io.weft.node.table.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,8 @@ import io.weft.node.api.view.RegistryChangeView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
 import io.weft.node.api.view.ServiceView;
+import io.weft.node.table.Listings;
+import io.weft.node.table.Table;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -80,7 +82,7 @@ final class RegistryWatchCommand implements Callable<Integer> {
               lease.block(),
               lease.network(),
               lease.state(),
-              QueryCommands.shortId(lease.holder()),
+              Listings.shortId(lease.holder()),
               lease.fence());
     }
     PolicyView policy = change.policy();
@@ -93,7 +95,7 @@ final class RegistryWatchCommand implements Callable<Integer> {
     }
     HostView host = change.host();
     return host != null
-        ? "host %s  %s, %s".formatted(host.name(), QueryCommands.shortId(host.id()), host.state())
+        ? "host %s  %s, %s".formatted(host.name(), Listings.shortId(host.id()), host.state())
         : "%s %s  is gone".formatted(change.kind(), change.id());
   }
 }

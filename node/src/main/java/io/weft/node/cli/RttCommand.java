@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.RttView;
+import io.weft.node.table.Listings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -40,7 +41,7 @@ final class RttCommand extends AgentCall<RttView> {
         .formatted(
             rtt.from(),
             rtt.to(),
-            QueryCommands.rtt(rtt.rttMillis()),
+            Listings.rtt(rtt.rttMillis()),
             rtt.measured() ? "measured" : "estimated");
   }
 }

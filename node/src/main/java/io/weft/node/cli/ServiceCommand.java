@@ -4,6 +4,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.ServicesView;
+import io.weft.node.table.Table;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

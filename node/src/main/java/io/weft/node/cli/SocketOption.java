@@ -6,12 +6,14 @@ import picocli.CommandLine.Option;
 
 /** Which agent to talk to. */
 final class SocketOption {
+  static final String DEFAULT = "/run/weft/weft.sock";
+
   @Option(
       names = "--socket",
       paramLabel = "PATH",
-      defaultValue = "${env:WEFT_SOCKET:-/run/weft/weft.sock}",
+      defaultValue = "${env:WEFT_SOCKET:-" + DEFAULT + "}",
       description = "Agent socket; can also be set with WEFT_SOCKET (default: ${DEFAULT-VALUE}).")
-  private Path socket = Path.of("/run/weft/weft.sock");
+  private Path socket = Path.of(DEFAULT);
 
   ApiClient client() {
     return new ApiClient(socket);

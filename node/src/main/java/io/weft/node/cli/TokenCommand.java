@@ -5,6 +5,7 @@ import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TokensView;
+import io.weft.node.table.Table;
 import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;

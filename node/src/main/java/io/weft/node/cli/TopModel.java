@@ -4,6 +4,9 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
+import io.weft.node.table.HostNames;
+import io.weft.node.table.Listings;
+import io.weft.node.table.Table;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -131,7 +134,7 @@ final class TopModel {
                         e.network(),
                         e.ip(),
                         names.of(e.host()),
-                        QueryCommands.labels(e.labels())));
+                        Listings.labels(e.labels())));
         yield table.format();
       }
       case NETWORKS -> QueryCommands.networks(client.networks().networks());
@@ -170,7 +173,7 @@ final class TopModel {
             host.name(),
             host.state(),
             tunnel.state(),
-            QueryCommands.rtt(tunnel.rttMillis()),
+            Listings.rtt(tunnel.rttMillis()),
             tunnel.lossPercent() < 0 ? null : tunnel.lossPercent() + "%",
             "%-12s".formatted(rate(row.txBytesPerSecond())),
             "%-12s".formatted(rate(row.rxBytesPerSecond())),

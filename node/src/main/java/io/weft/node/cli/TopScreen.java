@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.cli.TopModel.Page;
+import io.weft.node.table.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

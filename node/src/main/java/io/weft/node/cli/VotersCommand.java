@@ -5,6 +5,7 @@ import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
+import io.weft.node.table.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -38,13 +38,21 @@ public final class WeftMain extends CommandGroup {
   /** Set to 1, it shows where an error comes from. */
   public static final String DEBUG_VARIABLE = "WEFT_DEBUG";
 
-  /** Held here, because a logger that nobody holds forgets its level. */
-  private static final Logger TLS_PROVIDER = Logger.getLogger("org.bouncycastle");
+  /** Initialized on demand, because java.util.logging searches every jar for services. */
+  private static final class TlsLog {
+    /** Held here, because a logger that nobody holds forgets its level. */
+    static final Logger PROVIDER = Logger.getLogger("org.bouncycastle");
+  }
 
   /** Entry point of the process. */
   public static void main(String[] args) {
-    prepareProcess();
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+    Optional<String> listing = QuickListing.run(args);
+    if (listing.isPresent()) {
+      out.append(listing.get()).flush();
+      return;
+    }
+    prepareProcess();
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     int code;
     try {
@@ -64,10 +72,7 @@ public final class WeftMain extends CommandGroup {
     Thread.ofPlatform().name("weft-preload").daemon().start(() -> Json.line(0));
     // No option has these types, and picocli would load their modules.
     System.setProperty("picocli.converters.excludes", "java.sql.*");
-    if (!"1".equals(System.getenv(DEBUG_VARIABLE))) {
-      // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
-      TLS_PROVIDER.setLevel(Level.OFF);
-    }
+
     OldGeneration.tend();
   }
 
@@ -81,6 +86,10 @@ public final class WeftMain extends CommandGroup {
     List<Object> queries = QueryCommands.all();
     if (queries.stream().anyMatch(command -> runsAlone(command, first))) {
       return run(queries, out, err, args); // without searching every jar for services
+    }
+    if (!"1".equals(System.getenv(DEBUG_VARIABLE))) {
+      // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
+      TlsLog.PROVIDER.setLevel(Level.OFF);
     }
     List<Object> all =
         commands(

@@ -1,5 +1,6 @@
 package io.weft.node.startup;
 
+import io.weft.node.cli.QuickListing;
 import io.weft.node.cli.WeftMain;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -36,6 +37,8 @@ public final class CliTraining {
       run("members", "--socket", socket.toString());
       run("members", "--socket", socket.toString(), "-o", "json");
       run("--help");
+      var _ = QuickListing.run("members", "--socket", socket.toString());
+      var _ = QuickListing.run("members", "--socket", socket.toString(), "-o", "json");
     } finally {
       Files.deleteIfExists(socket);
       Files.delete(directory);

@@ -3,6 +3,7 @@ package io.weft.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.table.HostNames;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

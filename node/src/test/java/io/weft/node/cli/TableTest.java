@@ -2,6 +2,7 @@ package io.weft.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.node.table.Table;
 import org.junit.jupiter.api.Test;
 
 class TableTest {

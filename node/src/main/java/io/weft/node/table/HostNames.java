@@ -1,4 +1,4 @@
-package io.weft.node.cli;
+package io.weft.node.table;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
@@ -8,20 +8,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What tables call hosts: by name, and where two have one name by the start of the id as well. */
-final class HostNames {
+public final class HostNames {
   private final SortedMap<String, String> byId = new TreeMap<>();
 
-  HostNames(List<MemberView> members) {
+  public HostNames(List<MemberView> members) {
     SortedMap<String, Integer> uses = new TreeMap<>();
     members.forEach(m -> uses.merge(m.name(), 1, Integer::sum));
     for (MemberView m : members) {
       boolean alone = uses.getOrDefault(m.name(), 0) == 1;
-      byId.put(m.id(), alone ? m.name() : m.name() + "/" + QueryCommands.shortId(m.id()));
+      byId.put(m.id(), alone ? m.name() : m.name() + "/" + Listings.shortId(m.id()));
     }
   }
 
   /** As the agent knows its members now; what was done before is no failure for want of a name. */
-  static HostNames ask(ApiClient client) {
+  public static HostNames ask(ApiClient client) {
     try {
       return new HostNames(client.members().members());
     } catch (ApiException e) {
@@ -30,7 +30,7 @@ final class HostNames {
   }
 
   /** One that has been forgotten is told by the start of its id. */
-  String of(String id) {
-    return byId.getOrDefault(id, QueryCommands.shortId(id));
+  public String of(String id) {
+    return byId.getOrDefault(id, Listings.shortId(id));
   }
 }

@@ -1,4 +1,4 @@
-package io.weft.node.cli;
+package io.weft.node.table;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class Table {
   }
 
   /** The text without what would steer a terminal. */
-  static String printable(String text) {
+  public static String printable(String text) {
     return CONTROL.matcher(text).replaceAll("?");
   }
 

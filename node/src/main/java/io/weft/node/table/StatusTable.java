@@ -1,0 +1,90 @@
+package io.weft.node.table;
+
+import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.StatusView;
+import io.weft.node.api.view.TunnelCountsView;
+import io.weft.node.api.view.WarningView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The text of {@code weft status}. An older agent reports none of the health values. */
+public final class StatusTable {
+  private static final String UNKNOWN = "unknown";
+
+  private StatusTable() {}
+
+  public static String of(StatusView s) {
+    return new Table("NODE", s.name())
+            .row("id", s.node())
+            .row("cluster", s.cluster())
+            .row("address", s.address())
+            .row("state", s.state())
+            .row("health", s.health())
+            .row("members", s.alive() + " of " + s.members() + " alive")
+            .row("tunnels", tunnels(s.tunnels()))
+            .row("quorum", quorum(s.quorum()))
+            .row(
+                "registry",
+                s.raftRole()
+                    + (s.term() == null ? "" : ", term " + s.term())
+                    + ", index "
+                    + s.commitIndex()
+                    + (s.registryDiverged() ? ", DIVERGED from the leader" : ""))
+            .row("driver", s.driver() + " (" + s.driverWhy() + ")")
+            .row("mtu", s.mtu())
+            .row("generation", s.generation())
+            .row("incarnation", s.incarnation())
+            .row("version", s.version())
+            .row(
+                "feature level",
+                "%d (this host supports %d%s%s)"
+                    .formatted(
+                        s.featureLevel(),
+                        s.supportedFeatureLevel(),
+                        listed("to upgrade", s.outdatedHosts()),
+                        listed("unreachable", s.unreachableHosts())))
+            .format()
+        + warnings(s.warnings());
+  }
+
+  private static String listed(String label, List<String> hosts) {
+    return hosts.isEmpty() ? "" : "; " + label + ": " + String.join(", ", hosts);
+  }
+
+  private static String tunnels(@Nullable TunnelCountsView tunnels) {
+    return tunnels == null
+        ? UNKNOWN
+        : tunnels.up()
+            + " of "
+            + tunnels.total()
+            + " up"
+            + ifAny(tunnels.down(), "down")
+            + ifAny(tunnels.degraded(), "degraded")
+            + ifAny(tunnels.connecting(), "connecting");
+  }
+
+  private static String ifAny(int count, String state) {
+    return count == 0 ? "" : ", " + count + " " + state;
+  }
+
+  private static String quorum(@Nullable QuorumView quorum) {
+    return quorum == null
+        ? UNKNOWN
+        : "%s, %d of %d voters reachable%s"
+            .formatted(
+                quorum.available() ? "available" : "LOST",
+                quorum.reachable(),
+                quorum.voters(),
+                quorum.leader() == null ? "" : ", leader " + quorum.leader());
+  }
+
+  private static String warnings(List<WarningView> warnings) {
+    StringBuilder text = new StringBuilder(warnings.isEmpty() ? "" : "\nWARNINGS\n");
+    for (WarningView warning : warnings) {
+      text.append(
+          Table.printable(warning.level() + "  " + warning.code() + ": " + warning.message()));
+      text.append("\n      ").append(Table.printable(warning.remedy())).append('\n');
+    }
+    return text.toString();
+  }
+}
