@@ -22,6 +22,12 @@ final class News {
    */
   private static final int ON_ITS_WAY = 4;
 
+  /**
+   * Beyond this many owners, relayed records are sent only once. Datagrams would need minutes to
+   * drain the queue, and anti-entropy over a link is faster.
+   */
+  private static final int MAX_BACKLOG = 64;
+
   private final GossipConfig config;
   private final NodeId self;
   private final RecordStore store;
@@ -91,8 +97,12 @@ final class News {
     return recordsLeft && agenda.news && members.isEmpty();
   }
 
-  /** Adds what fits to a message for this receiver (null: unknown). */
-  void fill(Draft draft, @Nullable NodeId receiver, int clusterSize) {
+  /**
+   * Adds what fits to a message for this receiver (null: unknown).
+   *
+   * @param linked whether this node has any link
+   */
+  void fill(Draft draft, @Nullable NodeId receiver, int clusterSize, boolean linked) {
     if (!agenda.tidings()) {
       return;
     }
@@ -101,6 +111,7 @@ final class News {
     }
     recordsLeft = false;
     int limit = transmissions(clusterSize);
+    boolean backlogged = linked && relayed.size() > MAX_BACKLOG;
     if (broadcasts.overdue()) {
       broadcasts.fill(draft, receiver, clusterSize, limit, 1);
     }
@@ -108,7 +119,8 @@ final class News {
     int spared = members.isEmpty() && relayed.isEmpty() ? 0 : draft.leftBytes() / 2;
     own.offer(limit, (subject, base) -> tell(draft, receiver, subject, base, spared));
     members.offer(limit, (subject, item) -> tell(draft, receiver, subject, item));
-    relayed.offer(limit, (subject, base) -> tell(draft, receiver, subject, base, 0));
+    relayed.offer(
+        backlogged ? 1 : limit, (subject, base) -> tell(draft, receiver, subject, base, 0));
     note();
     broadcasts.fill(draft, receiver, clusterSize, limit, Integer.MAX_VALUE);
   }

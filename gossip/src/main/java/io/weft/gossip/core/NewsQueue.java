@@ -54,6 +54,10 @@ final class NewsQueue<T> {
     return empty;
   }
 
+  int size() {
+    return newest.size();
+  }
+
   @Nullable T get(NodeId subject) {
     Piece<T> piece = newest.get(subject);
     return piece == null ? null : piece.content;

@@ -80,7 +80,7 @@ final class Outbox {
       draft.addFirst(first);
     }
     if (agenda.tidings()) {
-      news.fill(draft, receiver, members.clusterSize());
+      news.fill(draft, receiver, members.clusterSize(), !links.isEmpty());
     }
     transmit(turn, route, receiver, draft.encode(body));
   }

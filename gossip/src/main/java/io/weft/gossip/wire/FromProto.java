@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Protobuf to messages, with every field checked: what comes out is inside its range. */
@@ -188,7 +189,8 @@ final class FromProto {
     return m.getNothing() ? Sweep.NOTHING : new Sweep(m.getLiveVersionsList());
   }
 
-  static OwnerDelta delta(io.weft.gossip.wire.proto.OwnerDelta m) throws BadFieldException {
+  static OwnerDelta delta(io.weft.gossip.wire.proto.OwnerDelta m, UnaryOperator<RecordItem> intern)
+      throws BadFieldException {
     List<RecordItem> records = new ArrayList<>(m.getRecordsCount());
     for (Record r : m.getRecordsList()) {
       int keyBytes = utf8Bytes(r.getKey());
@@ -201,7 +203,8 @@ final class FromProto {
       byte @Nullable [] value = r.getDeleted() ? null : r.getValue().toByteArray();
       byte[] signature = r.getSignature().toByteArray();
       int age = value == null ? Math.max(0, r.getAgeSeconds()) : 0;
-      records.add(new RecordItem(r.getKey(), counter(r.getVersion()), value, signature, age));
+      records.add(
+          intern.apply(new RecordItem(r.getKey(), counter(r.getVersion()), value, signature, age)));
     }
     if (m.getOwnerKey().size() > MAX_PUBLIC_KEY_BYTES) {
       throw new BadFieldException();

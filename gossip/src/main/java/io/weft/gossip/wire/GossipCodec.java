@@ -64,6 +64,7 @@ public final class GossipCodec {
   private final Recent<MemberItem, Written> written;
   private final Recent<ByteBuffer, MemberItem> members;
   private final Recent<ByteBuffer, OwnerDelta> deltas;
+  private final Recent<ByteBuffer, RecordItem> records;
 
   /** A codec for one node. */
   public GossipCodec() {
@@ -74,6 +75,7 @@ public final class GossipCodec {
   public GossipCodec(int memoryBits) {
     this.written = new Recent<>(memoryBits, GossipCodec::hash);
     this.members = new Recent<>(memoryBits, GossipCodec::hash);
+    this.records = new Recent<>(memoryBits, GossipCodec::hash);
     this.deltas = new Recent<>(memoryBits, GossipCodec::hash);
   }
 
@@ -232,7 +234,27 @@ public final class GossipCodec {
   private OwnerDelta delta(ByteBuffer bytes)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
     return known(
-        deltas, bytes, b -> FromProto.delta(io.weft.gossip.wire.proto.OwnerDelta.parseFrom(b)));
+        deltas,
+        bytes,
+        b -> FromProto.delta(io.weft.gossip.wire.proto.OwnerDelta.parseFrom(b), this::intern));
+  }
+
+  /** Nodes that share a codec then share their copies of a record. */
+  private RecordItem intern(RecordItem read) {
+    byte[] value = read.value();
+    if (value == null || value.length > MAX_REMEMBERED_BYTES) {
+      return read;
+    }
+    ByteBuffer signature = ByteBuffer.wrap(read.signature());
+    RecordItem known = records.get(signature);
+    if (known != null
+        && known.version() == read.version()
+        && known.key().equals(read.key())
+        && Arrays.equals(known.value(), value)) {
+      return known;
+    }
+    records.put(signature, read);
+    return read;
   }
 
   /** Several words about one member go round at a time, so each has a place of its own. */

@@ -188,7 +188,7 @@ class BroadcastsTest {
             broadcasts,
             agenda);
     Draft draft = new Draft(codec, null, new Body.News(), 1_000);
-    news.fill(draft, null, CLUSTER);
+    news.fill(draft, null, CLUSTER, false);
     assertThat(names(draft)).containsExactly("a");
   }
 
@@ -246,7 +246,7 @@ class BroadcastsTest {
         news.member(item);
       }
       Draft draft = new Draft(codec, null, new Body.News(), 600);
-      news.fill(draft, null, CLUSTER);
+      news.fill(draft, null, CLUSTER, false);
       names = names(draft);
       messages++;
     }

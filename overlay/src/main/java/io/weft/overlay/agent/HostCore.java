@@ -6,6 +6,7 @@ import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipCounts;
 import io.weft.gossip.link.PeerLink;
 import io.weft.gossip.signing.RecordSigner;
+import io.weft.gossip.wire.GossipCodec;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostEffects;
@@ -73,6 +74,17 @@ public final class HostCore {
   public HostCore(
       HostOptions options, KeyExchange exchange, RecordSigner signer, RandomGenerator random)
       throws MalformedRegistryException {
+    this(options, exchange, signer, random, new GossipCodec());
+  }
+
+  /** The same, with a codec that the hosts of a simulation share. */
+  public HostCore(
+      HostOptions options,
+      KeyExchange exchange,
+      RecordSigner signer,
+      RandomGenerator random,
+      GossipCodec codec)
+      throws MalformedRegistryException {
     context = new HostContext(options, random);
     var identity = options.identity();
     // INV-SEC-2: two starts from copies of one disk may have the same generation, never one key.
@@ -88,7 +100,8 @@ public final class HostCore {
             options.labels(),
             options.generation(),
             signer,
-            random);
+            random,
+            codec);
     cluster = Cluster.of(context, gossip);
     controllers = Controllers.of(cluster, gossip, keyring, exchange, signer);
     context.bus.on(HostInput.Start.class, _ -> controllers.forEach(Controller::start));

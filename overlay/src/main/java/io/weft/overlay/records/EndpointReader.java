@@ -1,5 +1,7 @@
 package io.weft.overlay.records;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.weft.vxlan.collect.PersistentMap;
 import java.util.Map;
 import java.util.Objects;
@@ -9,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Assembles one peer's endpoints from the records of its {@link EndpointWriter}. */
 public final class EndpointReader {
+  /** The hosts of a simulation would otherwise each hold a copy of every endpoint. */
+  private static final Interner<EndpointRecord> RECORDS = Interners.newWeakInterner();
+
   private final Runnable malformed;
   private final Map<String, SortedMap<String, String>> labelSets = new TreeMap<>();
 
@@ -40,7 +45,8 @@ public final class EndpointReader {
     if (key.startsWith(EndpointRecord.KEY_PREFIX)) {
       stopWaiting(key);
       String id = key.substring(EndpointRecord.KEY_PREFIX.length());
-      endpoints = endpoints.with(id, value == null ? null : decode(key, value));
+      EndpointRecord endpoint = value == null ? null : decode(key, value);
+      endpoints = endpoints.with(endpoint == null ? id : endpoint.id(), endpoint);
     } else if (value == null) {
       labelSets.remove(key); // its users keep their labels until their own updates arrive
     } else {
@@ -61,7 +67,7 @@ public final class EndpointReader {
   private @Nullable EndpointRecord decode(String key, byte[] value) {
     if (RecordCodec.endpoint(key, value, set -> labelsOrWait(set, key, value))
         instanceof Parsed.Valid<EndpointRecord> valid) {
-      return valid.value();
+      return RECORDS.intern(valid.value());
     }
     if (!waitsFor.containsKey(key)) {
       malformed.run();

@@ -8,6 +8,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.JoinRequest;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -50,6 +51,8 @@ final class HostWorld {
 
   /** The feature level of hosts that are added from now on. */
   int featureLevel = FeatureLevel.SUPPORTED;
+
+  TopologyConfig topology = TopologyConfig.DEFAULTS;
 
   HostWorld(long seed, Path directory) {
     this.seed = seed;

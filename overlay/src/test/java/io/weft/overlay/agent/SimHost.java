@@ -53,7 +53,7 @@ final class SimHost {
   boolean founds;
   int featureLevel;
   boolean alwaysUdp;
-  TopologyConfig topology = TopologyConfig.DEFAULTS;
+  TopologyConfig topology;
 
   /** Where its datagrams seem to come from, to the hosts that have no such address. */
   @Nullable PeerAddress nat;
@@ -103,6 +103,7 @@ final class SimHost {
 
   SimHost(HostWorld world, int number, NodeIdentity identity, Path engineDirectory) {
     this.world = world;
+    this.topology = world.topology;
     this.number = number;
     this.featureLevel = world.featureLevel;
     this.identity = identity;

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,9 @@ final class Convergence {
     if (extent == Extent.ALL && missing.found.isEmpty()) {
       endpoints(core, missing);
       entries(core, missing);
-      frames(core, missing);
+      if (!missing.isFull()) {
+        frames(core, missing);
+      }
     }
     return missing.found;
   }
@@ -267,33 +270,23 @@ final class Convergence {
 
   /** INV-SYN-1: everybody has the same endpoints of everybody. */
   private void endpoints(List<FleetHost> core, Unmet missing) {
-    SortedMap<NodeId, Set<EndpointRecord>> truth = new TreeMap<>();
-    List<EndpointRecord> live = new ArrayList<>();
+    SortedMap<NodeId, List<EndpointRecord>> truth = new TreeMap<>();
     for (FleetHost host : core) {
-      HostCore running = host.core();
-      Set<EndpointRecord> ids = new LinkedHashSet<>();
-      if (running != null) {
-        running.localEndpoints().forEach(e -> ids.add(e.record()));
-        running.localEndpoints().forEach(e -> live.add(e.record()));
-      }
-      truth.put(host.identity(), ids);
+      truth.put(
+          host.identity(),
+          Objects.requireNonNull(host.core()).localEndpoints().stream()
+              .map(LocalEndpoint::record)
+              .sorted(Comparator.comparing(EndpointRecord::id))
+              .toList());
     }
+    List<EndpointRecord> live = truth.values().stream().flatMap(List::stream).toList();
     for (FleetHost host : core) {
       HostCore running = host.core();
       if (running == null || missing.isFull()) {
         continue;
       }
-      SortedMap<NodeId, Set<EndpointRecord>> seen = new TreeMap<>();
-      truth.keySet().forEach(id -> seen.put(id, Set.of()));
-      running
-          .endpoints()
-          .forEach(
-              (id, records) -> {
-                Set<EndpointRecord> ids = new LinkedHashSet<>(records);
-                if (!ids.isEmpty() || truth.containsKey(id)) {
-                  seen.put(id, ids);
-                }
-              });
+      SortedMap<NodeId, List<EndpointRecord>> seen = running.endpoints();
+      truth.keySet().forEach(id -> seen.putIfAbsent(id, List.of()));
       if (!seen.equals(truth)) {
         missing.add("INV-SYN-1", host, "has an incorrect view of the endpoints");
       } else if (fleet.audits(host)) {
@@ -309,7 +302,7 @@ final class Convergence {
       Set<Forwarding> wanted = new LinkedHashSet<>();
       SortedSet<Integer> vnis = new TreeSet<>();
       HostCore running = host.core();
-      if (running == null || missing.isFull()) {
+      if (running == null || missing.isFull() || !fleet.audits(host)) {
         continue;
       }
       Function<FleetHost, InetAddress> vtepOf = host.vteps();
@@ -410,7 +403,10 @@ final class Convergence {
       Collection<LocalEndpoint> senders = distinctSenders(from);
       for (FleetHost to : core) {
         HostCore b = to.core();
-        if (from != to && b != null && isWalked(from, to) && !missing.isFull()) {
+        if (from != to
+            && b != null
+            && isWalked(from, to)
+            && (!missing.isFull() || from.isSparse())) {
           frames(from, senders, to, b, missing);
         }
       }

@@ -2,6 +2,7 @@ package io.weft.simulator.fleet;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.wire.GossipCodec;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.WeftConfig;
@@ -28,6 +29,7 @@ class Environment {
 
   private final Scenario scenario;
   private final World world;
+  private final GossipCodec codec;
   private final RunObserver observer;
   private final Fabric fabric;
   private final List<String> notes = new ArrayList<>();
@@ -35,6 +37,9 @@ class Environment {
 
   Environment(Scenario scenario, long seed, RunObserver observer) {
     this.scenario = scenario;
+    // Remembers about 128 records per host.
+    this.codec =
+        new GossipCodec(Integer.SIZE - Integer.numberOfLeadingZeros(scenario.hosts().size() * 128));
     this.world = new World(seed);
     this.observer = observer;
     SortedMap<Integer, PeerAddress> addresses = new TreeMap<>();
@@ -55,6 +60,10 @@ class Environment {
 
   private static PeerAddress address(int number) {
     return PeerAddress.parse("10.0.%d.%d:%d".formatted(number / 250, number % 250, GOSSIP_PORT));
+  }
+
+  GossipCodec codec() {
+    return codec;
   }
 
   private final class Tap implements FabricTap {

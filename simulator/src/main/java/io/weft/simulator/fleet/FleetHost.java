@@ -457,9 +457,13 @@ final class FleetHost implements Machine {
 
   /** The data plane reports a frame, which opens an on-demand tunnel or keeps it open. */
   void frameSent(InetAddress vtep) {
-    if (core != null && core.controller(Topology.class).isSparse()) {
+    if (isSparse()) {
       ask(new TrafficInput.Active(Set.of(vtep)));
     }
+  }
+
+  boolean isSparse() {
+    return core != null && core.controller(Topology.class).isSparse();
   }
 
   /** Whether it has no tunnel to the other because nothing needs one. */

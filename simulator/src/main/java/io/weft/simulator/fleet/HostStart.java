@@ -86,7 +86,8 @@ final class HostStart {
           options(made, engine),
           new SeededKeyExchange(random("exchange", life)),
           new CheapSigner(made.identity().id()),
-          random);
+          random,
+          host.environment().codec());
     } catch (MalformedRegistryException e) {
       throw new AssertionError("cannot decode a locally written registry", e);
     }

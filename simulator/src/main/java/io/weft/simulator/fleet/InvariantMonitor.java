@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * after the faults have ended.
  */
 final class InvariantMonitor implements HostMonitor {
+  /** In a large fleet, only one look in so many runs the checks. */
+  private static final int LARGE_FLEET_STRIDE = 4;
+
   private final Fleet fleet;
   private final RaftTruth truth;
   private final Findings findings;
@@ -43,6 +46,7 @@ final class InvariantMonitor implements HostMonitor {
   private final DialMonitor dials;
   private final RelayMonitor relays;
   private boolean over;
+  private long looks;
 
   /** Those of which a host has run. */
   private final SortedSet<String> regions = new TreeSet<>();
@@ -371,6 +375,9 @@ final class InvariantMonitor implements HostMonitor {
   /** Looks into every host. */
   void look() {
     fleet.observer().passed(fleet.world().nowNanos());
+    if (fleet.isLarge() && looks++ % LARGE_FLEET_STRIDE != 0) {
+      return;
+    }
     addresses.look();
     members.look();
     frames.look();

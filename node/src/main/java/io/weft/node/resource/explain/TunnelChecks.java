@@ -4,6 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dataplane.TunnelPinger;
+import io.weft.node.resource.tunnels.TunnelOpener;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
@@ -40,6 +41,7 @@ final class TunnelChecks {
             .findFirst()
             .orElseThrow(
                 () -> new IllegalStateException("the other host is not a known member here"));
+    TunnelOpener.open(calls, paths, member.id());
     StepView link = link(member);
     if (!link.ok()) {
       return List.of(link);

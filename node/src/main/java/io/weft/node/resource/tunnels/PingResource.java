@@ -44,7 +44,9 @@ public final class PingResource {
               max = 60_000,
               description = "Up to 60000; 2000 by default.")
           long timeoutMillis) {
-    WatchedPeer peer = calls.look(core -> find(core, host));
+    NodeId id = calls.look(core -> member(core, host));
+    TunnelOpener.open(calls, paths, id);
+    WatchedPeer peer = calls.look(core -> tunnel(core, id, host));
     if (size > peer.fullBytes()) {
       throw new ApiException(
           ErrorKind.USAGE, "size must be at most the tunnel MTU, " + peer.fullBytes());
@@ -72,7 +74,7 @@ public final class PingResource {
         .orElse("timed out");
   }
 
-  private static WatchedPeer find(HostCore core, String host) {
+  private static NodeId member(HostCore core, String host) {
     NodeId id =
         core.members().stream()
             .filter(m -> m.present() && IpAddress.of(m.address().ip()).toString().equals(host))
@@ -82,6 +84,10 @@ public final class PingResource {
     if (id.equals(core.self().id())) {
       throw new ApiException(ErrorKind.USAGE, host + " is the local host: specify another member");
     }
+    return id;
+  }
+
+  private static WatchedPeer tunnel(HostCore core, NodeId id, String host) {
     return core.watchedPeers().stream()
         .filter(peer -> peer.id().equals(id))
         .findFirst()

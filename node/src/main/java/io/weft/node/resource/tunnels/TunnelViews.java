@@ -6,6 +6,7 @@ import io.weft.node.api.view.TunnelView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.tunnels.OnDemandTunnels;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.SelectedPath;
@@ -22,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What the API shows of the tunnels: keys, counters, and whether frames really pass. */
@@ -37,8 +39,12 @@ final class TunnelViews {
     core.tunnelKeys().forEach(keys -> keysByPeer.put(keys.peer(), keys));
     Map<NodeId, Member> members = new HashMap<>();
     core.members().forEach(member -> members.put(member.id(), member));
+    Set<InetAddress> idle = core.controller(OnDemandTunnels.class).idleHandles();
     List<TunnelView> views = new ArrayList<>();
     for (TunnelStats tunnel : stats) {
+      if (idle.contains(tunnel.peer())) {
+        continue;
+      }
       PathStatus path = statuses.get(tunnel.peer());
       // A reinstalled host shares its address with its former self; the path identifies it.
       Member member = path == null ? memberAt(core, tunnel.peer()) : members.get(path.peer().id());

@@ -50,10 +50,13 @@ public final class NameConflicts {
       return;
     }
     changed = false;
+    List<Member> present = members.get().stream().filter(Member::present).toList();
+    if (present.stream().map(Member::name).distinct().count() == present.size()) {
+      told.clear();
+      return;
+    }
     Map<String, List<Member>> byName =
-        members.get().stream()
-            .filter(Member::present)
-            .collect(groupingBy(Member::name, TreeMap::new, toList()));
+        present.stream().collect(groupingBy(Member::name, TreeMap::new, toList()));
     // At one address it is one host that was set up anew, whose former self is not missed yet.
     byName
         .values()

@@ -3,13 +3,10 @@ package io.weft.overlay.agent.topology;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.security.identity.NodeId;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Chooses a host's neighbours: its predecessor and successor on each of a few hash rings. The
@@ -17,10 +14,18 @@ import java.util.TreeSet;
  */
 final class Rings {
   /** Sorting by region first keeps each region connected by itself, with few links between them. */
-  private record Position(String region, long hash, Member member) {}
+  private record Position(String region, long hash, NodeId id) {
+    boolean precedes(Position other) {
+      return region.equals(other.region) ? hash < other.hash : region.compareTo(other.region) < 0;
+    }
 
-  private static final Comparator<Position> ORDER =
-      Comparator.comparing(Position::region).thenComparingLong(Position::hash);
+    /** Clockwise; the arc from a position to itself is the whole ring. */
+    boolean isBetween(Position from, Position to) {
+      return from.precedes(to)
+          ? from.precedes(this) && precedes(to)
+          : from.precedes(this) || precedes(to);
+    }
+  }
 
   private Rings() {}
 
@@ -31,27 +36,39 @@ final class Rings {
   static SortedSet<NodeId> neighbours(Member self, List<Member> others, int rings) {
     SortedSet<NodeId> found = new TreeSet<>();
     for (int ring = 0; ring < rings; ring++) {
-      List<Position> all = new ArrayList<>();
+      Position own = position(self, ring);
+      Adjacent any = new Adjacent(own);
+      Adjacent live = new Adjacent(own);
       for (Member member : others) {
+        Position position = position(member, ring);
         if (member.state() != MemberState.LEFT) {
-          all.add(position(member, ring));
+          any.offer(position);
+        }
+        if (member.present()) {
+          live.offer(position);
         }
       }
-      List<Position> live = all.stream().filter(p -> p.member().present()).toList();
-      addAdjacent(position(self, ring), all, found);
-      if (live.size() < all.size()) {
-        addAdjacent(position(self, ring), live, found);
-      }
+      Stream.of(any.before, any.after, live.before, live.after).forEach(p -> found.add(p.id()));
     }
+    found.remove(self.id());
     return found;
   }
 
-  private static void addAdjacent(Position own, List<Position> ring, Set<NodeId> found) {
-    if (!ring.isEmpty()) {
-      Comparator<Position> clockwise =
-          Comparator.comparing((Position p) -> ORDER.compare(p, own) < 0).thenComparing(ORDER);
-      found.add(Collections.min(ring, clockwise).member().id());
-      found.add(Collections.max(ring, clockwise).member().id());
+  /** The closest positions on either side of this host's. */
+  private static final class Adjacent {
+    final Position own;
+    Position before;
+    Position after;
+
+    Adjacent(Position own) {
+      this.own = own;
+      before = own;
+      after = own;
+    }
+
+    void offer(Position position) {
+      before = position.isBetween(before, own) ? position : before;
+      after = position.isBetween(own, after) ? position : after;
     }
   }
 
@@ -60,6 +77,6 @@ final class Rings {
     return new Position(
         member.labels().getOrDefault("region", ""),
         Long.rotateLeft(member.id().prefix(), ring * Long.SIZE / Topology.MAX_RINGS),
-        member);
+        member.id());
   }
 }

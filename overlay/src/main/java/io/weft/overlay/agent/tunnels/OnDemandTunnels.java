@@ -17,6 +17,7 @@ import io.weft.overlay.agent.topology.Topology;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,6 +68,17 @@ public final class OnDemandTunnels implements Controller {
     // A peer that is still in a full mesh just starts the key exchange.
     bus.onChannel(Channel.TUNNEL, (peer, _) -> open(peer));
     bus.onMessage(BodyCase.TUNNEL_USE, (peer, message) -> receive(peer, message.getTunnelUse()));
+  }
+
+  /** The data plane's names for the tunnels that are closed until a frame needs them. */
+  public Set<InetAddress> idleHandles() {
+    Set<InetAddress> idle = new LinkedHashSet<>();
+    directory.hosts().keySet().stream()
+        .filter(tunnels::isIdle)
+        .forEach(peer -> idle.add(directory.tunnelHandle(peer)));
+    // A reinstalled host shares its address with its former self.
+    idleNanos.keySet().forEach(peer -> idle.remove(directory.tunnelHandle(peer)));
+    return idle;
   }
 
   private void topologyChanged() {

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
@@ -44,6 +45,7 @@ public final class TakeoverController implements Controller {
 
   private final HostContext context;
   private final Directory directory;
+  private final Topology topology;
   private final RegistryReplica replica;
   private final TunnelController tunnels;
 
@@ -59,6 +61,7 @@ public final class TakeoverController implements Controller {
   public TakeoverController(Cluster cluster, TunnelController tunnels) {
     this.context = cluster.context();
     this.directory = cluster.directory();
+    this.topology = cluster.topology();
     this.replica = cluster.replica();
     this.tunnels = tunnels;
   }
@@ -112,6 +115,9 @@ public final class TakeoverController implements Controller {
   }
 
   private Settled look() {
+    if (!context.options.ranBefore() && topology.isSparse()) {
+      return Settled.ALL; // no former run, so no need to wait for every host
+    }
     removedBefore.removeIf(id -> !isGone(id) || replica.view().revoked(id));
     Roll roll = callTheRoll();
     if (areAll(roll.heard)) {

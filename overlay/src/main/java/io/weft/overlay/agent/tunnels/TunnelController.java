@@ -176,7 +176,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   /** Whether the tunnel is closed only because nothing needs it. */
   public boolean isIdle(NodeId peer) {
-    return topology.isSparse() && !wanted.contains(peer);
+    return topology.isSparse()
+        && !wanted.contains(peer)
+        && context.options.driver() != DriverKind.CLEAR;
   }
 
   /** Stops sending at once, so that further frames are held, but receives a little longer. */

@@ -80,6 +80,12 @@ public final class MtuController implements Controller {
       return;
     }
     SortedMap<NodeId, Limit> next = new TreeMap<>();
+    if (cluster.topology().isSparse()) {
+      // An idle tunnel is not probed, but its next frame must still fit.
+      next.putAll(limits);
+      next.keySet().retainAll(cluster.directory().hosts().keySet());
+      paths.forEach(path -> next.remove(path.peer().id()));
+    }
     for (PathStatus path : paths) {
       Limit known = limits.get(path.peer().id());
       if (path.narrow() && path.passesBytes() >= DesiredNetwork.MIN_MTU) {
