@@ -227,7 +227,7 @@ public final class DataPlaneWorker implements AutoCloseable {
         }
         List<TunnelStats> tunnels = plane.tunnels();
         tellCarried(tunnels);
-        if (tick && current != null && current.desired().forwarding().onDemand()) {
+        if (tick) {
           reportActive(tunnels);
         }
         Optional<String> broken = plane.failure();

@@ -90,6 +90,16 @@ class PathSelectionTest {
   }
 
   @Test
+  void aRelayedTunnelRecoversWhenAHopLosesUdp() {
+    relay();
+    world.run(30_000);
+    underlay.cut(2, 3);
+    world.run(2_500);
+    assertThat(walk(1, 3)).isNotEmpty();
+    assertThat(walk(3, 1)).isNotEmpty();
+  }
+
+  @Test
   void newKeysWaitForASlowRelay_INV_SEC_3() {
     relay();
     var before = tunnel(1, 3).outbound();

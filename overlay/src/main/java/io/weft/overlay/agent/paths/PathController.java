@@ -244,7 +244,10 @@ public final class PathController implements Controller {
               boolean expected =
                   !routing.directAllowed(peer)
                       || (routing.behindNat(peer) && routing.behindNat(context.self));
-              if (!published.selected().isDirect() && routing.isPresent(peer) && !expected) {
+              if (!published.selected().isDirect()
+                  && routing.isPresent(peer)
+                  && !expected
+                  && !tunnels.isIdle(peer)) {
                 peers.add(cluster.directory().nameOf(peer));
               }
             });

@@ -25,7 +25,7 @@ final class PathSession {
   /** What a session needs from the rest of the host. */
   interface Environment {
     /** The best direct transport to a host, which is then kept alive for a while. */
-    @Nullable Neighbour hopTo(NodeId host);
+    @Nullable Neighbour hopTo(NodeId host, boolean urgent);
 
     /** The outbound SPIs of the tunnel, in use or about to be; empty if there is none. */
     List<Integer> spis(NodeId peer);
@@ -253,13 +253,17 @@ final class PathSession {
     ProbeHistory.Sample sample = candidate.history.sent(context.now());
     Neighbour first =
         candidate.isRelayed()
-            ? environment.hopTo(candidate.relays.getFirst())
+            ? environment.hopTo(candidate.relays.getFirst(), evidence.isSilent())
             : new Neighbour(peer, candidate.address);
     if (first == null) {
       return;
     }
     ProbeRequest.Builder request =
-        transport.requestTo(candidate.relays, peer).setMutual(mutual).setDetour(detours());
+        transport
+            .requestTo(candidate.relays, peer)
+            .setMutual(mutual)
+            .setUrgent(evidence.isSilent())
+            .setDetour(detours());
     if (candidate.isRelayed() && candidate == path.current() && hasTunnel()) {
       request.setSetup(environment.nextSetup(environment.spis(peer)));
     }
@@ -292,6 +296,9 @@ final class PathSession {
     } else if (selected != before) {
       probe(selected, true);
       schedule.burst();
+      if (!before.isRelayed() && before.history.misses(context.now()) > 0) {
+        cluster.links().suspect(peer);
+      }
     }
     if (!challenged && isChallenged()) {
       schedule.soon();

@@ -74,7 +74,7 @@ final class ProbeResponder {
   }
 
   private void forward(Neighbour from, List<NodeId> route, NodeId next, ProbeRequest request) {
-    Neighbour to = mayRelay(route) ? sessions.hopTo(next) : null;
+    Neighbour to = mayRelay(route) ? sessions.hopTo(next, request.getUrgent()) : null;
     if (to == null) {
       return;
     }

@@ -24,6 +24,7 @@ final class ProbeSchedule {
   private long earliestNanos = Long.MIN_VALUE;
   private long intervalMillis = BURST_MILLIS;
   private int rounds;
+  private boolean wasFine;
 
   ProbeSchedule(HostContext context) {
     this.context = context;
@@ -45,7 +46,8 @@ final class ProbeSchedule {
   }
 
   void roundSent(boolean fine, boolean challenged) {
-    rounds = Math.min(rounds + 1, SEARCH_ROUNDS);
+    rounds = wasFine && !fine ? 1 : Math.min(rounds + 1, SEARCH_ROUNDS);
+    wasFine = fine;
     earliestNanos = context.inMillis(BURST_MILLIS);
     if (rounds < (fine ? SHORT_BURST_ROUNDS : BURST_ROUNDS)) {
       intervalMillis = BURST_MILLIS;

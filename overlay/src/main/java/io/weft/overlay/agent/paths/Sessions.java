@@ -165,10 +165,13 @@ final class Sessions implements PathSession.Environment {
   }
 
   @Override
-  public @Nullable Neighbour hopTo(NodeId host) {
+  public @Nullable Neighbour hopTo(NodeId host, boolean urgent) {
     Optional<PathSession> session =
         cluster.routing().directAllowed(host) ? open(host) : Optional.empty();
     session.ifPresent(PathSession::need);
+    if (urgent) {
+      session.ifPresent(s -> s.schedule().soon());
+    }
     return session.map(PathSession::hop).orElse(null);
   }
 
