@@ -22,11 +22,10 @@ final class RelayTest {
         mesh.untilPath(1, 3, "relay");
         assertThat(lab.weft(1, "tunnels").out()).containsPattern("host3 .* relay:host2");
         AcceptanceLab.until(
-            "explain names the relay",
-            () -> {
-              var explained = lab.weft(1, "explain", "e1", "e3");
-              return explained.code() == 0 && explained.out().contains("via host2");
-            });
+            "the link is relayed", () -> lab.eventsAbout(1, 3).contains("link-relayed"));
+        assertThat(lab.weft(1, "explain", "e1", "e3").out())
+            .containsPattern("host3 responds .* via host2")
+            .contains("no problem found");
 
         lab.nftOnWire(
             "add table inet no_udp; add chain inet no_udp c { type filter hook forward priority 0; };"

@@ -20,7 +20,9 @@ class DashboardPageTest {
       try (AdminServer server = new AdminServer(new WeftConfig.Admin(0, "", true))) {
         server.serve(new LargeCluster(200, MARKUP));
         browser.open("http://127.0.0.1:" + server.port() + "/");
-        browser.await("[data-zone=up] h3", "166 hosts.*Mbit/s");
+        browser.await("[data-zone=up] h3", "164 hosts.*Mbit/s");
+        browser.await("[data-zone=indirect] h3", "2 hosts");
+        browser.await("#hosts", "via gateway-a . gateway-b");
 
         assertThat(browser.count(".tile")).isEqualTo(199);
         assertThat(browser.count("[data-zone=unreachable] .tile")).isEqualTo(LargeCluster.CUT_OFF);

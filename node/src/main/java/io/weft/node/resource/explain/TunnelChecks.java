@@ -6,6 +6,7 @@ import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dataplane.TunnelPinger;
 import io.weft.node.resource.tunnels.TunnelOpener;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.relay.RelayedLinks;
 import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.desired.DesiredNetwork;
@@ -96,6 +97,10 @@ final class TunnelChecks {
 
   private StepView link(Member member) {
     var step = new Expectation("link", "TCP and UDP reach " + member.address());
+    List<String> relays = calls.look(core -> core.controller(RelayedLinks.class).via(member.id()));
+    if (!relays.isEmpty()) {
+      return step.met("connected to %s via %s".formatted(member.name(), String.join(", ", relays)));
+    }
     if (calls.look(HostCore::links).stream().noneMatch(l -> l.id().equals(member.id()) && l.up())) {
       return step.failed(
           "no connection to " + member.name(), CheckDispatcher.unreachableHint(member));
