@@ -44,6 +44,7 @@
     <module>overlay/raft-engine</module>
     <module>overlay</module>
     <module>node</module>
+    <module>kubernetes</module>
     <module>simulator</module>
     <module>chaos</module>
   </modules>
@@ -63,6 +64,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.20.0</commons-io.version>
     <errorprone.version>2.49.0</errorprone.version>
+    <fabric8.version>7.9.0</fabric8.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <guava.version>33.5.0-jre</guava.version>
     <jackson.version>2.22.4</jackson.version>
@@ -86,7 +88,7 @@
     <excludedGroups>ci,slow</excludedGroups>
     <!-- Modules whose tests start real agents use one fork: the agents need the other CPUs. -->
     <forkCount>2</forkCount>
-    <!-- "./weft package" needs only the SBOM of chaos, which depends on every other module. -->
+    <!-- "./weft package" needs only the SBOMs of chaos and kubernetes, which cover the other modules. -->
     <cyclonedx.skip>true</cyclonedx.skip>
   </properties>
 

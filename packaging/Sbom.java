@@ -20,7 +20,8 @@ void main(String[] args) throws Exception {
   }
 
   ArrayNode components = bom.putArray("components");
-  try (Stream<Path> jars = Files.list(Path.of(args[2], "lib/weft/lib"))) {
+  try (Stream<Path> jars =
+      Files.find(Path.of(args[2], "lib/weft"), 2, (file, _) -> file.toString().endsWith(".jar"))) {
     for (Path jar : jars.sorted().toList()) {
       ObjectNode component = byFile.get(jar.getFileName().toString());
       if (component == null) {

@@ -14,7 +14,7 @@ package_usage() {
 Usage: ./weft package [--out DIR] [--revision N] [--base IMAGE] [FORMAT...]
 Build packages for this machine's architecture, with a Java runtime, SBOMs and checksums.
 
-      FORMAT         tar, deb, rpm or image (default: all four).
+      FORMAT         tar, deb, rpm, image, or kubernetes for the DaemonSet's image (default: all).
       --out DIR      Output directory (default: target/packages).
       --revision N   Revision of the .deb and .rpm; raise it to upgrade within a version (default: 1).
       --base IMAGE   Base image with glibc, from the local Docker engine
@@ -47,8 +47,8 @@ plugin() { # MAVEN_ARGUMENT...
     -Ddeb.arch="$deb_arch" -Drpm.arch="$arch" "$@"
 }
 
-link_runtime() {
-  "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules" \
+link_runtime() { # DIR [MODULE]
+  "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules${2:+,$2}" \
     --strip-java-debug-attributes --no-header-files --no-man-pages --output "$1/linked"
   cp -RL "$1/linked" "$1/jre" # the plugins do not keep symbolic links
   rm -rf "$1/linked"
@@ -57,12 +57,15 @@ link_runtime() {
 list_dependencies() {
   run_maven org.cyclonedx:cyclonedx-maven-plugin:makeBom
   cp "$home/chaos/target/bom.json" "$1"
+  cp "$home/kubernetes/target/bom.json" "$1/weft-kubernetes.json"
 }
 
 sbom() { # PACKAGE PREFIX [PURL...]: completes Maven's list from what is really in the prefix
   mkdir -p "$2/share/doc/$1"
+  known=$work/dependencies/$1.json
+  [ -f "$known" ] || known=$work/dependencies/bom.json
   "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$dist/lib/*" "$home/packaging/Sbom.java" \
-    "$work/dependencies/bom.json" "$@" >"$2/share/doc/$1/sbom.cdx.json"
+    "$known" "$@" >"$2/share/doc/$1/sbom.cdx.json"
 }
 
 # weft-raft-engine contains these, patched.
@@ -113,7 +116,7 @@ package_options() {
     esac
     case $option in
       -h | --help) package_usage && exit 0 ;;
-      tar | deb | rpm | image) formats="$formats $option" && continue ;;
+      tar | deb | rpm | image | kubernetes) formats="$formats $option" && continue ;;
       --out) out=${1:-} ;;
       --revision) revision=${1:-} ;;
       --base) base=${1:-} ;;
@@ -125,7 +128,7 @@ package_options() {
   case $revision in
     *[!0-9]*) fail 2 "--revision must be a number, not '$revision'" ;;
   esac
-  formats=${formats:-tar deb rpm image}
+  formats=${formats:-tar deb rpm image kubernetes}
 }
 
 package_command() {
@@ -136,7 +139,7 @@ package_command() {
     aarch64) deb_arch=arm64 ;;
     *) fail 5 "packages are built on x86_64 or aarch64, not on $arch: use './weft install'" ;;
   esac
-  case $formats in *image*) check_image_tools ;; esac
+  case $formats in *image* | *kubernetes*) check_image_tools ;; esac
   find_maven
   ensure_built
   umask 022
@@ -151,14 +154,14 @@ package_command() {
   echo "weft: packaging (log: target/packaging/log)..." >&2
   cached runtime "$(digest "$jdk/release") $runtime_modules" link_runtime
   cached dependencies "$(digest "$home/pom.xml" "$home"/*/pom.xml "$home"/*/*/pom.xml)" list_dependencies
-  inputs=$(digest "$dist/lib" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$jdk/release")
+  inputs=$(digest "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$jdk/release")
   cached tree "$inputs" lay_out
   for name in weft weft-tools; do
     step cp "$work/tree/$name/share/doc/$name/sbom.cdx.json" "$out/$name-$version.cdx.json"
   done
   for format in $formats; do
     variant=$revision
-    [ "$format" != image ] || variant=$(base_digest)
+    case $format in image | kubernetes) variant=$(base_digest) ;; esac
     cached "$format" "$inputs $variant" "build_$format"
     for file in "$work/$format"/weft*; do
       step cp "$file" "$out/"

@@ -163,7 +163,7 @@
               <platform><architecture>${deb.arch}</architecture><os>linux</os></platform>
             </platforms>
           </from>
-          <to><image>weft:${revision}</image></to>
+          <to><image>${image.name}:${revision}</image></to>
           <container>
             <format>OCI</format>
             <entrypoint>/usr/bin/weft-entrypoint</entrypoint>
@@ -177,7 +177,7 @@
             </labels>
           </container>
           <extraDirectories>
-            <paths>${work}/image/root</paths>
+            <paths>${image.root}</paths>
             <permissions>
               <permission><file>/usr/bin/*</file><mode>755</mode></permission>
               <permission><file>/usr/lib/cni/*</file><mode>755</mode></permission>

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# The "image" format of package.sh. Jib adds Weft to a base image, which by default is assembled
+# The image formats of package.sh. Jib adds Weft to a base image, which by default is assembled
 # from this machine's files, so that the build needs neither a registry nor a Docker engine.
 
 check_image_tools() {
@@ -89,21 +89,44 @@ add_busybox() {
 }
 
 # Docker before 25 loads an OCI archive only if it also has Docker's own manifest.
-add_docker_manifest() { # ARCHIVE
+add_docker_manifest() { # ARCHIVE NAME
   blobs() { tar -xOf "$1" "$2" | grep -o 'sha256:[0-9a-f]*' | sed 's|sha256:|blobs/sha256/|'; }
   parts=$(blobs "$1" "$(blobs "$1" index.json)" | sed 's/.*/"&"/' | paste -sd ,)
-  echo "[{\"Config\":${parts%%,*},\"RepoTags\":[\"weft:$version\"],\"Layers\":[${parts#*,}]}]" >manifest.json
+  echo "[{\"Config\":${parts%%,*},\"RepoTags\":[\"$2:$version\"],\"Layers\":[${parts#*,}]}]" >manifest.json
   tar --owner=0 --group=0 --numeric-owner --mtime=@1 -rf "$1" manifest.json
 }
 
+# containerd imports a short name as it is, but looks a pod's image up by its full name.
+add_containerd_name() { # ARCHIVE NAME
+  tar -xOf "$1" index.json |
+    sed "s|\"annotations\":{|&\"io.containerd.image.name\":\"docker.io/library/$2:$version\",|" >index.json
+  tar --delete -f "$1" index.json
+  tar --owner=0 --group=0 --numeric-owner --mtime=@1 -rf "$1" index.json
+}
+
 build_image() {
+  mkdir "$1/root"
+  cp -R "$work/tree/weft" "$1/root/usr"
+  write_image "$1" weft
+}
+
+# Adds the Kubernetes client, and the JDK's HTTP client that it uses.
+build_kubernetes() {
+  mkdir "$1/root"
+  cp -R "$work/tree/weft" "$1/root/usr"
+  cp -R "$dist/kubernetes" "$1/root/usr/lib/weft"
+  rm -r "$1/root/usr/lib/weft/jre" "$1/root/usr/share/doc/weft/sbom.cdx.json"
+  link_runtime "$1/root/usr/lib/weft" java.net.http
+  write_image "$1" weft-kubernetes
+}
+
+write_image() { # DIR NAME
   cd "$1" || return
-  mkdir -p root "$work/maven/classes"
-  cp -R "$work/tree/weft" root/usr
+  mkdir -p "$work/maven/classes"
   cp "$home/packaging/image/entrypoint" root/usr/bin/weft-entrypoint
   # shellcheck disable=SC2046
-  sbom weft root/usr $(embedded_libraries) $(base_packages)
-  cp root/usr/share/doc/weft/sbom.cdx.json "weft-$version-image.cdx.json"
+  sbom "$2" root/usr $(embedded_libraries) $(base_packages)
+  cp "root/usr/share/doc/$2/sbom.cdx.json" "$2-$version-image.cdx.json"
   if [ -n "$base" ]; then
     add_busybox
     from=docker://$base
@@ -111,9 +134,11 @@ build_image() {
     assemble_base
     from=tar://$1/base.tar
   fi
-  archive=$1/weft-$version-linux-$deb_arch.oci.tar
+  archive=$1/$2-$version-linux-$deb_arch.oci.tar
   plugin jib:buildTar -Djib.from.image="$from" -Djib.outputPaths.tar="$archive" \
+    -Dimage.name="$2" -Dimage.root="$1/root" \
     -Djib.baseImageCache="$1/cache" -Djib.applicationCache="$1/cache" -Djib.disableUpdateChecks=true
-  add_docker_manifest "$archive"
+  add_docker_manifest "$archive" "$2"
+  add_containerd_name "$archive" "$2"
   rm -rf root base cache base.tar layer.tar
 }

@@ -12,6 +12,7 @@ import io.weft.vxlan.ffi.NativeHeap;
 import io.weft.vxlan.ffi.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,17 @@ import org.slf4j.LoggerFactory;
 
 /** {@code weft agent}: runs until a signal, or until the host has left its cluster. */
 public final class AgentMain implements AgentLauncher {
+  private final List<AgentExtension> extensions;
+
   /** For {@link java.util.ServiceLoader}. */
-  public AgentMain() {}
+  public AgentMain() {
+    extensions = List.of();
+  }
+
+  /** An agent that also runs the extension. */
+  public AgentMain(AgentExtension extension) {
+    extensions = List.of(extension);
+  }
 
   @Override
   public int run(@Nullable Path config, SortedMap<String, String> overrides)
@@ -89,15 +99,14 @@ public final class AgentMain implements AgentLauncher {
 
   /** Starts an agent that runs until it is closed. */
   public static AutoCloseable open(EffectiveConfig settings) {
-    return AgentProcess.start(settings);
+    return AgentProcess.start(settings, List.of());
   }
 
   /** A network that has just changed may do so again: what ran before is not given up for that. */
-  private static AgentProcess start(EffectiveConfig settings, boolean again)
-      throws InterruptedException {
+  private AgentProcess start(EffectiveConfig settings, boolean again) throws InterruptedException {
     for (int left = again ? STARTS : 1; ; left--) {
       try {
-        return AgentProcess.start(settings);
+        return AgentProcess.start(settings, extensions);
       } catch (ApiException e) {
         if (left == 1 || e.kind() != ErrorKind.REFUSED) {
           throw e;

@@ -76,6 +76,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -114,10 +115,10 @@ final class AgentProcess implements AutoCloseable {
   private AgentProcess() {}
 
   /** Starts an agent from a data directory that {@code init} or {@code join} has filled. */
-  static AgentProcess start(EffectiveConfig settings) {
+  static AgentProcess start(EffectiveConfig settings, List<AgentExtension> extensions) {
     AgentProcess process = new AgentProcess();
     try {
-      process.run(settings);
+      process.run(settings, extensions);
       return process;
     } catch (IOException e) {
       process.close();
@@ -136,7 +137,7 @@ final class AgentProcess implements AutoCloseable {
     }
   }
 
-  private void run(EffectiveConfig effective) throws IOException {
+  private void run(EffectiveConfig effective, List<AgentExtension> extensions) throws IOException {
     WeftConfig settings = effective.config();
     String namedCluster = Settings.namedCluster(effective);
     RecentLog log = opened(new RecentLog());
@@ -319,6 +320,9 @@ final class AgentProcess implements AutoCloseable {
     Router router = api.router();
     RuntimePlugins plugins = new RuntimePlugins(calls, dns, settings.socket());
     router.addRaw(RuntimePlugins.PATH, plugins::handle);
+    for (AgentExtension extension : extensions) {
+      opened(extension.start(new AgentExtension.Agent(calls, health, plugins::podHook)));
+    }
     opened(ApiServer.start(settings.socket(), router));
     plugins.start();
     LOG.info(

@@ -215,12 +215,8 @@ public final class HostFiles {
     }
     EraLogs.purge(raft());
     removeLeftovers();
-    try (Stream<Path> rest = Files.list(directory)) {
-      if (rest.findAny().isPresent()) {
-        return;
-      }
-    }
-    Files.delete(directory);
+    // It stays if it holds other files or is a mount point, as in a container.
+    boolean _ = directory.toFile().delete();
   }
 
   /** The cluster is founded: the key is in the registry now, and never founds another. */

@@ -83,6 +83,10 @@ final class DockerHosts implements AutoCloseable {
     require(List.of("cluster"));
   }
 
+  Path directory() {
+    return directory;
+  }
+
   /** Host 1 or 2. */
   Host host(int number) {
     return new Host(number);
@@ -157,7 +161,12 @@ final class DockerHosts implements AutoCloseable {
     }
 
     void killAgent() {
-      control("stop", "agent", "KILL");
+      kill("agent");
+    }
+
+    /** Kills a spawned command. */
+    void kill(String name) {
+      control("stop", name, "KILL");
     }
 
     void startDocker(String... flags) {

@@ -148,8 +148,8 @@ class PackagesTest {
   @Test
   void everyFormatIsCompleteAndWithinItsSizeLimit() {
     String cd = "cd " + packages + "; ";
-    assertThat(one.sh(cd + "sha256sum -c SHA256SUMS")).hasLineCount(10);
-    assertThat(one.sh(cd + "find . -size +60000000c")).isEmpty();
+    assertThat(one.sh(cd + "sha256sum -c SHA256SUMS")).hasLineCount(12);
+    assertThat(one.sh(cd + "find . -size +60000000c ! -name 'weft-kubernetes-*'")).isEmpty();
     for (String list :
         List.of("tar -tf weft-[0-9]*.gz", "dpkg-deb -c weft_*.deb", "rpm -qlp weft-[0-9]*.rpm")) {
       assertThat(one.sh(cd + list))
@@ -160,7 +160,7 @@ class PackagesTest {
               "man1/weft-up.1.gz",
               "completions/weft",
               "sbom.cdx.json")
-          .doesNotContain("testcontainers");
+          .doesNotContain("testcontainers", "kubernetes-client");
     }
     assertThat(packages.resolve("weft-" + WeftVersion.current() + ".cdx.json"))
         .content()

@@ -116,7 +116,7 @@ class AgentStartTest {
 
   private AgentProcess started(SortedMap<String, String> overrides) throws IOException {
     EffectiveConfig settings = Settings.effective(null, overrides);
-    return namespace(host).call(() -> AgentProcess.start(settings));
+    return namespace(host).call(() -> AgentProcess.start(settings, List.of()));
   }
 
   private static NetworkNamespace namespace(@Nullable NetworkNamespace made) {

@@ -23,6 +23,7 @@ class VocabularyTest {
           "overlay",
           "overlay/raft-engine",
           "node",
+          "kubernetes",
           "simulator",
           "chaos");
 

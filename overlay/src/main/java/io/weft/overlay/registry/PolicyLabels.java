@@ -16,7 +16,7 @@ public final class PolicyLabels {
   public static final String PORT = "weft.port.";
 
   /** {@code weft.namespace.team=ops} is what a namespace selector sees as {@code team=ops}. */
-  static final String NAMESPACE = "weft.namespace.";
+  public static final String NAMESPACE = "weft.namespace.";
 
   private static final String NAMESPACE_NAME = NAMESPACE + "kubernetes.io/metadata.name";
 

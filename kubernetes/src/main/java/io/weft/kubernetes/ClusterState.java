@@ -1,0 +1,49 @@
+package io.weft.kubernetes;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The Weft cluster, as this host sees it at one moment. */
+record ClusterState(
+    NodeIdentity identity, List<Host> activeHosts, List<Member> liveMembers, List<NodeId> voters) {
+  /** A host label: "true" while the host's watches are current. */
+  static final String WATCHING = "weft.kubernetes.watching";
+
+  static ClusterState of(HostCore core) {
+    return new ClusterState(
+        core.identity(),
+        core.registry().hosts().stream().filter(host -> host.state() == HostState.ACTIVE).toList(),
+        core.members().stream()
+            .filter(m -> m.state() == MemberState.ALIVE || m.state() == MemberState.SUSPECT)
+            .toList(),
+        List.copyOf(core.registry().wantedVoters()));
+  }
+
+  /** Voters first: only they can remove hosts, and they change least often. */
+  Stream<Member> byPreference() {
+    return liveMembers.stream()
+        .sorted(
+            Comparator.comparing((Member m) -> !voters.contains(m.id())).thenComparing(Member::id));
+  }
+
+  /** Whether this host does the cluster-wide work. That is idempotent, so two may overlap. */
+  boolean isCoordinator() {
+    return byPreference()
+        .filter(m -> "true".equals(m.labels().get(WATCHING)))
+        .limit(1)
+        .anyMatch(m -> m.id().equals(identity.id()));
+  }
+
+  Optional<Host> self() {
+    return activeHosts.stream().filter(host -> host.id().equals(identity.id())).findFirst();
+  }
+}

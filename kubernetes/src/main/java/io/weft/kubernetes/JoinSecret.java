@@ -1,0 +1,70 @@
+package io.weft.kubernetes;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One version of the Secret through which nodes find their cluster. It is empty, claimed (it names
+ * a cluster) or published (it also has a token). Every write is a compare-and-swap.
+ */
+record JoinSecret(Secret object) {
+  static final String NAME = "weft-join";
+
+  static JoinSecret read(KubernetesClient client) {
+    return of(client.secrets().withName(NAME).get());
+  }
+
+  static JoinSecret of(@Nullable Secret object) {
+    if (object == null) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the Secret " + NAME + " is missing: apply the chart or the manifest again");
+    }
+    return new JoinSecret(object);
+  }
+
+  String cluster() {
+    return value("cluster");
+  }
+
+  String token() {
+    return value("token");
+  }
+
+  List<String> seeds() {
+    return Stream.of(value("seeds").split("[,\\s]+", -1)).filter(seed -> !seed.isEmpty()).toList();
+  }
+
+  /** Derived, so that a founder recognizes its own claim after a crash. */
+  String clusterFoundedBy(String node) {
+    return "k8s-" + Names.digest(object.getMetadata().getUid() + node);
+  }
+
+  /** Fails if the Secret has changed since this version. */
+  void replace(KubernetesClient client, String cluster, String token, List<String> seeds) {
+    Map<String, String> values =
+        Map.of("cluster", cluster, "token", token, "seeds", String.join(",", seeds));
+    client.resource(new SecretBuilder(object).withStringData(values).build()).update();
+  }
+
+  private String value(String key) {
+    return new String(
+            Base64.getDecoder().decode(object.getData().getOrDefault(key, "")),
+            StandardCharsets.UTF_8)
+        .strip();
+  }
+
+  @Override
+  public String toString() {
+    return NAME;
+  }
+}

@@ -1,0 +1,220 @@
+package io.weft.kubernetes;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.weft.node.agent.AgentExtension;
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.LeaveRequest;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The reconciliation loop of one node. A step that fails is reported as a problem and retried. */
+final class NodeController implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("weft");
+  private static final long INTERVAL_SECONDS = 2;
+
+  /** Time for a watch to reconnect, or for a deleted Node to register again. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  private enum Step {
+    API(
+        "check the API server, kube-proxy and the service account; traffic continues, but pods cannot start"),
+    CLUSTER("check the Secret weft-join and the ConfigMap weft-nodes"),
+    NETWORK("check the chart's 'network' and 'cni' values, and the node's CNI directories"),
+    LABELS("policies still see a pod's previous labels; use fewer labels, or restore API access"),
+    POLICY("restore the quorum, or reduce the policies; rejected rules allow nothing"),
+    TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
+    NODES("run 'weft node remove' on a voter if this persists"),
+    CGROUP("run the pod privileged; until then, restarting it interrupts traffic");
+
+    final String remedy;
+
+    Step(String remedy) {
+      this.remedy = remedy;
+    }
+  }
+
+  private interface Action {
+    void run() throws IOException;
+  }
+
+  private final Semaphore wake = new Semaphore(0);
+  private final Map<Step, Problem> problems = new ConcurrentSkipListMap<>();
+  private final KubernetesClient client;
+  private final CoreClient calls;
+  private final ApiClient api;
+  private final String node;
+  private final Watches watches;
+  private final PodNetwork network;
+  private final PolicySync policies;
+  private final PodSync pods;
+  private final TokenPublisher tokens;
+  private final NodeRoster roster;
+  private final DataPlaneCgroup cgroup;
+  private long watchingNanos = System.nanoTime();
+  private long nodeSeenNanos = System.nanoTime();
+  private volatile boolean stopped;
+
+  private NodeController(
+      KubernetesClient client,
+      CoreClient calls,
+      ApiClient api,
+      CniFiles files,
+      NodeOptions options) {
+    this.client = client;
+    this.calls = calls;
+    this.api = api;
+    node = options.node;
+    watches = new Watches(client, node, wake::release);
+    network = new PodNetwork(calls, api, files, options);
+    policies = new PolicySync(client, calls, options.network);
+    pods = new PodSync(client, calls, policies);
+    tokens = new TokenPublisher(client, calls, api);
+    roster = new NodeRoster(client, calls, api);
+    cgroup = new DataPlaneCgroup(options.hostRoot.resolve("sys/fs/cgroup"), Path.of("/proc"));
+  }
+
+  static NodeController start(
+      KubernetesClient client,
+      AgentExtension.Agent agent,
+      ApiClient api,
+      CniFiles files,
+      NodeOptions options) {
+    NodeController controller = new NodeController(client, agent.calls(), api, files, options);
+    agent.podHook().accept(controller.pods);
+    agent.health().add(controller.problems.values()::forEach);
+    Thread.ofPlatform().name("weft-kubernetes").daemon().start(controller::run);
+    return controller;
+  }
+
+  private void run() {
+    try {
+      while (!stopped) {
+        attempt(Step.CGROUP, cgroup::adoptHelpers);
+        var _ = wake.tryAcquire(INTERVAL_SECONDS, TimeUnit.SECONDS);
+        wake.drainPermits();
+        attempt(Step.API, this::reportWatches);
+        if (watches.current()) {
+          attempt(Step.CLUSTER, this::reconcile);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void reportWatches() {
+    if (watches.current()) {
+      watchingNanos = System.nanoTime();
+    }
+    boolean watching = !pastGrace(watchingNanos);
+    String label = Boolean.toString(watching);
+    if (!label.equals(
+        calls.look(core -> core.self().labels().getOrDefault(ClusterState.WATCHING, "")))) {
+      calls.<SortedMap<String, String>>await(
+          reply ->
+              new HostInput.ChangeLabels(
+                  new TreeMap<>(Map.of(ClusterState.WATCHING, label)), List.of(), reply));
+    }
+    if (!watching) {
+      throw new ApiException(
+          ErrorKind.UNREACHABLE,
+          "cannot watch " + client.getMasterUrl() + ": " + watches.lastFailure());
+    }
+  }
+
+  private void reconcile() {
+    ClusterState state = calls.look(ClusterState::of);
+    if (state.self().isEmpty()) {
+      return; // the registry is not synchronized yet
+    }
+    boolean coordinator = state.isCoordinator();
+    attempt(Step.LABELS, () -> pods.reconcile(watches));
+    attemptIf(coordinator, Step.POLICY, () -> policies.reconcile(watches));
+    if (watches.nodeExists()) {
+      nodeSeenNanos = System.nanoTime();
+    } else if (pastGrace(nodeSeenNanos) && client.nodes().withName(node).get() == null) {
+      leave("the Node was deleted");
+      return;
+    }
+    JoinSecret secret = watches.secret();
+    String cluster = state.identity().cluster();
+    boolean published = !secret.token().isEmpty();
+    if (published && !secret.cluster().isEmpty() && !secret.cluster().equals(cluster)) {
+      yieldTo(secret, state);
+      return;
+    }
+    attemptIf(coordinator, Step.TOKEN, () -> tokens.reconcile(secret, state));
+    if (published) {
+      roster.register(state.self().get(), node);
+      attempt(Step.NETWORK, network::reconcile);
+      attemptIf(coordinator, Step.NODES, () -> roster.removeDeleted(state));
+    }
+  }
+
+  /** A founder whose claim expired has no members and no network yet, so nothing is lost. */
+  private void yieldTo(JoinSecret secret, ClusterState state) {
+    String cluster = state.identity().cluster();
+    if (!cluster.equals(secret.clusterFoundedBy(node))
+        || state.activeHosts().size() > 1
+        || calls.look(core -> !core.registry().networks().isEmpty())) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "this node belongs to cluster '%s', not '%s'; to move it, drain it and run 'weft leave --purge'"
+              .formatted(cluster, secret.cluster()));
+    }
+    leave("another node founded the cluster first");
+  }
+
+  /** The agent exits, and its next container enrolls again. */
+  private void leave(String cause) {
+    LOG.info("event=kubernetes-leaving cause=\"{}\"", cause);
+    api.leave(new LeaveRequest(true));
+    stopped = true;
+  }
+
+  private static boolean pastGrace(long sinceNanos) {
+    return System.nanoTime() - sinceNanos > GRACE.toNanos();
+  }
+
+  private void attemptIf(boolean needed, Step step, Action action) {
+    attempt(step, needed ? action : () -> {});
+  }
+
+  private void attempt(Step step, Action action) {
+    try {
+      action.run();
+      problems.remove(step);
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("event=kubernetes-step-failed step={}", step, e);
+      problems.put(
+          step,
+          Problem.warn(
+              "kubernetes-" + step.name().toLowerCase(Locale.ROOT),
+              Failures.describe(e),
+              step.remedy));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    stopped = true;
+    watches.close();
+    cgroup.adoptHelpers();
+  }
+}

@@ -1,0 +1,151 @@
+package io.weft.kubernetes;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.config.Settings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a new node its identity: it founds the cluster if it wins the {@link JoinSecret}, and else
+ * joins.
+ */
+final class NodeEnrollment {
+  private static final Logger LOG = LoggerFactory.getLogger("weft");
+  private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(60);
+  private static final int RETRY_MILLIS = 1_000;
+  private static final int PROBED_NODES = 5;
+
+  private final KubernetesClient client;
+  private final String node;
+  private final @Nullable Path config;
+  private final SortedMap<String, String> flags;
+  private String claim = "";
+  private long claimSeenNanos;
+
+  NodeEnrollment(
+      KubernetesClient client,
+      String node,
+      @Nullable Path config,
+      SortedMap<String, String> flags) {
+    this.client = client;
+    this.node = node;
+    this.config = config;
+    this.flags = flags;
+  }
+
+  /** Retries in this process, because the kubelet's restart backoff grows to minutes. */
+  void run() throws IOException, InterruptedException {
+    String reported = "";
+    while (true) {
+      try {
+        attempt();
+        return;
+      } catch (ApiException | KubernetesClientException e) {
+        String cause = Failures.describe(e);
+        if (!cause.equals(reported)) {
+          LOG.warn("event=kubernetes-enrollment-waiting cause=\"{}\"", cause);
+          reported = cause;
+        }
+      }
+      Thread.sleep(ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 2 * RETRY_MILLIS));
+    }
+  }
+
+  private void attempt() throws IOException {
+    if (client.nodes().withName(node).get() == null) {
+      throw waiting("there is no Node " + node + ": restart its kubelet to register it");
+    }
+    JoinSecret secret = JoinSecret.read(client);
+    if (!secret.token().isEmpty()) {
+      join(secret);
+      return;
+    }
+    String cluster = secret.clusterFoundedBy(node);
+    if (!secret.cluster().equals(cluster)) {
+      requireUnclaimed(secret);
+      requireNoAgents();
+      secret.replace(client, cluster, "", List.of());
+    }
+    SortedMap<String, String> founding = new TreeMap<>(flags);
+    founding.put("cluster", cluster);
+    new HostBootstrap().init(config, founding);
+    LOG.info("event=kubernetes-cluster-founded cluster={}", cluster);
+  }
+
+  private void join(JoinSecret secret) throws IOException {
+    List<String> seeds = new ArrayList<>(secret.seeds());
+    if (seeds.isEmpty()) {
+      throw waiting(
+          "the Secret " + JoinSecret.NAME + " has a token but no 'seeds': add a member's address");
+    }
+    Collections.shuffle(seeds);
+    try {
+      new HostBootstrap().join(config, flags, seeds, secret.token());
+    } catch (ApiException e) {
+      throw new ApiException(
+          e.kind(),
+          e.getMessage()
+              + "; if all members are permanently lost, clear the data of the Secret "
+              + JoinSecret.NAME,
+          e);
+    }
+  }
+
+  /** A claim expires by this node's own clock, so clock skew does not matter. */
+  private void requireUnclaimed(JoinSecret secret) {
+    if (!secret.cluster().equals(claim)) {
+      claim = secret.cluster();
+      claimSeenNanos = System.nanoTime();
+    }
+    if (!claim.isEmpty() && System.nanoTime() - claimSeenNanos < CLAIM_TIMEOUT.toNanos()) {
+      throw waiting("another node is founding the cluster " + claim);
+    }
+  }
+
+  /** The Secret may have been recreated under a running cluster, which will fill it again. */
+  private void requireNoAgents() throws IOException {
+    int port = Settings.load(config, flags).gossip().port();
+    List<NodeAddress> oldest =
+        client.nodes().list().getItems().stream()
+            .sorted(Comparator.comparing((Node n) -> n.getMetadata().getCreationTimestamp()))
+            .limit(PROBED_NODES)
+            .flatMap(n -> n.getStatus().getAddresses().stream())
+            .filter(address -> address.getType().equals("InternalIP"))
+            .toList();
+    for (NodeAddress address : oldest) {
+      try (Socket socket = new Socket()) {
+        socket.connect(
+            new InetSocketAddress(InetAddress.ofLiteral(address.getAddress()), port), RETRY_MILLIS);
+      } catch (IOException _) {
+        continue;
+      }
+      throw waiting(
+          "an agent is already running at %s, but has not filled the Secret %s: see its log"
+              .formatted(address.getAddress(), JoinSecret.NAME));
+    }
+  }
+
+  private static ApiException waiting(String cause) {
+    return new ApiException(ErrorKind.REFUSED, cause);
+  }
+}

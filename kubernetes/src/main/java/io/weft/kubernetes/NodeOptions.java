@@ -1,0 +1,49 @@
+package io.weft.kubernetes;
+
+import io.weft.node.api.view.CreateNetworkRequest;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What the DaemonSet passes to each node. */
+final class NodeOptions {
+  @Option(names = "--node", required = true, paramLabel = "NAME", description = "This host's Node.")
+  String node = "";
+
+  @Option(
+      names = "--network",
+      required = true,
+      paramLabel = "NAME",
+      description = "The pod network.")
+  String network = "";
+
+  @Option(
+      names = "--subnet",
+      required = true,
+      paramLabel = "CIDR",
+      description = "Its IPv4 subnet.")
+  String subnet = "";
+
+  @Option(
+      names = "--subnet6",
+      paramLabel = "CIDR",
+      description = "Its IPv6 subnet, for dual stack.")
+  @Nullable String subnet6;
+
+  @Option(
+      names = "--host-block",
+      paramLabel = "LEN",
+      description = "Prefix length of the blocks that nodes lease.")
+  @Nullable Integer hostBlock;
+
+  @Option(
+      names = "--host-root",
+      paramLabel = "DIR",
+      description =
+          "Where opt/cni/bin, etc/cni/net.d and sys/fs/cgroup are mounted (default: /host).")
+  Path hostRoot = Path.of("/host");
+
+  CreateNetworkRequest networkRequest() {
+    return new CreateNetworkRequest(network, subnet, subnet6, null, null, hostBlock, null, null);
+  }
+}

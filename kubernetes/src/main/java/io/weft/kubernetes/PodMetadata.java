@@ -1,0 +1,80 @@
+package io.weft.kubernetes;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyLabels;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Describes a pod as an endpoint. */
+final class PodMetadata {
+  private static final String OWN = "weft.kubernetes.";
+  static final String NAMESPACE = OWN + "namespace";
+  static final String POD = OWN + "pod";
+  static final String UID = OWN + "uid";
+
+  /** With such labels, a pod could pose as a member of another namespace. */
+  private static final List<String> RESERVED =
+      List.of(OWN, PolicyLabels.NAMESPACE, PolicyLabels.PORT);
+
+  /** Leaves room for the rest of the endpoint's gossip record. */
+  private static final int LABEL_BYTES = 4_096;
+
+  private PodMetadata() {}
+
+  /** If the labels do not all fit, keeps those that the policies depend on. */
+  static Metadata of(Pod pod, Namespace namespace, List<Policy> policies) {
+    ObjectMeta meta = pod.getMetadata();
+    Map<String, String> identity =
+        Map.of(NAMESPACE, meta.getNamespace(), POD, meta.getName(), UID, uid(pod));
+    SortedMap<String, String> all = new TreeMap<>(meta.getLabels());
+    all.keySet().removeIf(key -> RESERVED.stream().anyMatch(key::startsWith));
+    all.putAll(identity);
+    namespace
+        .getMetadata()
+        .getLabels()
+        .forEach((key, value) -> all.put(PolicyLabels.NAMESPACE + key, value));
+    Stream.concat(
+            pod.getSpec().getContainers().stream(),
+            pod.getSpec().getInitContainers().stream()
+                .filter(c -> "Always".equals(c.getRestartPolicy())))
+        .flatMap(container -> container.getPorts().stream())
+        .filter(port -> port.getName() != null)
+        .forEach(
+            port ->
+                all.putIfAbsent(
+                    PolicyLabels.PORT + port.getName(),
+                    port.getProtocol().toLowerCase(Locale.ROOT) + "/" + port.getContainerPort()));
+    SortedMap<String, String> labels = fit(all) ? all : PolicyLabels.required(all, policies);
+    labels.putAll(identity);
+    return new Metadata(
+        Names.fit(meta.getName() + "." + meta.getNamespace(), RecordLimits.MAX_TEXT),
+        labels,
+        List.of(),
+        List.of());
+  }
+
+  /** The UID that the kubelet uses: a static pod's differs from its mirror pod's. */
+  static String uid(Pod pod) {
+    return pod.getMetadata()
+        .getAnnotations()
+        .getOrDefault("kubernetes.io/config.mirror", pod.getMetadata().getUid());
+  }
+
+  private static boolean fit(Map<String, String> labels) {
+    return labels.size() <= RecordLimits.MAX_LABELS
+        && labels.keySet().stream().allMatch(key -> key.length() <= RecordLimits.MAX_TEXT)
+        && labels.entrySet().stream()
+                .mapToInt(e -> e.getKey().length() + e.getValue().length())
+                .sum()
+            <= LABEL_BYTES;
+  }
+}

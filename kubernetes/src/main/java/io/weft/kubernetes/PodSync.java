@@ -1,0 +1,93 @@
+package io.weft.kubernetes;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.cni.PodHook;
+import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.Stage;
+import io.weft.overlay.registry.Policy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Labels this node's pod endpoints before their first packet, and keeps the labels current. */
+record PodSync(KubernetesClient client, CoreClient calls, PolicySync policies) implements PodHook {
+  /** Reads from the API server: the kubelet's watch may be ahead of this node's caches. */
+  @Override
+  public Metadata describe(String namespace, String name, String uid) {
+    try {
+      policies.ensureCurrent(namespace);
+      return fetch(namespace, name, uid)
+          .orElseThrow(
+              () ->
+                  new ApiException(
+                      ErrorKind.REFUSED,
+                      "the API server has no pod %s/%s with UID %s"
+                          .formatted(namespace, name, uid)));
+    } catch (KubernetesClientException e) {
+      throw new ApiException(ErrorKind.REFUSED, Failures.describe(e), e);
+    }
+  }
+
+  void reconcile(Watches watches) {
+    List<Policy> stored = storedPolicies();
+    List<CompletableFuture<LocalEndpoint>> updates = new ArrayList<>();
+    for (LocalEndpoint endpoint : calls.look(HostCore::localEndpoints)) {
+      Map<String, String> labels = endpoint.record().labels();
+      String namespace = labels.getOrDefault(PodMetadata.NAMESPACE, "");
+      String name = labels.getOrDefault(PodMetadata.POD, "");
+      String uid = labels.getOrDefault(PodMetadata.UID, "");
+      Optional<Metadata> cached =
+          metadata(
+              watches.pods.getStore().getByKey(namespace + "/" + name),
+              watches.namespaces.getStore().getByKey(namespace),
+              uid,
+              stored);
+      if (cached.isPresent() && !cached.get().labels().equals(labels)) {
+        fetch(namespace, name, uid).ifPresent(metadata -> updates.add(relabel(endpoint, metadata)));
+      }
+    }
+    updates.forEach(CompletableFuture::join); // last, so that one refusal does not block other pods
+  }
+
+  private CompletableFuture<LocalEndpoint> relabel(LocalEndpoint endpoint, Metadata metadata) {
+    // The lowest stage leaves the endpoint in its present one.
+    return calls.ask(
+        reply ->
+            new HostInput.EndpointStep(
+                new EndpointRequest.Join(
+                    endpoint.owner(), metadata, endpoint.netns(), Stage.CREATED, reply)));
+  }
+
+  private Optional<Metadata> fetch(String namespace, String name, String uid) {
+    return metadata(
+        client.pods().inNamespace(namespace).withName(name).get(),
+        client.namespaces().withName(namespace).get(),
+        uid,
+        storedPolicies());
+  }
+
+  /** A StatefulSet reuses names, hence the UID. Some runtimes do not pass one. */
+  private static Optional<Metadata> metadata(
+      @Nullable Pod pod, @Nullable Namespace namespace, String uid, List<Policy> stored) {
+    return pod != null && namespace != null && (uid.isEmpty() || uid.equals(PodMetadata.uid(pod)))
+        ? Optional.of(PodMetadata.of(pod, namespace, stored))
+        : Optional.empty();
+  }
+
+  private List<Policy> storedPolicies() {
+    return calls.look(core -> core.registry().policies());
+  }
+}

@@ -1,0 +1,85 @@
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: weft
+  {{- include "weft.metadata" . | nindent 2 }}
+spec:
+  selector:
+    matchLabels: { {{- include "weft.labels" . -}} }
+  # One node at a time keeps the registry's quorum.
+  updateStrategy:
+    rollingUpdate: {maxUnavailable: 1}
+  minReadySeconds: 5
+  template:
+    metadata:
+      labels: { {{- include "weft.labels" . -}} }
+      annotations:
+        checksum/config: {{ toYaml .Values.config | sha256sum }}
+        {{- range $key, $value := .Values.podAnnotations }}
+        {{ $key }}: {{ quote $value }}
+        {{- end }}
+    spec:
+      serviceAccountName: weft
+      priorityClassName: {{ quote .Values.priorityClassName }}
+      hostNetwork: true
+      # The encryptor outlives the pod, and the next agent adopts it.
+      hostPID: true
+      # A Service named weft-* would otherwise set WEFT_* variables.
+      enableServiceLinks: false
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+      {{- end }}
+      containers:
+        - name: weft
+          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - kubernetes
+            - --config=/etc/weft/weft.yaml
+            - --node=$(NODE_NAME)
+            - --network={{ .Values.network.name }}
+            - --subnet={{ .Values.network.subnet }}
+            {{- with .Values.network.subnet6 }}
+            - --subnet6={{ . }}
+            {{- end }}
+            {{- with .Values.network.hostBlock }}
+            - --host-block={{ . }}
+            {{- end }}
+          env:
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: WEFT_ADVERTISE
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            {{- if .Values.apiServer.host }}
+            - {name: KUBERNETES_SERVICE_HOST, value: {{ quote .Values.apiServer.host }}}
+            - {name: KUBERNETES_SERVICE_PORT, value: {{ quote .Values.apiServer.port }}}
+            {{- end }}
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+          securityContext: {privileged: true}
+          resources: {{ toJson .Values.resources }}
+          readinessProbe:
+            httpGet: {host: 127.0.0.1, port: {{ .Values.config.admin.port }}, path: /readyz}
+            periodSeconds: 3
+            timeoutSeconds: 3
+          volumeMounts:
+            - {name: config, mountPath: /etc/weft, readOnly: true}
+            - {name: data, mountPath: /var/lib/weft}
+            - {name: socket, mountPath: /run/weft}
+            - {name: netns, mountPath: /run/netns, mountPropagation: HostToContainer}
+            - {name: xtables-lock, mountPath: /run/xtables.lock}
+            - {name: cni-bin, mountPath: /host/opt/cni/bin}
+            - {name: cni-conf, mountPath: /host/etc/cni/net.d}
+            - {name: cgroup, mountPath: /host/sys/fs/cgroup}
+      volumes:
+        - {name: config, configMap: {name: weft-config}}
+        - {name: data, hostPath: {path: /var/lib/weft, type: DirectoryOrCreate}}
+        - {name: socket, hostPath: {path: /run/weft, type: DirectoryOrCreate}}
+        - {name: netns, hostPath: {path: /run/netns, type: DirectoryOrCreate}}
+        - {name: xtables-lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}
+        - {name: cni-bin, hostPath: {path: {{ quote .Values.cni.binDir }}, type: DirectoryOrCreate}}
+        - {name: cni-conf, hostPath: {path: {{ quote .Values.cni.confDir }}, type: DirectoryOrCreate}}
+        - {name: cgroup, hostPath: {path: /sys/fs/cgroup, type: Directory}}

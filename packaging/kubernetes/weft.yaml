@@ -1,0 +1,166 @@
+---
+# Source: weft/templates/rbac.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: weft
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+---
+# Source: weft/templates/state.yaml
+# The agents fill this in. It is created here because RBAC cannot limit "create" to one name.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: weft-join
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+  annotations: {helm.sh/resource-policy: keep}
+---
+# Source: weft/templates/config.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: weft-config
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+data:
+  weft.yaml: |
+    admin:
+      port: 7941
+    docker:
+      enabled: false
+
+---
+# Source: weft/templates/state.yaml
+# Maps Weft's host IDs to Nodes. The agents fill this in.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: weft-nodes
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+  annotations: {helm.sh/resource-policy: keep}
+
+---
+# Source: weft/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: weft
+  labels: {app.kubernetes.io/name: weft}
+rules:
+  - apiGroups: [""]
+    resources: [namespaces, nodes, pods]
+    verbs: [get, list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list, watch]
+---
+# Source: weft/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: weft
+  labels: {app.kubernetes.io/name: weft}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: weft}
+subjects:
+  - {kind: ServiceAccount, name: weft, namespace: "kube-system"}
+---
+# Source: weft/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: weft
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [weft-join]
+    verbs: [get, list, watch, update]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [weft-nodes]
+    verbs: [get, patch]
+---
+# Source: weft/templates/rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: weft
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: weft}
+subjects:
+  - {kind: ServiceAccount, name: weft, namespace: "kube-system"}
+
+---
+# Source: weft/templates/daemonset.yaml
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: weft
+  namespace: "kube-system"
+  labels: {app.kubernetes.io/name: weft}
+spec:
+  selector:
+    matchLabels: {app.kubernetes.io/name: weft}
+  # One node at a time keeps the registry's quorum.
+  updateStrategy:
+    rollingUpdate: {maxUnavailable: 1}
+  minReadySeconds: 5
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: weft}
+      annotations:
+        checksum/config: 490c4fc32ee9cfb062931ad8b7fd00664427ec04d18fb1adbc188baa78b7e7c5
+    spec:
+      serviceAccountName: weft
+      priorityClassName: "system-node-critical"
+      hostNetwork: true
+      # The encryptor outlives the pod, and the next agent adopts it.
+      hostPID: true
+      # A Service named weft-* would otherwise set WEFT_* variables.
+      enableServiceLinks: false
+      nodeSelector: {"kubernetes.io/os":"linux"}
+      tolerations: [{"operator":"Exists"}]
+      containers:
+        - name: weft
+          image: "weft-kubernetes:0.1.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - kubernetes
+            - --config=/etc/weft/weft.yaml
+            - --node=$(NODE_NAME)
+            - --network=kubernetes
+            - --subnet=10.244.0.0/16
+          env:
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: WEFT_ADVERTISE
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+          securityContext: {privileged: true}
+          resources: {"requests":{"cpu":"50m","memory":"256Mi"}}
+          readinessProbe:
+            httpGet: {host: 127.0.0.1, port: 7941, path: /readyz}
+            periodSeconds: 3
+            timeoutSeconds: 3
+          volumeMounts:
+            - {name: config, mountPath: /etc/weft, readOnly: true}
+            - {name: data, mountPath: /var/lib/weft}
+            - {name: socket, mountPath: /run/weft}
+            - {name: netns, mountPath: /run/netns, mountPropagation: HostToContainer}
+            - {name: xtables-lock, mountPath: /run/xtables.lock}
+            - {name: cni-bin, mountPath: /host/opt/cni/bin}
+            - {name: cni-conf, mountPath: /host/etc/cni/net.d}
+            - {name: cgroup, mountPath: /host/sys/fs/cgroup}
+      volumes:
+        - {name: config, configMap: {name: weft-config}}
+        - {name: data, hostPath: {path: /var/lib/weft, type: DirectoryOrCreate}}
+        - {name: socket, hostPath: {path: /run/weft, type: DirectoryOrCreate}}
+        - {name: netns, hostPath: {path: /run/netns, type: DirectoryOrCreate}}
+        - {name: xtables-lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}
+        - {name: cni-bin, hostPath: {path: "/opt/cni/bin", type: DirectoryOrCreate}}
+        - {name: cni-conf, hostPath: {path: "/etc/cni/net.d", type: DirectoryOrCreate}}
+        - {name: cgroup, hostPath: {path: /sys/fs/cgroup, type: Directory}}
