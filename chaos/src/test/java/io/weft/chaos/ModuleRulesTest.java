@@ -18,6 +18,8 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OldGeneration;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.lab.FrameTap;
+import io.weft.node.lab.Lab;
+import io.weft.node.lab.NatOptions;
 import io.weft.raft.LogClock;
 import io.weft.raft.RaftRuntime;
 import io.weft.raft.store.Disk;
@@ -191,7 +193,9 @@ class ModuleRulesTest {
         .because("only the shim between a host and its wire speaks to the kernel itself")
         .check(classes);
     noClasses()
-        .that(in("chaos").and(DescribedPredicate.not(in("chaos.containers"))))
+        .that(
+            in("chaos")
+                .and(DescribedPredicate.not(in("chaos.containers").or(in("chaos.scenario")))))
         .should()
         .dependOnClassesThat(in("node.lab"))
         .because("only the containers' wires have to be tapped here; a lab does it by a command")
@@ -213,11 +217,12 @@ class ModuleRulesTest {
             in("node.lab")
                 .and(
                     DescribedPredicate.not(
-                        JavaClass.Predicates.belongToAnyOf(FrameTap.class, FrameTap.Frame.class))))
-        .because("the tap is a tool, and no part of an agent")
+                        JavaClass.Predicates.belongToAnyOf(
+                            FrameTap.class, FrameTap.Frame.class, Lab.class, NatOptions.class))))
+        .because("these are tools, and no part of an agent")
         .check(classes);
     noClasses()
-        .that(in("chaos"))
+        .that(in("chaos").and(DescribedPredicate.not(in("chaos.scenario"))))
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
@@ -225,7 +230,7 @@ class ModuleRulesTest {
             "io.weft.simulator.network..",
             "io.weft.simulator.gossip..",
             "io.weft.simulator.fleet..")
-        .because("one set of invariants judges both worlds, and nothing else is shared")
+        .because("one set of invariants judges both worlds, and only a scenario runs in both")
         .check(classes);
   }
 

@@ -3,6 +3,9 @@ package io.weft.chaos.cli;
 import io.weft.chaos.run.Judgement;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunSummary;
+import io.weft.chaos.scenario.Comparison;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputOption;
 import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
@@ -46,6 +49,15 @@ final class ChaosReportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    Comparison comparison = Comparison.read(folder).orElse(null);
+    if (comparison != null) {
+      if (check) {
+        throw new ApiException(
+            ErrorKind.USAGE, "a scenario run keeps no history to recheck: omit --check");
+      }
+      output.print(comparison, () -> ComparisonText.of(comparison));
+      return Exit.of(List.of(comparison.outcome()));
+    }
     MatrixFolder matrix = new MatrixFolder(folder);
     boolean many = matrix.holdsOne();
     List<RunFolder> runs = many ? matrix.runs() : List.of(RunFolder.open(folder));

@@ -8,6 +8,9 @@ import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
+import io.weft.chaos.scenario.Comparison;
+import io.weft.chaos.scenario.LabPlan;
+import io.weft.chaos.scenario.ScenarioRun;
 import io.weft.chaos.service.Reached;
 import io.weft.chaos.service.ServiceCluster;
 import io.weft.chaos.workload.Workload;
@@ -16,6 +19,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OutputFormat;
 import io.weft.node.cli.OutputOption;
+import io.weft.simulator.cli.ScenarioOption;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +49,7 @@ import picocli.CommandLine.Option;
       "  weft chaos run --nemesis kill --hold 0s..2s --time-limit 20m --dir kills",
       "  weft chaos run --resume kills --time-limit 20m",
       "  weft chaos run --nemesis kill,pause,kill+partition --nodes 5",
+      "  weft chaos run --scenario bridge",
       "  weft chaos run --socket a.sock --socket b.sock --socket c.sock --rounds 1 \\",
       "    --stop-with 'ssh $WEFT_HOST systemctl stop weft' \\",
       "    --start-with 'ssh $WEFT_HOST systemctl start weft'"
@@ -124,8 +129,18 @@ final class ChaosRunCommand implements Callable<Integer> {
       description = "Resume the run in this directory, counting its completed rounds.")
   private @Nullable Path resumed;
 
+  @Option(
+      names = "--scenario",
+      paramLabel = "FILE",
+      description =
+          "Run a simulator scenario (a file, or a name from 'weft sim list') in the simulator and in a lab, and compare detection and convergence times.")
+  private @Nullable String scenario;
+
   @Override
   public Integer call() throws IOException {
+    if (scenario != null) {
+      return compare(scenario);
+    }
     RunFolder folder = resumed == null ? begin() : resume(resumed);
     try (Closeable claim = folder.claim()) {
       if (claim == null) {
@@ -138,6 +153,41 @@ final class ChaosRunCommand implements Callable<Integer> {
       }
       return run(folder);
     }
+  }
+
+  private int compare(String file) throws IOException {
+    if (calm.isGiven()
+        || service.isGiven()
+        || timeLimit.isGiven()
+        || backend == Backend.containers
+        || Stream.of(workload, nemesis, hosts, rounds, rate, hold, resumed)
+            .anyMatch(Objects::nonNull)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "--scenario defines the whole run, in a lab, and accepts only --seed and --dir");
+    }
+    ScenarioOption.Source source = ScenarioOption.read(file, output.err()).orElse(null);
+    if (source == null) {
+      return ErrorKind.USAGE.exitCode();
+    }
+    long chosenSeed = Objects.requireNonNullElse(seed, source.defaultSeed());
+    LabPlan plan = LabPlan.of(source.at(chosenSeed), LabPlan.Machine.local());
+    Path path = directory == null ? unused(Path.of("chaos-" + chosenSeed)) : directory;
+    if (Files.exists(path)) {
+      throw new ApiException(ErrorKind.USAGE, path + " already exists: use a new --dir");
+    }
+    tell(
+        "%s, seed %d: simulating, then running %d hosts for %d s in lab %s; report: %s%n"
+            .formatted(
+                plan.scenario().name(),
+                chosenSeed,
+                plan.scenario().hosts().size(),
+                plan.scenario().endMillis() / 1000,
+                Stage.name(),
+                path));
+    Comparison result = new ScenarioRun(plan).run(Stage.name(), path);
+    output.print(result, () -> ComparisonText.of(result));
+    return Exit.of(List.of(result.outcome()));
   }
 
   private int run(RunFolder folder) throws IOException {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +40,7 @@ public final class LabCluster implements LiveCluster {
   private record Host(
       String name, String address, String netns, Path socket, Path log, Path data) {}
 
-  private final Map<String, Integer> lossPercents = new TreeMap<>();
+  private final Map<String, Double> lossPercents = new TreeMap<>();
   private final String lab;
   private final Guard guard;
   private final KeptLogs logs = new KeptLogs();
@@ -76,11 +77,17 @@ public final class LabCluster implements LiveCluster {
    * @param name tells labs beside each other apart
    */
   public static LabCluster up(String name, int hosts, Outfit outfit) {
+    return up(name, hosts, outfit, List.of());
+  }
+
+  /** The same, with more options for {@code weft lab up}. */
+  public static LabCluster up(String name, int hosts, Outfit outfit, List<String> options) {
     LabCluster cluster =
         new LabCluster(name, Guard.runs(WeftMain.class, "lab", "down", "--name", name));
     try {
       List<String> shape = new ArrayList<>(List.of("--hosts", Integer.toString(hosts)));
-      shape.addAll(outfit.labOptions());
+      shape.addAll(outfit.labOptions(hosts));
+      shape.addAll(options);
       shape.addAll(buildOption(outfit.otherBuild()));
       cluster.lab("up", shape.toArray(String[]::new));
       cluster.hosts = hosts(cluster.lab("status"));
@@ -208,6 +215,25 @@ public final class LabCluster implements LiveCluster {
   }
 
   @Override
+  public Optional<String> natAddress(String host) {
+    return weft("status")
+        .path("nats")
+        .valueStream()
+        .filter(
+            nat ->
+                nat.at("/options/hosts")
+                    .valueStream()
+                    .anyMatch(n -> n.asText().equals(number(host))))
+        .map(nat -> nat.path("address").asText())
+        .findFirst();
+  }
+
+  /** Gives the NATs of these hosts new public addresses. */
+  public void rebind(List<String> names) {
+    lab("rebind", numbers(names));
+  }
+
+  @Override
   public void putClocksOff(List<String> names, long millis) {
     List<String> line = new ArrayList<>(List.of(numbers(names)));
     line.add("--by=" + millis / 1e3);
@@ -331,6 +357,11 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public void lose(String host, int percent) {
+    setLoss(host, percent);
+  }
+
+  /** Like {@link #lose}, with fractions of a percent. */
+  public void setLoss(String host, double percent) {
     lab("loss", number(host), percent + "%");
     lossPercents.put(host, percent);
   }
@@ -345,7 +376,7 @@ public final class LabCluster implements LiveCluster {
   public void healCuts() {
     try {
       lab("heal"); // which ends losses too
-      Map.copyOf(lossPercents).forEach(this::lose);
+      Map.copyOf(lossPercents).forEach(this::setLoss);
     } catch (ApiException e) {
       throw new ClusterException("cannot heal the lab's network: " + e.line(), e);
     }

@@ -165,6 +165,15 @@ public interface LiveCluster extends AutoCloseable {
   /** A host's present address on the underlay. */
   String address(String host);
 
+  /** The public address of the NAT in front of a host. */
+  default Optional<String> natAddress(String host) {
+    return Optional.empty();
+  }
+
+  default boolean isBehindNat(String host) {
+    return natAddress(host).isPresent();
+  }
+
   /** Where a host's agent keeps what it knows. */
   Path data(String host);
 

@@ -19,6 +19,10 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
   /** What every cluster has. */
   public static final Outfit PLAIN = of();
 
+  /** The NATs of hosts 2, 3 and so on, repeating. */
+  private static final List<String> NAT_KINDS =
+      List.of("timeout=10s", "double", "random", "no-udp");
+
   /** One thing more. */
   public enum Part {
     /** A wall clock for each agent. */
@@ -29,6 +33,8 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
     SHORT_QUARANTINE("--quarantine=10s", "fenced blocks are quarantined for longer than a round"),
     /** Associations and policies stand in the kernel. */
     KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen", "a kernel with ESP"),
+    /** Every host but the first is behind a NAT. */
+    NATS(null, "there are no NATs"),
     /** Agents can call iptables: any lab's can. */
     IPTABLES(null, "agents have no iptables", "iptables");
 
@@ -86,8 +92,16 @@ public record Outfit(Set<Part> parts, @Nullable Path otherBuild) {
   }
 
   /** What {@code weft lab up} takes for the parts. */
-  List<String> labOptions() {
-    return parts.stream().sorted().flatMap(part -> Stream.ofNullable(part.labOption)).toList();
+  List<String> labOptions(int hosts) {
+    List<String> options = new ArrayList<>();
+    parts.stream()
+        .sorted()
+        .flatMap(part -> Stream.ofNullable(part.labOption))
+        .forEach(options::add);
+    for (int host = 2; parts.contains(Part.NATS) && host <= hosts; host++) {
+      options.add("--nat=" + host + ":" + NAT_KINDS.get((host - 2) % NAT_KINDS.size()));
+    }
+    return options;
   }
 
   /**

@@ -25,6 +25,11 @@ public record Act(String f, JsonNode value) {
     return new Act(f, ((ObjectNode) value).deepCopy().put(key, text));
   }
 
+  /** The same, with a flag set. */
+  Act flagged(String key) {
+    return new Act(f, ((ObjectNode) value).deepCopy().put(key, true));
+  }
+
   /** The same, with one number more. */
   Act with(String key, int number) {
     return new Act(f, ((ObjectNode) value).deepCopy().put(key, number));

@@ -31,6 +31,7 @@ public final class Nemeses {
                   new NetemNemesis(),
                   new MtuNemesis(),
                   new RenumberNemesis(),
+                  new NatNemesis(),
                   new TableNemesis(KernelTable.SABOTAGE),
                   new TableNemesis(KernelTable.FDB),
                   new TableNemesis(KernelTable.NEIGHBOURS),
@@ -66,7 +67,16 @@ public final class Nemeses {
    * @throws ApiException of kind USAGE when there is no such one
    */
   public static List<List<Aim>> named(String names) {
-    return Stream.of(names.split(",", -1)).map(Nemeses::together).toList();
+    List<List<Aim>> rounds = Stream.of(names.split(",", -1)).map(Nemeses::together).toList();
+    List<String> used =
+        rounds.stream().flatMap(List::stream).map(aim -> aim.nemesis().name()).toList();
+    // The others verify their faults, or expect a quorum, over direct paths.
+    if (used.contains("nat") && !List.of("nat", "rotate", "none").containsAll(used)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "'nat' combines only with 'rotate' and 'none': for other faults behind NATs, use --scenario");
+    }
+    return rounds;
   }
 
   private static List<Aim> together(String entry) {

@@ -5,13 +5,16 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.underlay.Survey;
 import io.weft.node.api.view.LabelsRequest;
 import io.weft.simulator.history.Fault;
+import io.weft.simulator.history.FaultSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,8 @@ final class PartitionNemesis implements Nemesis {
     FLAPPING,
     UDP,
     TCP,
-    REGION;
+    REGION,
+    CHAIN;
 
     String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -40,6 +44,13 @@ final class PartitionNemesis implements Nemesis {
 
   /** So many that each may be lost. */
   private static final int REGIONS = 3;
+
+  /** Its ends are then as far apart as a route allows: six relays. */
+  private static final int MAX_CHAIN = 8;
+
+  /** These leave every two hosts a route. */
+  private static final Set<String> ROUTABLE =
+      Set.of("partition-bridge", "partition-ring", "partition-chain", "partition-udp");
 
   @Override
   public String name() {
@@ -53,7 +64,7 @@ final class PartitionNemesis implements Nemesis {
         + " majority ("
         + FEWEST_IN_RING
         + " hosts or more); isolate one host repeatedly; or drop only UDP or only TCP between"
-        + " halves";
+        + " halves; or let each host reach only its neighbours in a chain";
   }
 
   @Override
@@ -68,7 +79,7 @@ final class PartitionNemesis implements Nemesis {
 
   @Override
   public int fewestHosts(String target) {
-    return target.equals(Shape.RING.word()) ? FEWEST_IN_RING : 1;
+    return List.of(Shape.RING.word(), Shape.CHAIN.word()).contains(target) ? FEWEST_IN_RING : 1;
   }
 
   @Override
@@ -84,6 +95,7 @@ final class PartitionNemesis implements Nemesis {
       case TCP -> cut(cluster, "partition-tcp", half(hosts, random), Loss.TCP);
       case BRIDGE -> bridge(cluster, Victims.some(hosts, 1, random).getFirst());
       case REGION -> cut(cluster, "partition-region", region(cluster, random), Loss.ALL);
+      case CHAIN -> chain(cluster);
       case RING -> ring(cluster);
       case FLAPPING -> new Flapping(one(cluster, "partition-flapping", random), random.nextLong());
     };
@@ -154,6 +166,17 @@ final class PartitionNemesis implements Nemesis {
     return new Cut(cluster, Victims.voters(cluster), "partition-ring", groups, Loss.ALL);
   }
 
+  /** Hosts beyond the longest chain share its last position. */
+  private static Disturbance chain(LiveCluster cluster) {
+    List<String> hosts = cluster.hosts();
+    int last = Math.min(MAX_CHAIN, hosts.size()) - 2;
+    List<List<String>> groups =
+        IntStream.rangeClosed(0, last)
+            .mapToObj(i -> hosts.subList(i, i == last ? hosts.size() : i + 2))
+            .toList();
+    return new Cut(cluster, Victims.voters(cluster), "partition-chain", groups, Loss.ALL);
+  }
+
   private static List<String> without(List<String> hosts, List<String> few) {
     return hosts.stream().filter(host -> !few.contains(host)).toList();
   }
@@ -209,8 +232,29 @@ final class PartitionNemesis implements Nemesis {
   }
 
   private record Cut(
-      LiveCluster cluster, List<String> voters, String kind, List<List<String>> groups, Loss loss)
+      LiveCluster cluster,
+      List<String> voters,
+      String kind,
+      List<List<String>> groups,
+      Loss loss,
+      boolean routable)
       implements Disturbance {
+    Cut(
+        LiveCluster cluster,
+        List<String> voters,
+        String kind,
+        List<List<String>> groups,
+        Loss loss) {
+      this(
+          cluster,
+          voters,
+          kind,
+          groups,
+          loss,
+          ROUTABLE.contains(kind)
+              && cluster.client(cluster.hosts().getFirst()).status().featureLevel() > 1);
+    }
+
     Cut {
       groups = List.copyOf(groups);
     }
@@ -218,6 +262,9 @@ final class PartitionNemesis implements Nemesis {
     @Override
     public Act act() {
       Act act = Act.of(new Fault.Partition(groups));
+      if (routable) {
+        act = act.flagged(FaultSpan.ROUTABLE);
+      }
       if (loss != Loss.ALL && act.value() instanceof ObjectNode value) {
         // Not a partition as the checkers of membership know it.
         return new Act(kind, value.put("lost", loss.name().toLowerCase(Locale.ROOT)));
@@ -233,7 +280,8 @@ final class PartitionNemesis implements Nemesis {
     @Override
     public boolean leavesMajority() {
       // The registry's voters talk over links, and those are TCP.
-      return loss == Loss.UDP
+      return routable
+          || loss == Loss.UDP
           || voters.stream().anyMatch(voter -> reached(voter) > voters.size() / 2);
     }
 

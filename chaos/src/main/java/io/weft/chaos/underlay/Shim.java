@@ -24,8 +24,7 @@ public final class Shim implements AutoCloseable {
   /** How a history names the means. */
   public static final String MEANS = "nfqueue";
 
-  /** Of so many packets one is reordered, or duplicated. */
-  private static final int ONE_IN = 3;
+  private static final double DEFAULT_RATE = 1.0 / 3;
 
   /** No more copies than these wait for their time. */
   private static final int MOST_WAITING = 16_384;
@@ -47,6 +46,7 @@ public final class Shim implements AutoCloseable {
   private final HostNetwork network;
   private final Mischief mischief;
   private final int millis;
+  private final double rate;
   private final RandomGenerator random;
   private final PacketQueue queue;
   private final RawSender sender;
@@ -63,6 +63,13 @@ public final class Shim implements AutoCloseable {
    * @throws ApiException when this machine cannot queue packets
    */
   public Shim(HostNetwork network, Mischief mischief, int millis, RandomGenerator random) {
+    this(network, mischief, millis, DEFAULT_RATE, random);
+  }
+
+  /** Reorders or duplicates this fraction of the packets. */
+  public Shim(
+      HostNetwork network, Mischief mischief, int millis, double rate, RandomGenerator random) {
+    this.rate = rate;
     this.network = network;
     this.mischief = mischief;
     this.millis = millis;
@@ -143,7 +150,7 @@ public final class Shim implements AutoCloseable {
     int afterMillis =
         switch (mischief) {
           case DELAY, REPLAY -> millis;
-          case REORDER, DUPLICATE -> random.nextInt(ONE_IN) == 0 ? 1 + random.nextInt(millis) : 0;
+          case REORDER, DUPLICATE -> random.nextDouble() < rate ? 1 + random.nextInt(millis) : 0;
         };
     boolean room = waiting.size() < MOST_WAITING || packet.bytes().remaining() < SMALL_BYTES;
     boolean struck = afterMillis > 0 && room;

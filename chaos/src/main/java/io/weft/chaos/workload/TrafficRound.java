@@ -138,7 +138,11 @@ final class TrafficRound implements Workload.Round {
   }
 
   private Talked.@Nullable Capture capture() {
-    long controls = cluster.hosts().stream().filter(this::sendInClear).count();
+    long controls =
+        cluster.hosts().stream()
+            .filter(host -> !cluster.isBehindNat(host))
+            .filter(this::sendInClear)
+            .count();
     try {
       LiveCluster.Heard heard = wire.end();
       return new Talked.Capture(

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a scenario; a run that breaks off counts as a violation of its own kind. */
-final class Runs {
+public final class Runs {
   /** What stands in place of an invariant when the run itself failed. */
   static final String BROKE_OFF = "RUN";
 
@@ -26,13 +26,13 @@ final class Runs {
   private Runs() {}
 
   /** Lets nobody log: partitions make warnings by the thousand, and here they are wanted. */
-  static void quietly() {
+  public static void quietly() {
     if (LOGGER instanceof ch.qos.logback.classic.Logger root) {
       root.setLevel(Level.OFF);
     }
   }
 
-  static RunResult run(Scenario scenario, long seed, RunObserver observer) {
+  public static RunResult run(Scenario scenario, long seed, RunObserver observer) {
     try {
       return FleetRun.run(scenario, seed, observer);
     } catch (RuntimeException | AssertionError e) {

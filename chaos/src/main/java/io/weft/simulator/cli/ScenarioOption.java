@@ -6,6 +6,7 @@ import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The scenario that a command is about. */
-final class ScenarioOption {
+public final class ScenarioOption {
   @Parameters(
       paramLabel = "SCENARIO",
       description = "A scenario file, or a name from 'weft sim list'.")
@@ -31,14 +32,14 @@ final class ScenarioOption {
    * @param shown how to name it on a command line
    * @param fixed null for the one that draws everything
    */
-  record Source(String shown, @Nullable Scenario fixed) {
+  public record Source(String shown, @Nullable Scenario fixed) {
     /** The seed when nobody gives one. */
-    long defaultSeed() {
+    public long defaultSeed() {
       return fixed == null ? 1 : fixed.seed();
     }
 
     /** The scenario with all that it leaves to chance drawn from the seed. */
-    Scenario at(long seed) {
+    public Scenario at(long seed) {
       return fixed == null ? Scenarios.random(seed) : Scenarios.concrete(fixed, seed);
     }
 
@@ -60,6 +61,11 @@ final class ScenarioOption {
    * @throws ApiException when there is none
    */
   Optional<Source> read() throws IOException {
+    return read(what, spec().commandLine().getErr());
+  }
+
+  /** Reads a file or a built-in scenario, printing any errors in it. */
+  public static Optional<Source> read(String what, PrintWriter err) throws IOException {
     if (what.equals(Scenarios.RANDOM)) {
       return Optional.of(new Source(what, null));
     }
@@ -85,7 +91,7 @@ final class ScenarioOption {
       case ScenarioResult.Invalid invalid -> {
         String lines =
             invalid.errors().stream().map(e -> "weft: " + e).collect(Collectors.joining("\n"));
-        spec().commandLine().getErr().println(lines);
+        err.println(lines);
         yield Optional.empty();
       }
     };

@@ -50,6 +50,18 @@ class TrafficCheckerTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"3, true, VALID", "25, false, VALID", "25, true, INVALID; INV-NET-6"})
+  void aPartitionThatLeavesARouteMustBeRoutedAround(
+      int outageSeconds, boolean routable, String verdict) {
+    Collections.fill(arrived.subList(40, 40 + 2 * outageSeconds), 0L);
+    assertThat(
+            under(
+                "partition",
+                "{'groups':[['a','c'],['c','b']]" + (routable ? ",'routable':true}" : "}")))
+        .startsWith(verdict);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '"',

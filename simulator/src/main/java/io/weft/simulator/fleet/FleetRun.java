@@ -1,7 +1,6 @@
 package io.weft.simulator.fleet;
 
 import io.weft.simulator.scenario.Scenario;
-import io.weft.simulator.scenario.Work;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -77,7 +76,7 @@ public final class FleetRun {
     long end = scenario.endMillis() * NANOS_PER_MILLI;
     // What still lasts when the time is up is lifted then.
     long healed = Math.min(end, scenario.lastFaultEndMillis() * NANOS_PER_MILLI);
-    long worked = Math.min(end, workEnd());
+    long worked = Math.min(end, scenario.workEndMillis() * NANOS_PER_MILLI);
     looking(Math.max(healed, 1));
     nemesis.end();
     fleet.note("the faults are over");
@@ -103,21 +102,6 @@ public final class FleetRun {
     }
     monitor.over();
     fleet.hosts().forEach(host -> host.crash(false));
-  }
-
-  private long workEnd() {
-    long last = 0;
-    for (Work work : scenario.workload()) {
-      long until =
-          switch (work) {
-            case Work.Churn churn -> churn.untilMillis();
-            case Work.Contend contend -> contend.untilMillis();
-            case Work.Move move -> move.untilMillis();
-            default -> work.atMillis();
-          };
-      last = Math.max(last, until * NANOS_PER_MILLI);
-    }
-    return last;
   }
 
   private long bound() {

@@ -5,6 +5,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.Fabric;
 import io.weft.simulator.network.PathFaults;
+import io.weft.simulator.scenario.Cuts;
 import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -148,32 +150,14 @@ final class Nemesis {
 
   private void strike(FaultSpec fault) {
     switch (fault) {
-      case FaultSpec.Partition f -> {
-        List<int[]> pairs = f.oneWay() ? oneWay(f.groups()) : apart(f.groups());
-        cut(pairs, PathFaults.Scope.BOTH, true);
-        lift(f, () -> cut(pairs, PathFaults.Scope.BOTH, false));
-      }
-      case FaultSpec.Isolate f -> {
-        List<int[]> pairs = isolated(f.hosts());
-        cut(pairs, PathFaults.Scope.BOTH, true);
-        lift(f, () -> cut(pairs, PathFaults.Scope.BOTH, false));
-      }
-      case FaultSpec.Ring f -> {
-        List<int[]> pairs = ring();
-        cut(pairs, PathFaults.Scope.BOTH, true);
-        lift(f, () -> cut(pairs, PathFaults.Scope.BOTH, false));
-      }
+      case FaultSpec.Partition _, FaultSpec.Isolate _, FaultSpec.Ring _ ->
+          cutDuring(fault, PathFaults.Scope.BOTH);
       case FaultSpec.Flap f -> flap(f);
       case FaultSpec.Mtu f -> probeDuring(f, fabric.tunnelFaults().narrow(f.hosts(), f.bytes()));
       case FaultSpec.Block f when f.protocol() == Protocol.ESP ->
-          probeDuring(f, fabric.tunnelFaults().blockEsp(between(f.between())));
-      case FaultSpec.Block f -> {
-        PathFaults.Scope scope =
-            f.protocol() == Protocol.UDP ? PathFaults.Scope.UDP : PathFaults.Scope.TCP;
-        List<int[]> pairs = between(f.between());
-        cut(pairs, scope, true);
-        lift(f, () -> cut(pairs, scope, false));
-      }
+          probeDuring(f, fabric.tunnelFaults().blockEsp(pairs(f)));
+      case FaultSpec.Block f ->
+          cutDuring(f, f.protocol() == Protocol.UDP ? PathFaults.Scope.UDP : PathFaults.Scope.TCP);
       case FaultSpec.Loss f -> {
         f.hosts().forEach(h -> fabric.loss(h, f.rate(), true));
         lift(f, () -> f.hosts().forEach(h -> fabric.loss(h, f.rate(), false)));
@@ -238,6 +222,12 @@ final class Nemesis {
         });
   }
 
+  private void cutDuring(FaultSpec fault, PathFaults.Scope scope) {
+    List<int[]> pairs = pairs(fault);
+    cut(pairs, scope, true);
+    lift(fault, () -> cut(pairs, scope, false));
+  }
+
   private void cut(List<int[]> pairs, PathFaults.Scope scope, boolean on) {
     pairs.forEach(p -> fabric.block(p[0], p[1], scope, on));
     fabric.pathsChanged();
@@ -248,52 +238,17 @@ final class Nemesis {
             (from, to) -> !fabric.udpPasses(from, to) && !fabric.tcpPasses(from, to));
   }
 
-  private List<int[]> pairs(PairRule rule) {
+  private List<int[]> pairs(FaultSpec fault) {
+    BiPredicate<Integer, Integer> cuts = Cuts.of(fault, fleet.scenario().hosts());
     List<int[]> pairs = new ArrayList<>();
     for (FleetHost from : fleet.hosts()) {
       for (FleetHost to : fleet.hosts()) {
-        if (from != to && rule.blocked(from.number, to.number)) {
+        if (from != to && cuts.test(from.number, to.number)) {
           pairs.add(new int[] {from.number, to.number});
         }
       }
     }
     return pairs;
-  }
-
-  private interface PairRule {
-    boolean blocked(int from, int to);
-  }
-
-  private List<int[]> apart(List<List<Integer>> groups) {
-    return pairs((from, to) -> groups.stream().noneMatch(g -> g.contains(from) && g.contains(to)));
-  }
-
-  private List<int[]> oneWay(List<List<Integer>> groups) {
-    List<Integer> first = groups.getFirst();
-    return pairs((from, to) -> first.contains(from) && !first.contains(to));
-  }
-
-  private List<int[]> isolated(List<Integer> hosts) {
-    return pairs((from, to) -> hosts.contains(from) || hosts.contains(to));
-  }
-
-  private List<int[]> between(List<List<Integer>> two) {
-    List<Integer> a = two.getFirst();
-    List<Integer> b = two.getLast();
-    return pairs(
-        (from, to) -> (a.contains(from) && b.contains(to)) || (b.contains(from) && a.contains(to)));
-  }
-
-  /** Each reaches only its nearest neighbours on a ring: a bare majority with itself. */
-  private List<int[]> ring() {
-    List<Integer> places = fleet.hosts().stream().map(host -> host.number).toList();
-    int count = places.size();
-    int reach = Math.max(1, (count / 2 + 1) / 2);
-    return pairs(
-        (from, to) -> {
-          int distance = Math.abs(places.indexOf(from) - places.indexOf(to));
-          return Math.min(distance, count - distance) > reach;
-        });
   }
 
   private void rebind(int host) {
@@ -305,7 +260,7 @@ final class Nemesis {
   }
 
   private void flap(FaultSpec.Flap f) {
-    List<int[]> pairs = apart(f.groups());
+    List<int[]> pairs = pairs(f);
     boolean[] state = {false, false}; // on now, over
     Runnable[] tick = new Runnable[1];
     tick[0] =

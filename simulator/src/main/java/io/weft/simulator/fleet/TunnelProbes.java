@@ -14,8 +14,6 @@ import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
 import java.net.InetAddress;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,14 +22,6 @@ final class TunnelProbes {
 
   private static final long TICK_NANOS = 100_000_000L;
   private static final int TICKS_PER_REPORT = 10;
-  private static final Set<FaultKind> CUTS =
-      EnumSet.of(
-          FaultKind.PARTITION,
-          FaultKind.ISOLATE,
-          FaultKind.RING,
-          FaultKind.FLAP,
-          FaultKind.BLOCK,
-          FaultKind.MTU);
 
   private final Fleet fleet;
   private final PacketWalk walk;
@@ -48,7 +38,9 @@ final class TunnelProbes {
     Scenario scenario = fleet.scenario();
     if (!scenario.nats().isEmpty()
         || fleet.hosts().stream().anyMatch(RelayGraph::isGateway)
-        || scenario.faults().stream().map(FaultSpec::kind).anyMatch(CUTS::contains)) {
+        || scenario.faults().stream()
+            .map(FaultSpec::kind)
+            .anyMatch(kind -> kind.cuts() || kind == FaultKind.MTU)) {
       tick();
     }
   }

@@ -27,6 +27,9 @@ public record FaultSpan(List<Operation> lines) {
   /** Set on a fault injected while frames may depend on relays, links or NAT keepalives. */
   public static final String DETOURS = "detours";
 
+  /** Set on a partition that the agents must route around. */
+  public static final String ROUTABLE = "routable";
+
   /** What lifts a fault in histories whose values do not say so. */
   private static final Set<String> ENDS =
       Set.of(
@@ -148,6 +151,11 @@ public record FaultSpan(List<Operation> lines) {
   /** Whether it ends no agent and keeps no packet from arriving. */
   public boolean harmless() {
     return HARMLESS.contains(f());
+  }
+
+  /** Whether it has the flag {@link #DETOURS} or {@link #ROUTABLE}. */
+  public boolean has(String flag) {
+    return value(lines.getFirst()).has(flag);
   }
 
   /** Whether it loses large packets only. */

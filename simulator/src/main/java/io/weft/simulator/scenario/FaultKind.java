@@ -37,6 +37,14 @@ public enum FaultKind {
     this.key = key;
   }
 
+  /** Whether it blocks paths, which {@link Cuts} names. */
+  public boolean cuts() {
+    return switch (this) {
+      case PARTITION, ISOLATE, RING, FLAP, BLOCK -> true;
+      default -> false;
+    };
+  }
+
   /** The name in scenario files. */
   public String key() {
     return key;

@@ -197,6 +197,21 @@ public record Scenario(
         .reduce(durationMillis, Math::max);
   }
 
+  /** When the workload ends, in virtual milliseconds. */
+  public long workEndMillis() {
+    return workload.stream()
+        .mapToLong(
+            work ->
+                switch (work) {
+                  case Work.Churn churn -> churn.untilMillis();
+                  case Work.Contend contend -> contend.untilMillis();
+                  case Work.Move move -> move.untilMillis();
+                  default -> work.atMillis();
+                })
+        .max()
+        .orElse(0);
+  }
+
   /** When one of its faults ends, in virtual milliseconds. */
   public long endMillis(FaultSpec fault) {
     boolean lasts =

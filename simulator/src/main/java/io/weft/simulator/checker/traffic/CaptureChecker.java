@@ -3,6 +3,7 @@ package io.weft.simulator.checker.traffic;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
+import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.ArrayList;
@@ -28,6 +29,11 @@ public final class CaptureChecker implements Checker {
     List<Verdict.Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
     long judged = 0;
+    // Frames on a TLS link do not appear as ESP.
+    boolean mayUseLinks =
+        FaultSpan.of(history).stream()
+            .anyMatch(
+                fault -> fault.has(FaultSpan.DETOURS) || fault.kind().equals("partition-udp"));
     for (Operation line : history) {
       if (!line.f().equals(Talked.F) || line.type() == OperationType.INVOKE) {
         continue;
@@ -39,7 +45,8 @@ public final class CaptureChecker implements Checker {
       if (talked != null && capture != null) {
         inClear = capture.inClear();
         judged += capture.tunnelPackets();
-        doubt(capture, talked.sum(Talk::arrived)).ifPresent(gaps::add);
+        doubt(capture, Math.min(talked.sum(Talk::arrived), mayUseLinks ? 1 : Long.MAX_VALUE))
+            .ifPresent(gaps::add);
       } else if (value != null && value.has("inClear")) { // of an older run
         inClear = value.path("inClear").asLong();
         judged++;

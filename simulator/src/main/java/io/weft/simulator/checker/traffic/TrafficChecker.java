@@ -17,6 +17,8 @@ import java.util.stream.IntStream;
  *   <li>INV-NET-1: all arrives as it was sent; no datagram is lost and no stream breaks unless a
  *       fault has come between these two hosts; after the heal each reaches each within {@value
  *       #BOUND_SECONDS} s, and goes on to.
+ *   <li>INV-NET-6: a partition that leaves a route stops datagrams for at most {@value
+ *       #REROUTE_SECONDS} s.
  *   <li>INV-SEC-3: such a loss, in a round in which keys were rotated.
  *   <li>INV-SEC-2: no datagram arrives twice, whatever the fault.
  * </ul>
@@ -32,6 +34,9 @@ public final class TrafficChecker implements Checker {
 
   /** Of so many datagrams in a row some are small. */
   private static final int NOT_ALL_LARGE = 10;
+
+  /** Far above the usual failover time, for a busy machine and long routes. */
+  private static final int REROUTE_SECONDS = 20;
 
   private static final String NET = "INV-NET-1";
 
@@ -77,6 +82,7 @@ public final class TrafficChecker implements Checker {
         way.judgeLoss(ofLoss);
         way.judgeNarrowness();
         way.judgeHealing();
+        way.checkRerouting();
       }
     }
     violations.sort(Comparator.comparingLong(Verdict.Violation::timeNanos));
@@ -175,6 +181,24 @@ public final class TrafficChecker implements Checker {
         if (lostInARow >= NOT_ALL_LARGE) {
           violated(
               NET, talk.nanos(slot), "no datagram arrived, although only large ones were blocked");
+          return;
+        }
+      }
+    }
+
+    void checkRerouting() {
+      if (faults.size() != 1 || !faults.getFirst().has(FaultSpan.ROUTABLE)) {
+        return;
+      }
+      long arrivedNanos = faults.getFirst().fromNanos();
+      for (int slot = 0; slot < talk.sent().size(); slot++) {
+        if (talk.arrived().get(slot) > 0) {
+          arrivedNanos = talk.nanos(slot);
+        } else if (talk.nanos(slot) - arrivedNanos > REROUTE_SECONDS * 1_000_000_000L) {
+          violated(
+              "INV-NET-6",
+              arrivedNanos,
+              "no datagram for " + REROUTE_SECONDS + " s, although a route exists");
           return;
         }
       }

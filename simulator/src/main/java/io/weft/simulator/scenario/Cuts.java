@@ -1,0 +1,42 @@
+package io.weft.simulator.scenario;
+
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** The directed paths that a fault cuts, for the simulator and the lab alike. */
+public final class Cuts {
+  private Cuts() {}
+
+  /** Tests a sender and a different receiver, by number. */
+  public static BiPredicate<Integer, Integer> of(FaultSpec fault, List<ScenarioHost> hosts) {
+    return switch (fault) {
+      case FaultSpec.Partition f when f.oneWay() ->
+          (from, to) -> f.groups().getFirst().contains(from) && !f.groups().getFirst().contains(to);
+      case FaultSpec.Partition f -> apart(f.groups());
+      case FaultSpec.Flap f -> apart(f.groups());
+      case FaultSpec.Isolate f -> (from, to) -> f.hosts().contains(from) || f.hosts().contains(to);
+      case FaultSpec.Block f -> between(f.between().getFirst(), f.between().getLast());
+      case FaultSpec.Ring _ -> ring(hosts.stream().map(ScenarioHost::number).toList());
+      default -> (_, _) -> false;
+    };
+  }
+
+  private static BiPredicate<Integer, Integer> apart(List<List<Integer>> groups) {
+    return (from, to) -> groups.stream().noneMatch(g -> g.contains(from) && g.contains(to));
+  }
+
+  private static BiPredicate<Integer, Integer> between(List<Integer> a, List<Integer> b) {
+    return (from, to) ->
+        (a.contains(from) && b.contains(to)) || (b.contains(from) && a.contains(to));
+  }
+
+  /** Each reaches only its nearest neighbours on a ring: a bare majority with itself. */
+  private static BiPredicate<Integer, Integer> ring(List<Integer> places) {
+    int count = places.size();
+    int reach = Math.max(1, (count / 2 + 1) / 2);
+    return (from, to) -> {
+      int distance = Math.abs(places.indexOf(from) - places.indexOf(to));
+      return Math.min(distance, count - distance) > reach;
+    };
+  }
+}
