@@ -119,7 +119,7 @@ final class ScenarioChaosTest {
   private static String weft(int exitCode, String... line) {
     StringWriter printed = new StringWriter();
     int code = WeftMain.run(new PrintWriter(printed), new PrintWriter(printed), line);
-    System.out.println(printed);
+
     assertThat(code).as(printed.toString()).isEqualTo(exitCode);
     return printed.toString();
   }

@@ -1,7 +1,7 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.scenario.Comparison;
-import io.weft.node.cli.Table;
+import io.weft.node.table.Table;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +20,9 @@ final class ComparisonText {
         new Comparison.Seconds(null, null),
         result.convergence());
     StringBuilder text = new StringBuilder(table.format());
+    if (result.lagSeconds() >= 1) {
+      text.append("the lab ran up to " + seconds(result.lagSeconds()) + " behind the schedule\n");
+    }
     result
         .notReproduced()
         .forEach(

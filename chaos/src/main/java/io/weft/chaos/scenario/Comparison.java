@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The result of running one scenario in the simulator and in a lab.
  *
  * @param convergence from the end of the last fault until the whole cluster agrees
+ * @param lagSeconds how far the lab fell behind the schedule, since a restart delays later faults
  */
 public record Comparison(
     String scenario,
@@ -22,6 +23,7 @@ public record Comparison(
     Verdict.Outcome outcome,
     List<FaultTimes> faults,
     Seconds convergence,
+    double lagSeconds,
     List<Omission> notReproduced,
     List<Violation> violations) {
   private static final String FILE = "comparison.json";

@@ -39,6 +39,13 @@ final class MembershipTimeline {
     boundaries.putIfAbsent(scheduledMillis, nanos);
   }
 
+  synchronized double lagSeconds() {
+    return boundaries.entrySet().stream()
+        .mapToDouble(at -> at.getValue() / 1e9 - at.getKey() / 1e3)
+        .max()
+        .orElse(0);
+  }
+
   synchronized void view(long nanos, int observer, Map<Integer, String> states) {
     Set<Integer> present = new TreeSet<>(Set.of(observer));
     states.forEach(
@@ -50,7 +57,7 @@ final class MembershipTimeline {
     Set<Integer> before = Objects.requireNonNullElse(views.put(observer, present), Set.of());
     if (!before.equals(present)) {
       before.stream()
-          .filter(host -> !present.contains(host))
+          .filter(host -> states.containsKey(host) && !present.contains(host))
           .forEach(host -> failures.add(new Failure(nanos, observer, host)));
       changed(nanos);
     }

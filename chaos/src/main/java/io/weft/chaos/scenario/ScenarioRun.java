@@ -64,6 +64,7 @@ public final class ScenarioRun {
             outcome(),
             scenario.faults().stream().map(this::times).toList(),
             new Comparison.Seconds(simulatedSeconds, realSeconds),
+            real.lagSeconds(),
             omissions,
             violations);
     result.write(directory);

@@ -41,6 +41,7 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.KeyExchange;
 import io.weft.security.tunnel.TunnelKeyStatus;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -274,6 +275,11 @@ public final class HostCore {
   /** What a peer says of its host, or null. */
   public @Nullable HostRecord host(NodeId peer) {
     return cluster.directory().host(peer);
+  }
+
+  /** The address that stands for a peer in forwarding entries: its own, or a local alias. */
+  public @Nullable InetAddress tunnelHandle(NodeId peer) {
+    return cluster.directory().tunnelHandle(peer);
   }
 
   /** This host's endpoints. */

@@ -30,7 +30,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * What must be so some time after the faults have ended: the core, which is all hosts that were not
@@ -305,7 +304,7 @@ final class Convergence {
       if (running == null || missing.isFull() || !fleet.audits(host)) {
         continue;
       }
-      Function<FleetHost, InetAddress> vtepOf = host.vteps();
+
       running.localEndpoints().forEach(e -> vnis.add(e.record().vni()));
       for (FleetHost other : core) {
         HostCore there = other.core();
@@ -315,13 +314,13 @@ final class Convergence {
         for (LocalEndpoint endpoint : there.localEndpoints()) {
           int vni = endpoint.record().vni();
           if (vnis.contains(vni)) {
-            wanted.add(new Forwarding(vni, endpoint.record().mac(), vtepOf.apply(other)));
+            wanted.add(new Forwarding(vni, endpoint.record().mac(), host.vtepOf(other)));
           }
         }
       }
       Set<Forwarding> actual = new LinkedHashSet<>();
       SortedSet<InetAddress> vteps = new TreeSet<>(AddressOrder.BY_OCTETS);
-      core.forEach(h -> vteps.add(vtepOf.apply(h)));
+      core.forEach(h -> vteps.add(host.vtepOf(h)));
       SortedSet<InetAddress> silent = silent(host, running);
       for (FdbEntry entry : host.kernel().dump().fdb()) {
         if (ForeignDevices.owns(entry.device())) {
@@ -358,7 +357,7 @@ final class Convergence {
     for (Member member : core.members()) {
       HostRecord host = core.host(member.id());
       if (member.state() == MemberState.FAILED && host != null) {
-        silent.add(host.vtep());
+        silent.add(Objects.requireNonNullElse(core.tunnelHandle(member.id()), host.vtep()));
       } else if (member.state() == MemberState.FAILED && takingOver) {
         silent.add(member.address().ip());
       }
@@ -387,7 +386,7 @@ final class Convergence {
         continue;
       }
       for (FleetHost peer : fleet.running()) {
-        int keys = monitor.acceptedKeys(host, host.vteps().apply(peer));
+        int keys = monitor.acceptedKeys(host, host.vtepOf(peer));
         if (keys > 1) {
           missing.add(
               "INV-SEC-3", host, "still accepts %d keys of host %d".formatted(keys, peer.number));

@@ -17,10 +17,7 @@ import io.weft.simulator.world.World;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -368,13 +365,14 @@ final class FleetHost implements Machine {
         && running.registry().host(other).filter(h -> h.state() != HostState.ACTIVE).isEmpty();
   }
 
-  /** The addresses that stand for other hosts in its forwarding entries: their own, or aliases. */
-  Function<FleetHost, InetAddress> vteps() {
-    Map<NodeId, InetAddress> aliases = new TreeMap<>();
-    if (core != null && !environment.scenario().nats().isEmpty()) {
-      core.watchedPeers().forEach(peer -> aliases.put(peer.id(), peer.address()));
-    }
-    return other -> aliases.getOrDefault(other.identity(), other.address().ip());
+  /** The address that stands for another host in its forwarding entries. */
+  InetAddress vtepOf(FleetHost other) {
+    // Only NATs call for aliases; elsewhere the checks need not trust the agent.
+    InetAddress handle =
+        core == null || environment.scenario().nats().isEmpty()
+            ? null
+            : core.tunnelHandle(other.identity());
+    return handle == null ? other.address().ip() : handle;
   }
 
   boolean wasInstalledAnew() {

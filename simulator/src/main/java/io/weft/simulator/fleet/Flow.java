@@ -46,6 +46,7 @@ final class Flow {
   /** One more slot; whether the datagram arrived and an answer would, which a stream needs. */
   boolean send() {
     duplicates += heard.stream().filter(Heard::isTaken).count();
+    from.host().kernel().paths().carried(from.host().vtepOf(to.host()));
     boolean there = false;
     switch (walk.walk(from.host(), from.port(), to.port())) {
       case Delivered delivered -> there = take(delivered);

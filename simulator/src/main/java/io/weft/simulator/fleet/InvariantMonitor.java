@@ -381,6 +381,7 @@ final class InvariantMonitor implements HostMonitor {
     addresses.look();
     members.look();
     frames.look();
+    relays.look();
     deletions.look();
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();

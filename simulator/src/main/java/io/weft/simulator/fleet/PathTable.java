@@ -6,6 +6,7 @@ import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class PathTable {
   private List<RelayEntry> relays = List.of();
   private List<RelayEntry> inherited = List.of();
   private boolean probes;
+  private final Set<InetAddress> active = new LinkedHashSet<>();
 
   void agentStarted() {
     inherited = relays;
@@ -52,6 +54,17 @@ final class PathTable {
   TunnelPath path(InetAddress peer) {
     TunnelPath hop = hops.get(peer);
     return hop == null ? TunnelPath.HOME : hop;
+  }
+
+  void carried(InetAddress peer) {
+    active.add(peer);
+  }
+
+  /** The tunnels that have carried a workload's frames since the last call. */
+  List<InetAddress> drainActive() {
+    List<InetAddress> peers = List.copyOf(active);
+    active.clear();
+    return peers;
   }
 
   boolean allHome() {

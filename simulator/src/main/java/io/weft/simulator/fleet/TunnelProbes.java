@@ -106,6 +106,7 @@ final class TunnelProbes {
 
     void report(HostCore core) {
       step(new PathInput.Peers(core.watchedPeers()));
+      host.kernel().paths().drainActive().forEach(peer -> step(new PathInput.Active(peer)));
       host.put(life, new UnderlayInput.Paths(paths.statuses()));
       host.kernel()
           .lostKeys()
@@ -122,12 +123,17 @@ final class TunnelProbes {
       FleetHost to = walk.probe(host, peer, packet.length);
       Prober receiver = to == null ? null : probers.get(to.number);
       if (receiver != null) {
-        PathInput input = new PathInput.Packet(receiver.host.vteps().apply(host), packet);
+        PathInput input = new PathInput.Packet(receiver.host.vtepOf(host), packet);
         receiver
             .host
             .turns()
             .at(receiver.life, fleet.world().nowNanos() + 1, () -> receiver.step(input));
       }
+    }
+
+    @Override
+    public void wentSilent() {
+      host.put(life, new UnderlayInput.Paths(paths.statuses()));
     }
 
     @Override

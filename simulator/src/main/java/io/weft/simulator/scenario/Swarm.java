@@ -61,7 +61,7 @@ final class Swarm {
 
   /** The scenario of a seed, concrete in all things. */
   static Scenario of(long seed) {
-    return withOneLossOnly(Expansion.of(new Swarm(seed).scenario(), seed));
+    return SwarmTopology.addTo(withOneLossOnly(Expansion.of(new Swarm(seed).scenario(), seed)));
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.weft.simulator.fleet;
 
 import io.weft.simulator.scenario.Scenario;
+import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /** One seed of a scenario of the library, or of the random one; {@link MutantLoader} loads it. */
@@ -10,14 +12,23 @@ final class MutantTrial implements LongFunction<String> {
 
   private final String scenario;
 
-  MutantTrial(String scenario) {
-    this.scenario = scenario;
+  private final List<String> invariants;
+
+  /** Takes a scenario's name, optionally followed by the only invariants to check. */
+  MutantTrial(String words) {
+    List<String> parts = List.of(words.split(" ", -1));
+    scenario = parts.getFirst();
+    invariants = parts.subList(1, parts.size());
   }
 
   @Override
   public String apply(long seed) {
     Scenario source =
         scenario.equals(RANDOM) ? Scenarios.random(seed) : Scenarios.named(scenario).orElseThrow();
+    if (!invariants.isEmpty()) {
+      String text = Scenarios.write(source).replace("invariants: all", "invariants: " + invariants);
+      source = ((ScenarioResult.Valid) Scenarios.parse(scenario, text)).scenario();
+    }
     RunResult result = FleetRun.run(Scenarios.concrete(source, seed), seed, RunObserver.NONE);
     if (result.holds()) {
       return "";

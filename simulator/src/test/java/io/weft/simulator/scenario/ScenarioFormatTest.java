@@ -226,8 +226,7 @@ class ScenarioFormatTest {
                     FaultKind.MTU,
                     FaultKind.RESTORE,
                     FaultKind.CLONE,
-                    FaultKind.MIGRATE,
-                    FaultKind.REBIND)));
+                    FaultKind.MIGRATE)));
   }
 
   @Test
