@@ -6,6 +6,7 @@ export RELEASE=c69edcc3
 export WEFT_CACHE=${WEFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/weft}
 export WEFT_RELEASED=$WEFT_CACHE/release-$RELEASE/weft
 export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
+export PODMAN5_ROOT=$WEFT_CACHE/podman5
 export PATH="$WEFT_CACHE/bin:$PATH:/usr/sbin:/sbin"
 
 say() { printf '\n== [%(%T)T] %s\n' -1 "$*"; }

@@ -20,6 +20,7 @@ import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RegistryResource;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.resource.routes.RouteResource;
 import io.weft.node.resource.services.ServiceResource;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tokens.TokenResource;
@@ -68,6 +69,7 @@ public record AgentApi(
           new Resource<>(IpamResource.class, a -> new IpamResource(a.calls)),
           new Resource<>(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),
+          new Resource<>(RouteResource.class, a -> new RouteResource(a.calls)),
           new Resource<>(PolicyResource.class, AgentApi::policies),
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),
           new Resource<>(

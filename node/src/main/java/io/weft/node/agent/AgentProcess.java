@@ -57,6 +57,7 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.security.audit.AuditLog;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
+import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DataPlane;
@@ -219,7 +220,13 @@ final class AgentProcess implements AutoCloseable {
             new HostAccess(
                 kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding")));
     PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport.probe()));
-    PortWirer ports = new VethWirer(wiring, enforcer, access, inbox::put);
+    PortWirer ports =
+        new VethWirer(
+            wiring,
+            enforcer,
+            access,
+            new EndpointRoutes(Path.of(settings.socket() + ".routes")),
+            inbox::put);
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,

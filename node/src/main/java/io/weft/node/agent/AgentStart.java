@@ -31,6 +31,7 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tunnel.HybridExchange;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.gateway.PublishedPorts;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -159,6 +160,7 @@ public final class AgentStart {
     // to another, so the interface must not stay (INV-IPAM-1).
     for (String id : attached) {
       if (kept.stream().noneMatch(endpoint -> endpoint.record().id().equals(id))) {
+        PublishedPorts.remove(id);
         wiring.detach(id);
         LOG.warn(
             "event=endpoint-removed endpoint={} cause=\"orphaned by a crash or by an agent with a"

@@ -20,7 +20,7 @@ final class GroupedHelp {
           new Group("Setup", "up down init join agent leave token config"),
           new Group(
               "Network",
-              "network networks endpoints attach detach expose unexpose service policy flows leases ipam"),
+              "network networks endpoints attach detach expose unexpose route service policy flows leases ipam"),
           new Group(
               "Troubleshooting",
               "status top explain ping doctor tunnels peers rtt flows events report"),

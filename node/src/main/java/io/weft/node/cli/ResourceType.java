@@ -11,6 +11,7 @@ import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VoterView;
+import io.weft.node.resource.routes.RouteView;
 import java.util.List;
 import java.util.Locale;
 
@@ -25,6 +26,7 @@ enum ResourceType {
   LEASE("leases", LeaseView.class, "holder", "10.32.1.0/24", "block"),
   POLICY("policies", PolicyView.class, "", "db", "name"),
   SERVICE("services", ServiceView.class, "host", "web", "name", "ip"),
+  ROUTE("routes", RouteView.class, "host", "192.168.10.0/24", "subnet"),
   TOKEN("tokens", TokenStatusView.class, "", "k5xw2mfqzd", "id"),
   EVENT("events", EventView.class, "", "42", "index");
 

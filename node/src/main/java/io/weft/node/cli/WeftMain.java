@@ -146,6 +146,7 @@ public final class WeftMain extends CommandGroup {
         new DetachCommand(),
         new ExposeCommand(),
         new UnexposeCommand(),
+        new RouteCommand(),
         new KeysCommand(),
         new CaCommand(),
         new NodeCommand(),

@@ -10,7 +10,15 @@ import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.gateway.PublishedPorts;
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.netlink.NetlinkException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -19,6 +27,7 @@ import java.util.stream.Stream;
 /** One call under netavark's plugin API 1.0.0, which podman 5 uses. */
 record NetavarkPlugin(Containers containers, ObjectNode input) {
   private static final String LABEL = "label.";
+  private static final int MAX_PORTS = 1024;
 
   static String run(Containers containers, PluginCall call) {
     try {
@@ -97,6 +106,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             labels,
             PluginCall.texts(options.path("aliases")),
             List.of());
+    List<PublishedPorts.Mapping> ports = ports();
     Containers.Attached attached =
         containers.attach(
             new Containers.Request(
@@ -107,6 +117,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 PluginCall.texts(options.path("static_ips")),
                 true,
                 !input.at("/network/internal").asBoolean()));
+    publish(attached, ports);
     ObjectNode status = PluginCall.JSON.createObjectNode();
     status.putArray("dns_server_ips").add(Containers.NAMESERVER);
     status.putArray("dns_search_domains").add(network.name() + ".weft");
@@ -121,6 +132,47 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
       attached.router(address).ifPresent(router -> subnet.put("gateway", router));
     }
     return status;
+  }
+
+  private List<PublishedPorts.Mapping> ports() {
+    List<PublishedPorts.Mapping> ports = new ArrayList<>();
+    try {
+      for (JsonNode given : input.path("port_mappings")) {
+        String ip = given.path("host_ip").asText("");
+        InetAddress address = ip.isEmpty() ? null : IpAddress.parse(ip).toInetAddress();
+        for (String protocol : given.path("protocol").asText().split(",", -1)) {
+          for (int i = 0; i < Math.max(1, given.path("range").asInt()); i++) {
+            if (ports.size() == MAX_PORTS) {
+              throw invalid("a container may publish at most " + MAX_PORTS + " ports");
+            }
+            PortRange outer =
+                PortRange.parse(protocol + "/" + (given.path("host_port").asInt() + i));
+            PortRange inner =
+                PortRange.parse(protocol + "/" + (given.path("container_port").asInt() + i));
+            ports.add(
+                new PublishedPorts.Mapping(
+                    address, outer.protocol(), outer.first(), inner.first()));
+          }
+        }
+      }
+    } catch (IllegalArgumentException e) {
+      throw invalid("port_mappings: " + e.getMessage());
+    }
+    return ports;
+  }
+
+  /** As with podman's bridge driver, an internal network publishes nothing. */
+  private void publish(Containers.Attached attached, List<PublishedPorts.Mapping> ports) {
+    if (ports.isEmpty() || attached.routers().isEmpty()) {
+      return;
+    }
+    try {
+      PublishedPorts.publish(
+          attached.record().id(), attached.record().vni(), attached.addresses(), ports);
+    } catch (LibcException | NetlinkException | UncheckedIOException e) {
+      containers.release(owner(), false);
+      throw new PluginException(Code.TRY_AGAIN, "cannot publish ports: " + e.getMessage());
+    }
   }
 
   private Network network(JsonNode config) {

@@ -69,6 +69,14 @@ public final class HostNetwork {
     }
   }
 
+  /** The destinations of the specific routes whose links are up. */
+  public static List<IpPrefix> workingRoutes() {
+    return RouteTables.read().stream()
+        .filter(route -> !route.linkDown())
+        .map(RouteTables.Entry::destination)
+        .toList();
+  }
+
   /** The first range for automatic subnets in which these routes leave room for one. */
   public static IpPrefix automaticRange(List<IpPrefix> routes) {
     return Stream.concat(Stream.of(RegistryLimits.AUTOMATIC_SUBNETS), FALLBACK_RANGES.stream())

@@ -112,7 +112,7 @@ final class LocalStateFile {
           .put("metric", route.metric())
           .put("masquerade", route.masquerade())
           .put("sinceMillis", route.sinceMillis())
-          .put("up", route.up());
+          .put("direct", route.direct());
     }
   }
 
@@ -130,7 +130,7 @@ final class LocalStateFile {
                         route.path("metric").asInt(),
                         route.path("masquerade").asBoolean(),
                         route.path("sinceMillis").asLong(),
-                        route.path("up").asBoolean()))
+                        route.path("direct").asBoolean()))
             .toList(),
         node.path("exportTable").asInt());
   }

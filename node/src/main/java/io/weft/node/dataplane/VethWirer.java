@@ -4,6 +4,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
@@ -11,6 +12,7 @@ import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.gateway.PublishedPorts;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.policy.PolicyEnforcer;
 import java.nio.file.Path;
@@ -27,15 +29,21 @@ public final class VethWirer implements PortWirer {
   private final PortMonitor monitor;
   private final PolicyEnforcer filters;
   private final HostAccess access;
+  private final EndpointRoutes routes;
   private final Consumer<HostInput> inputs;
   private @Nullable HostInput reported;
 
   public VethWirer(
-      PortWiring wiring, PolicyEnforcer filters, HostAccess access, Consumer<HostInput> inputs) {
+      PortWiring wiring,
+      PolicyEnforcer filters,
+      HostAccess access,
+      EndpointRoutes routes,
+      Consumer<HostInput> inputs) {
     this.wiring = wiring;
     this.monitor = wiring.monitor();
     this.filters = filters;
     this.access = access;
+    this.routes = routes;
     this.inputs = inputs;
   }
 
@@ -89,6 +97,7 @@ public final class VethWirer implements PortWirer {
 
   @Override
   public void detach(String endpointId) {
+    PublishedPorts.remove(endpointId);
     wiring.detach(endpointId);
     filters.forget(endpointId);
     access.reconcile(); // a failure is retried and reported with the next plan
@@ -105,6 +114,7 @@ public final class VethWirer implements PortWirer {
     monitor.vanished(desired).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
     ApplyReport report = filters.apply(desired.policy(), desired.settled().byDefault());
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
+    routes.apply(desired);
     return report;
   }
 

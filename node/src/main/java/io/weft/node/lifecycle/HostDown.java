@@ -18,6 +18,7 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.gateway.HostIsolation;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
@@ -113,6 +114,13 @@ public final class HostDown {
       List<String> endpoints = new PortWiring(kernel).attached();
       endpoints.forEach(id -> kernel.change(new KernelChange.SetUp(DeviceNames.port(id), false)));
       removeTunnels(config);
+      WeftConfig settings = config.settings();
+      try (HostAccess access =
+          new HostAccess(
+              kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding"))) {
+        access.plan(List.of()); // the gateways went with their bridges
+        access.reconcile();
+      }
       PolicyEnforcer.stopHelper();
       // Attached endpoints may have a gateway, where their egress policy must still hold.
       if (endpoints.isEmpty()) {

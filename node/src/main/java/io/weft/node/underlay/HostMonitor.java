@@ -45,6 +45,7 @@ public final class HostMonitor implements AutoCloseable {
             new IsolationTask(settings.vxlan().floodLimit(), inputs),
             new LinkMtuTask(settings, local, plane, inputs),
             new EndpointTask(),
+            new AdvertisedLinkTask(core),
             new NeighbourTask(Path.of("/proc/sys")),
             new RouteTask());
   }

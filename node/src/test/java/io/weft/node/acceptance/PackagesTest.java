@@ -106,6 +106,22 @@ class PackagesTest {
   }
 
   @Test
+  void everyFormatHasExecutablePlugins() {
+    for (String list :
+        List.of("tar -tvf weft-[0-9]*.gz", "dpkg-deb -c weft_*.deb", "rpm -qlvp weft-[0-9]*.rpm")) {
+      assertThat(one.sh("cd " + packages + "; " + list))
+          .containsPattern("-rwxr-xr-x.*lib/cni/weft")
+          .containsPattern("-rwxr-xr-x.*lib/netavark/weft");
+    }
+    assertThat(
+            three.sh(
+                "docker run --rm --network none -e CNI_COMMAND=VERSION weft:"
+                    + WeftVersion.current()
+                    + " /usr/lib/cni/weft"))
+        .contains("supportedVersions");
+  }
+
+  @Test
   void upIsIdempotent() {
     assertThat(join).startsWith("up 192.0.2.1 --token ");
     assertThat(one.sh(WEFT + "up -o json")).contains("\"changed\":false", join);

@@ -17,6 +17,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 final class SharedHosts implements BeforeAllCallback, ParameterResolver {
   static final Path PLUGIN = Path.of("src/main/packaging/lib/cni/weft").toAbsolutePath();
+  private static final String WEB_ROOT =
+      """
+      mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin
+      printf '#!/bin/sh\\necho; echo "$REMOTE_ADDR"\\n' >index.cgi; chmod +x index.cgi
+      """;
 
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
@@ -26,10 +31,12 @@ final class SharedHosts implements BeforeAllCallback, ParameterResolver {
       hosts.host(1).startDocker();
       hosts.startCluster();
       for (int host = 1; host <= 3; host++) {
+        hosts.host(host).sh(WEB_ROOT);
         hosts
             .host(host)
             .sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
       }
+      hosts.router().sh(WEB_ROOT);
       serveClientAddress(hosts.router(), "");
     }
   }
@@ -60,13 +67,7 @@ final class SharedHosts implements BeforeAllCallback, ParameterResolver {
 
   /** Starts a web server on port 80 that responds with the client's address. */
   static void serveClientAddress(Host host, String prefix) {
-    host.sh(
-        """
-        mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin
-        printf '#!/bin/sh\\necho; echo "$REMOTE_ADDR"\\n' >index.cgi; chmod +x index.cgi
-        """
-            + prefix
-            + "busybox httpd -h /run/www");
+    host.sh(prefix + "busybox httpd -h /run/www");
   }
 
   /** The address that such a server sees, or "" if it is unreachable. */

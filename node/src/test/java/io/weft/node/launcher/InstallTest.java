@@ -106,6 +106,8 @@ final class InstallTest {
             "lib/weft/installed",
             "lib/weft/lib/a.jar",
             "lib/weft/lib/old.jar");
+    assertThat(run(prefix.resolve("lib/cni/weft")).lines().getFirst()).contains("CNI_COMMAND");
+    assertThat(run(prefix.resolve("lib/netavark/weft"), "info").code()).isZero();
     assertThat(prefix.resolve("lib/systemd/system/weft.service"))
         .content()
         .contains("ExecStart=" + prefix + "/bin/weft agent\n");

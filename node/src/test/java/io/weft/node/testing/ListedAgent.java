@@ -67,6 +67,7 @@ import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
+import io.weft.node.resource.routes.RoutesView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,7 @@ public final class ListedAgent implements EventSource {
       case "listLeases" -> new LeasesView(leases(), now.stale(), now.ageSeconds());
       case "listPolicies" -> new PoliciesView(policies(), now.stale(), now.ageSeconds());
       case "listServices" -> new ServicesView(services(), now.stale(), now.ageSeconds());
+      case "listRoutes" -> new RoutesView(List.of());
       case "listTokens" -> new TokensView(tokens(), now.stale(), now.ageSeconds());
       case "createNetwork" -> createNetwork((CreateNetworkRequest) first);
       case "applyPolicy" -> applyPolicy((PolicyView) first);

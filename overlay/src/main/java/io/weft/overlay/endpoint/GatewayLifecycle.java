@@ -72,8 +72,8 @@ final class GatewayLifecycle {
 
   private void change(
       LocalEndpoint before, UnaryOperator<GatewayRole> change, Reply<LocalEndpoint> reply) {
-    GatewayRole role =
-        change.apply(Objects.requireNonNullElse(before.record().gateway(), GatewayRole.UNUSED));
+    GatewayRole old = Objects.requireNonNullElse(before.record().gateway(), GatewayRole.UNUSED);
+    GatewayRole role = change.apply(old);
     if (role.routes().size() > GatewayRole.MAX_ROUTES) {
       reply.refused(
           new Refusal(
@@ -87,7 +87,17 @@ final class GatewayLifecycle {
     if (after.equals(before) || !after.stage().isPublished()) {
       reply.done(after);
     } else {
-      plans.begin(after, host.planVersion() + 1, reply);
+      plans.begin(
+          after,
+          host.planVersion() + 1,
+          Reply.of(
+              reply::done,
+              refusal -> {
+                if (after.equals(table.of(after.owner()))) {
+                  store(after, old);
+                }
+                reply.refused(refusal);
+              }));
     }
   }
 

@@ -24,11 +24,10 @@ final class RoutePlan {
 
   /** A failed host stays the last resort, since its kernel may still forward (INV-NET-4). */
   private static final Comparator<Candidate> BEST_FIRST =
-      Comparator.comparing((Candidate c) -> !c.route().up())
-          .thenComparing(c -> !c.present())
+      Comparator.comparing((Candidate c) -> !c.present())
+          .thenComparing(c -> !c.route().direct())
           .thenComparing(c -> !c.local())
-          .thenComparingInt(c -> c.route().metric())
-          .thenComparingLong(c -> c.route().sinceMillis());
+          .thenComparing(Candidate::route, Advertisement.BEST_FIRST);
 
   private final Map<PlacedEndpoint, GatewayRole> advertisers = new TreeMap<>(PlacedEndpoint.ORDER);
   private @Nullable EndpointRecord own;

@@ -27,10 +27,15 @@ public record GatewayRole(
    * A subnet behind the host.
    *
    * @param metric the lowest wins among hosts, and then the earliest {@code sinceMillis}
-   * @param up false while the host's link to the subnet is down
+   * @param direct whether the host has a specific route there, on a link that is up
    */
   public record Advertisement(
-      IpPrefix subnet, int metric, boolean masquerade, long sinceMillis, boolean up) {}
+      IpPrefix subnet, int metric, boolean masquerade, long sinceMillis, boolean direct) {
+    public static final Comparator<Advertisement> BEST_FIRST =
+        Comparator.comparing((Advertisement route) -> !route.direct())
+            .thenComparingInt(Advertisement::metric)
+            .thenComparingLong(Advertisement::sinceMillis);
+  }
 
   public GatewayRole {
     routes = routes.stream().sorted(Comparator.comparing(Advertisement::subnet)).toList();
@@ -52,6 +57,21 @@ public record GatewayRole(
     return new GatewayRole(defaultRoute, pinned, publishes, others, exportTable);
   }
 
+  /** Updates which subnets are direct, given the destinations of the host's working routes. */
+  public GatewayRole reaching(List<IpPrefix> hostRoutes) {
+    return withRoutes(
+        routes.stream()
+            .map(
+                r ->
+                    new Advertisement(
+                        r.subnet(),
+                        r.metric(),
+                        r.masquerade(),
+                        r.sinceMillis(),
+                        hostRoutes.stream().anyMatch(r.subnet()::overlaps)))
+            .toList());
+  }
+
   public GatewayRole exportingTo(int table) {
     return new GatewayRole(defaultRoute, pinned, publishes, routes, table);
   }
@@ -70,7 +90,7 @@ public record GatewayRole(
               .setMetric(route.metric())
               .setMasquerade(route.masquerade())
               .setSinceMillis(route.sinceMillis())
-              .setUp(route.up()));
+              .setDirect(route.direct()));
     }
     return proto.build();
   }
@@ -90,7 +110,7 @@ public record GatewayRole(
                         r.getMetric(),
                         r.getMasquerade(),
                         r.getSinceMillis(),
-                        r.getUp()))
+                        r.getDirect()))
             .toList(),
         proto.getExportTable());
   }

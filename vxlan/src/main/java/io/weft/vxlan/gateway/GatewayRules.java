@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param bridge the bridge's interface index
  */
 record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
-  private static final IpPrefix LOOPBACK_RANGE = IpPrefix.parse("127.0.0.0/8");
+  static final IpPrefix LOOPBACK_RANGE = IpPrefix.parse("127.0.0.0/8");
 
   void fill(TableChange table, List<Integer> uplinks, int vxlanPort) {
     checkSources(table);
@@ -79,10 +79,11 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     table.rule(FORWARD).inBy(bridge).jump(chain);
     drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
     acceptReplies(table, chain);
+    if (gateway.defaultRoute()) {
+      gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).afterDnat().accept());
+    }
+    drop(table.rule(chain).outByName(DeviceNames.BRIDGE)); // INV-NET-5, whatever is advertised
     for (IpPrefix subnet : gateway.subnets()) {
-      if (gateway.defaultRoute()) {
-        table.rule(chain).from(subnet).afterDnat().accept();
-      }
       // Stateless, because the other direction may use another gateway.
       lans(false, subnet).forEach(lan -> table.rule(chain).from(subnet).to(lan).accept());
     }

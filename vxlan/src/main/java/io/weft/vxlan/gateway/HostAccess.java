@@ -12,8 +12,11 @@ import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.nftables.OwnTable;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,16 +94,40 @@ public final class HostAccess implements AutoCloseable {
 
   /** Repairs what others have changed, and removes what is no longer used. */
   public ApplyReport reconcile() {
-    try {
-      return idle ? UNCHANGED : apply();
-    } catch (RuntimeException e) {
-      String cause = "cannot configure host access: " + e.getMessage();
-      List<ApplyFailure> failures =
-          gateways().stream()
-              .map(rules -> new ApplyFailure(DeviceNames.port(rules.gateway().endpointId()), cause))
-              .toList();
-      return UNCHANGED.and(failures.isEmpty() ? List.of(new ApplyFailure(null, cause)) : failures);
+    if (idle || networks == null) {
+      return UNCHANGED;
     }
+    try {
+      ApplyReport report = apply();
+      exported.apply(gateways());
+      return report;
+    } catch (RuntimeException e) {
+      List<ApplyFailure> failures = gateways().stream().map(rules -> failure(rules, e)).toList();
+      return UNCHANGED.and(
+          failures.isEmpty()
+              ? List.of(new ApplyFailure(null, "cannot configure host access: " + e.getMessage()))
+              : failures);
+    }
+  }
+
+  /** Names the gateway as its endpoint's port would be, so that the waiting request fails. */
+  private static ApplyFailure failure(GatewayRules rules, RuntimeException cause) {
+    return new ApplyFailure(
+        DeviceNames.port(rules.gateway().endpointId()),
+        "cannot configure the gateway on %s: %s"
+            .formatted(DeviceNames.bridge(rules.vni()), cause.getMessage()));
+  }
+
+  private List<ApplyFailure> configure(List<GatewayRules> routed, HostLinks links) {
+    List<ApplyFailure> failures = new ArrayList<>();
+    for (GatewayRules rules : routed) {
+      try {
+        bridges.configure(rules, links);
+      } catch (KernelException | NetlinkException | UncheckedIOException e) {
+        failures.add(failure(rules, e));
+      }
+    }
+    return failures;
   }
 
   private ApplyReport apply() {
@@ -109,7 +136,7 @@ public final class HostAccess implements AutoCloseable {
     }
     HostLinks links = readWithoutOrphans();
     List<GatewayRules> routed = gateways();
-    exported.apply(routed);
+
     bridges.removeStale(routed, links);
     boolean gateway = !links.gateways().isEmpty();
     boolean forwards = gateway || !routed.isEmpty();
@@ -143,7 +170,7 @@ public final class HostAccess implements AutoCloseable {
       written = rules;
     }
     owned.forEach(sysctl -> sysctl.set(true));
-    routed.forEach(bridge -> bridges.configure(bridge, links));
+    List<ApplyFailure> failures = configure(routed, links);
     if (forwards) {
       List<LinkState> own = new ArrayList<>(links.gateways());
       routed.forEach(bridge -> host.link(DeviceNames.bridge(bridge.vni())).ifPresent(own::add));
@@ -154,7 +181,7 @@ public final class HostAccess implements AutoCloseable {
         (gateway ? linkRules.apply() : UNCHANGED)
             .and(routed.isEmpty() ? UNCHANGED : bridgeRules.apply());
     repaired.addAll(accepted.damage());
-    return new ApplyReport(repaired, repaired, accepted.failures());
+    return new ApplyReport(repaired, repaired, accepted.failures()).and(failures);
   }
 
   /** Deletes the gateway links of detached endpoints. */

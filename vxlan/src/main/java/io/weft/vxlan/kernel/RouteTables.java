@@ -17,9 +17,11 @@ import java.util.List;
 public final class RouteTables {
 
   /** A destination, and the index of its device; 0 for a multipath route. */
-  public record Entry(IpPrefix destination, int device) {}
+  public record Entry(IpPrefix destination, int device, boolean linkDown) {}
 
   private static final int TYPE_OFFSET = 7;
+  private static final int FLAGS_OFFSET = 8;
+  private static final int RTNH_F_LINKDOWN = 16;
 
   /** About 60,000 routes; a full Internet table would not fit the heap. */
   static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
@@ -54,7 +56,11 @@ public final class RouteTables {
             && family == (to instanceof Inet6Address ? Rtnetlink.AF_INET6 : Rtnetlink.AF_INET)
             && message.payload().get(TYPE_OFFSET) == Rtnetlink.RTN_UNICAST) {
           int length = Byte.toUnsignedInt(message.payload().get(1));
-          entries.add(new Entry(new IpPrefix(to, length), attributes.u32(Rtnetlink.RTA_OIF, 0)));
+          entries.add(
+              new Entry(
+                  new IpPrefix(to, length),
+                  attributes.u32(Rtnetlink.RTA_OIF, 0),
+                  (message.payload().getInt(FLAGS_OFFSET) & RTNH_F_LINKDOWN) != 0));
         }
       }
     }

@@ -62,10 +62,14 @@ final class Expressions {
   }
 
   void immediate(byte[] value) {
+    immediate(REG, value);
+  }
+
+  void immediate(int register, byte[] value) {
     add(
         "immediate",
         () -> {
-          rule.attributeBe32(1, REG);
+          rule.attributeBe32(1, register);
           data(2, value);
         });
   }

@@ -1,0 +1,7 @@
+name: edge
+services:
+  nginx:
+    image: nginx:stable
+    command: [nginx, -c, /nginx.conf]
+    network_mode: host
+    volumes: ["./nginx.conf:/nginx.conf:ro"]

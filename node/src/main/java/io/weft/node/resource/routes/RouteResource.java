@@ -1,0 +1,186 @@
+package io.weft.node.resource.routes;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Param;
+import io.weft.node.api.Route;
+import io.weft.node.config.HostNetwork;
+import io.weft.node.control.CoreClient;
+import io.weft.node.control.Gateways;
+import io.weft.overlay.endpoint.AllowedAddresses;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.records.GatewayRole.Advertisement;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.ip.IpPrefix;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Serves advertised subnets and exported blocks. A change returns the network's routes. */
+public final class RouteResource {
+  private static final int DEFAULT_METRIC = 100;
+  private static final int MAX_METRIC = 65_535;
+  private static final Set<Integer> KERNEL_TABLES = Set.of(253, 254, 255);
+
+  private final CoreClient calls;
+  private final Gateways gateways;
+
+  public RouteResource(CoreClient calls) {
+    this.calls = calls;
+    gateways = new Gateways(calls);
+  }
+
+  @Route(
+      value = "GET /v1/routes",
+      summary = "List routes",
+      description =
+          "The subnets that live hosts advertise, and the blocks that they export. Eventually consistent.")
+  public RoutesView listRoutes() {
+    return new RoutesView(calls.look(RouteViews::of));
+  }
+
+  @Route(
+      value = "POST /v1/routes",
+      summary = "Advertise subnets",
+      description =
+          "Routes the network's endpoints to these subnets through this host. Repeat it to change the options.")
+  public RoutesView advertiseRoutes(AdvertiseRequest request) {
+    Network network = calls.network(request.network());
+    List<IpPrefix> subnets = parse(request.subnets());
+    subnets.forEach(subnet -> check(network, subnet));
+    int metric = Objects.requireNonNullElse(request.metric(), DEFAULT_METRIC);
+    if (metric < 0 || metric > MAX_METRIC) {
+      throw invalid("the metric must be from 0 to " + MAX_METRIC);
+    }
+    boolean masquerade = Objects.requireNonNullElse(request.masquerade(), true);
+    long now = System.currentTimeMillis();
+    List<IpPrefix> working = HostNetwork.workingRoutes();
+    return change(
+        network,
+        role -> {
+          List<Advertisement> routes = new ArrayList<>(without(role, subnets));
+          for (IpPrefix subnet : subnets) {
+            long since = find(role, subnet).map(Advertisement::sinceMillis).orElse(now);
+            routes.add(new Advertisement(subnet, metric, masquerade, since, false));
+          }
+          return role.withRoutes(routes).reaching(working);
+        });
+  }
+
+  @Route(
+      value = "DELETE /v1/routes/{network}",
+      summary = "Withdraw subnets",
+      description = "Stops advertising them from this host.")
+  public RoutesView withdrawRoutes(
+      @Param(name = "network", description = "The network name.") String name,
+      @Param(name = "subnets", description = "CIDRs, separated by commas.") String listed) {
+    Network network = calls.network(name);
+    List<IpPrefix> subnets = parse(List.of(listed.split(",", -1)));
+    GatewayRole current = role(network);
+    for (IpPrefix subnet : subnets) {
+      if (find(current, subnet).isEmpty()) {
+        throw notHere("advertise %s into network %s".formatted(subnet, name));
+      }
+    }
+    return change(network, role -> role.withRoutes(without(role, subnets)));
+  }
+
+  @Route(
+      value = "POST /v1/exports",
+      summary = "Export address blocks",
+      description =
+          "Keeps this host's blocks in a kernel routing table, and admits routed traffic to the network.")
+  public RoutesView exportBlocks(ExportRequest request) {
+    if (request.table() < 1 || KERNEL_TABLES.contains(request.table())) {
+      throw invalid(
+          "the table must be a positive number other than 253, 254 and 255, which are the kernel's own");
+    }
+    return change(calls.network(request.network()), role -> role.exportingTo(request.table()));
+  }
+
+  @Route(
+      value = "DELETE /v1/exports/{network}",
+      summary = "Stop exporting address blocks",
+      description = "Removes this host's blocks from the table.")
+  public RoutesView unexportBlocks(
+      @Param(name = "network", description = "The network name.") String name) {
+    Network network = calls.network(name);
+    if (role(network).exportTable() == 0) {
+      throw notHere("export network " + name);
+    }
+    return change(network, role -> role.exportingTo(0));
+  }
+
+  private RoutesView change(Network network, UnaryOperator<GatewayRole> change) {
+    gateways.change(network, change);
+    return new RoutesView(
+        listRoutes().routes().stream()
+            .filter(route -> route.network().equals(network.name()))
+            .toList());
+  }
+
+  private GatewayRole role(Network network) {
+    return gateways.of(network).map(EndpointRecord::gateway).orElse(GatewayRole.UNUSED);
+  }
+
+  private static Optional<Advertisement> find(GatewayRole role, IpPrefix subnet) {
+    return role.routes().stream().filter(route -> route.subnet().equals(subnet)).findFirst();
+  }
+
+  private static List<Advertisement> without(GatewayRole role, List<IpPrefix> subnets) {
+    return role.routes().stream().filter(route -> !subnets.contains(route.subnet())).toList();
+  }
+
+  private static List<IpPrefix> parse(List<String> texts) {
+    if (texts.isEmpty() || texts.size() > GatewayRole.MAX_ROUTES) {
+      throw invalid("give 1 to " + GatewayRole.MAX_ROUTES + " subnets");
+    }
+    try {
+      return AllowedAddresses.parse(texts);
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, "subnet: " + e.getMessage(), e);
+    }
+  }
+
+  private void check(Network network, IpPrefix subnet) {
+    InetAddress base = subnet.address();
+    if (base.isAnyLocalAddress()
+        || base.isLoopbackAddress()
+        || base.isLinkLocalAddress()
+        || base.isMulticastAddress()) {
+      throw invalid(
+          subnet + " is a default, loopback, link-local or multicast route; give a LAN subnet");
+    }
+    if (subnet.isIpv6() && network.subnet6() == null) {
+      throw invalid("network " + network.name() + " has no IPv6 subnet; give an IPv4 one");
+    }
+    calls
+        .look(
+            core ->
+                core.registry().networks().stream()
+                    .filter(n -> n.kind() != NetworkKind.POOL && n.overlaps(subnet))
+                    .findFirst())
+        .ifPresent(
+            other -> {
+              throw invalid(
+                  "%s overlaps network %s; give a subnet outside Weft's networks"
+                      .formatted(subnet, other.name()));
+            });
+  }
+
+  private static ApiException notHere(String what) {
+    return new ApiException(
+        ErrorKind.NOT_FOUND_OR_FALSE,
+        "this host does not " + what + "; run this on a host that 'weft route ls' names");
+  }
+
+  private static ApiException invalid(String message) {
+    return new ApiException(ErrorKind.USAGE, message);
+  }
+}

@@ -1,0 +1,23 @@
+package io.weft.node.resource.routes;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A subnet that a host routes.
+ *
+ * @param type {@code advertised}, {@code exported}, or {@code default} for the host's CNI
+ *     containers
+ * @param gateway the host's address on the network
+ * @param state {@code active}, or {@code standby} while another host is preferred
+ * @param table the kernel routing table of an exported block
+ */
+public record RouteView(
+    String network,
+    String subnet,
+    String type,
+    String host,
+    String gateway,
+    String state,
+    @Nullable Integer metric,
+    boolean masquerade,
+    @Nullable Integer table) {}

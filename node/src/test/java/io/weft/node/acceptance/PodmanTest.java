@@ -1,0 +1,109 @@
+package io.weft.node.acceptance;
+
+import static io.weft.node.acceptance.AcceptanceLab.until;
+import static io.weft.node.acceptance.SharedHosts.in;
+import static io.weft.node.acceptance.SharedHosts.seenBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.acceptance.DockerHosts.Host;
+import io.weft.testing.Prerequisite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Docker and a namespace on host 1, podman 4 on host 2 and podman 5 on host 3, in one network. */
+@Tag("ci")
+@ExtendWith(SharedHosts.class)
+final class PodmanTest {
+  private static final Prerequisite DOCKER = new Prerequisite("docker");
+  private static final String RUN =
+      " run -d --stop-signal KILL --cgroup-parent $(</run/cgroup-parent) -v /run/www:/www ";
+  private static final String SERVER = " localhost/busybox httpd -f -h /www";
+
+  @Test
+  void allRuntimesReachEachOtherByName(DockerHosts hosts) throws Exception {
+    DOCKER.program("podman");
+    String root = System.getenv().getOrDefault("PODMAN5_ROOT", "");
+    DOCKER.require(!root.isEmpty(), "run testing/podman/fetch DIR and set PODMAN5_ROOT=DIR");
+    String podman5 = root + "/usr/bin/podman";
+    Host one = hosts.host(1);
+    Host two = hosts.host(2);
+    Host three = hosts.host(3);
+    SharedHosts.createNetwork(one, "blue", "10.76.0.0/16", "fd76::/64");
+    one.sh(
+        "ip netns add plain; weft attach blue --netns plain --name plain; docker run -d --name moby --network blue -v /run/www:/www busybox httpd -f -h /www");
+    SharedHosts.serveClientAddress(one, in("plain"));
+
+    two.sh(
+        "rm -rf /etc/cni; install -Dt /etc/cni/net.d "
+            + Path.of("../examples/podman/blue.conflist").toAbsolutePath());
+    configure(two, "podman", "cni", "");
+    two.sh("podman" + RUN + "--name four --network blue:alias=old -p 8076:80" + SERVER);
+    configure(three, podman5, "netavark", root);
+    assertThat(three.run(podman5 + " network create -d weft nowhere").err())
+        .contains("no network 'nowhere'");
+    three.sh(podman5 + " network create -d weft -o label.app=shop blue");
+    three.sh(
+        podman5
+            + RUN
+            + "--name five --network blue:alias=new --ip 10.76.200.5 -p 8076:80"
+            + SERVER);
+
+    awaitNames(one, "docker exec moby", "four five");
+    awaitNames(two, "podman exec four", "five new moby plain 192.0.2.254");
+    awaitNames(three, podman5 + " exec five", "four old moby plain 192.0.2.254 192.0.2.3:8076");
+    for (String published : List.of("192.0.2.2:8076", "192.0.2.3:8076")) {
+      assertThat(seenBy(published, hosts.router(), "")).isEqualTo("192.0.2.254");
+    }
+    assertThat(seenBy("127.0.0.1:8076", three, "")).startsWith("10.76.");
+    assertThat(three.client().endpoints().endpoints())
+        .anyMatch(e -> e.ip().equals("10.76.200.5") && e.labels().equals(Map.of("app", "shop")));
+
+    two.sh("podman rm -f four");
+    three.sh(podman5 + " rm -f five");
+    until(
+        "both are released",
+        () ->
+            one.client().endpoints().endpoints().stream()
+                .noneMatch(e -> e.name().matches("four|five")));
+    assertThat(three.sh("nft list tables")).doesNotContain("weft-ports");
+  }
+
+  private static void configure(Host host, String podman, String backend, String root)
+      throws IOException {
+    Files.writeString(
+        host.path("/etc/containers/containers.conf"),
+        """
+        [containers]
+        default_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]
+        [network]
+        network_backend = "%s"
+        cni_plugin_dirs = ["%2$s", "/usr/lib/cni"]
+        netavark_plugin_dirs = ["%2$s"]
+        [engine]
+        cgroup_manager = "cgroupfs"
+        events_logger = "file"
+        lock_type = "file"
+        runtime = "runc"
+        helper_binaries_dir = ["%3$s/usr/lib/podman"]
+        """
+            .formatted(backend, SharedHosts.PLUGIN.getParent(), root));
+    host.sh(podman + " import -q /run/busybox.tar localhost/busybox");
+  }
+
+  private static void awaitNames(Host host, String exec, String names) throws Exception {
+    until(
+        exec + " reaches " + names,
+        () ->
+            host.succeeds(
+                exec
+                    + " sh -ec 'for name in "
+                    + names
+                    + "; do timeout 5 wget -qO- http://$name/cgi-bin/index.cgi; done'"));
+  }
+}

@@ -1,0 +1,100 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkCommands;
+import io.weft.vxlan.desired.DesiredRouting;
+import io.weft.vxlan.ip.IpPrefix;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class GatewayTest {
+  private static final IpPrefix LAN = IpPrefix.parse("192.168.10.0/24");
+  private final HostWorld world;
+
+  GatewayTest(@TempDir Path directory) {
+    world = new HostWorld(11, directory);
+    world.founded().grown(3);
+    world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
+    world.run(5_000);
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  @Test
+  void theLowestMetricWinsAndAFailedHostIsTheLastResort() {
+    world.attached(3, "blue");
+    InetAddress backup = advertise(1, 200);
+    InetAddress preferred = advertise(2, 100);
+    awaitNextHop(preferred);
+    world.get(2).crash();
+    awaitNextHop(backup);
+    set(1, role -> role.withRoutes(List.of()));
+    awaitNextHop(preferred);
+  }
+
+  @Test
+  void anUnusedGatewayIsReleasedUnlessPinned() {
+    set(1, role -> role.withDefaultRoute(true));
+    LocalEndpoint pinned = set(2, GatewayRole::pin);
+    world.get(2).restart();
+    world.run(60_000);
+    assertThat(world.get(1).core().allocations()).isEmpty();
+    assertThat(world.get(2).core().allocations()).containsExactly(pinned);
+  }
+
+  @Test
+  void anExportFollowsTheLeases() {
+    set(1, role -> role.exportingTo(100));
+    IpPrefix block = IpPrefix.around(network().subnet().last(), network().hostBlockLength());
+    world
+        .await(
+            world.attaching(
+                1, world.order("blue", block.block(32, BigInteger.TEN).ip().toString())))
+        .granted();
+    assertThat(Objects.requireNonNull(routing(1).gateway()).blocks()).hasSize(2).contains(block);
+  }
+
+  private InetAddress advertise(int host, int metric) {
+    var route = new GatewayRole.Advertisement(LAN, metric, true, 0, true);
+    return set(host, role -> role.withRoutes(List.of(route))).record().ips().getFirst();
+  }
+
+  private LocalEndpoint set(int host, UnaryOperator<GatewayRole> change) {
+    Answer<LocalEndpoint> reply = new Answer<>();
+    world
+        .get(host)
+        .put(
+            new HostInput.EndpointStep(
+                new EndpointRequest.SetGateway(
+                    world.order("blue").id(), network(), change, reply)));
+    return world.await(reply).granted();
+  }
+
+  private Network network() {
+    return world.get(1).registry().network("blue").orElseThrow();
+  }
+
+  private DesiredRouting routing(int host) {
+    return Objects.requireNonNull(world.get(host).plan).networks().getFirst().routing();
+  }
+
+  private void awaitNextHop(InetAddress via) {
+    world.until("the next hop is " + via, () -> via.equals(routing(3).nextHops().get(LAN)));
+  }
+}

@@ -1,0 +1,88 @@
+package io.weft.vxlan.gateway;
+
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.TableChange;
+import java.net.InetAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards ports of the host to one endpoint. Each endpoint has its own table, which goes with it.
+ */
+public final class PublishedPorts {
+  /**
+   * One port; an unspecified {@code hostAddress} stands for all of its family, and null for all.
+   */
+  public record Mapping(
+      @Nullable InetAddress hostAddress, PortRange.Protocol protocol, int hostPort, int port) {}
+
+  private static final String PORTS = "ports";
+  private static final String FORWARDED = "forwarded";
+  private static final int DSTNAT_PRIORITY = -100;
+
+  /** The packet mark bit that tells this DNAT from a service's. */
+  private static final int PUBLISHED = 0x10;
+
+  /** Before the table weft-access. */
+  private static final int SRCNAT_PRIORITY = 99;
+
+  private PublishedPorts() {}
+
+  /** The host must have a gateway on the endpoint's network. */
+  public static void publish(
+      String endpointId, int vni, List<IpPrefix> addresses, List<Mapping> mappings) {
+    new Sysctl(false, DeviceNames.bridge(vni), "route_localnet").set(true);
+    new OwnTable(table(endpointId))
+        .write(
+            table -> {
+              table.counter(FORWARDED);
+              table.chain(PORTS);
+              table.natChain("prerouting", TableChange.PREROUTING, DSTNAT_PRIORITY);
+              table.natChain("output", TableChange.OUTPUT, DSTNAT_PRIORITY);
+              table.natChain("postrouting", TableChange.POSTROUTING, SRCNAT_PRIORITY);
+              // A neighbour could otherwise reach a port that is published on localhost.
+              table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
+              table.rule("prerouting").toHost().jump(PORTS);
+              table.rule("output").toHost().jump(PORTS);
+              table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed
+              for (IpPrefix own : addresses) {
+                mappings.forEach(mapping -> forward(table, own, mapping));
+                // A reply within the network would bypass the NAT.
+                table
+                    .rule("postrouting")
+                    .from(IpPrefix.around(own.ip(), own.length()))
+                    .to(own.address())
+                    .has(Field.MARK, PUBLISHED, PUBLISHED)
+                    .masquerade();
+              }
+            });
+  }
+
+  private static void forward(TableChange table, IpPrefix own, Mapping mapping) {
+    InetAddress host = mapping.hostAddress();
+    if (host != null && IpAddress.of(host).isIpv6() != own.isIpv6()) {
+      return;
+    }
+    RuleWriter rule = table.rule(PORTS);
+    (host == null || host.isAnyLocalAddress() ? rule.family(own.isIpv6()) : rule.to(host))
+        .protocol(mapping.protocol().number())
+        .toPorts(mapping.hostPort(), mapping.hostPort())
+        .count(FORWARDED)
+        .setMark(PUBLISHED, PUBLISHED)
+        .dnatTo(own.address(), mapping.port());
+  }
+
+  public static void remove(String endpointId) {
+    OwnTable.remove(table(endpointId));
+  }
+
+  private static String table(String endpointId) {
+    return "weft-ports-" + DeviceNames.port(endpointId);
+  }
+}
