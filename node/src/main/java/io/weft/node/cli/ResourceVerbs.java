@@ -23,6 +23,7 @@ final class ResourceVerbs {
       case "events" -> add(command, ResourceType.EVENT, new EventsCommand());
       case "policy" -> addInspect(command, ResourceType.POLICY);
       case "service" -> addInspect(command, ResourceType.SERVICE);
+      case "route" -> addInspect(command, ResourceType.ROUTE);
       case "token" -> addInspect(command, ResourceType.TOKEN);
       case "keys" ->
           addVerb(command, "ls", new KeysCommand(), "List the keys.", "").aliases("inspect");
