@@ -110,6 +110,9 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
       switch (work) {
         case Work.Contend _ ->
             omissions.add(new Comparison.Omission("workload contend", "use --workload names"));
+        case Work.CreateService _ ->
+            omissions.add(
+                new Comparison.Omission("workload createService", "lab endpoints run no server"));
         case Work.Move _ ->
             omissions.add(
                 new Comparison.Omission("workload move", "only the simulator has this client"));

@@ -13,6 +13,8 @@ import io.weft.node.events.EventLog;
 import io.weft.node.events.FailureEvents;
 import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.services.BackendProbe;
+import io.weft.node.services.BalancerWorker;
 import io.weft.overlay.agent.control.EngineTask;
 import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostEvent;
@@ -23,11 +25,13 @@ import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.overlay.service.ProbeOrder;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.ServiceNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -49,6 +53,7 @@ final class AgentEffects implements HostEffects {
   private final EraEngine engine;
   private final RaftMetrics raft;
   private final DataPlaneWorker dataPlane;
+  private final BalancerWorker balancer;
   private final HostFiles files;
   private final RegistryWriter registry;
   private final EventLog events;
@@ -66,6 +71,7 @@ final class AgentEffects implements HostEffects {
       EraEngine engine,
       RaftMetrics raft,
       DataPlaneWorker dataPlane,
+      BalancerWorker balancer,
       HostFiles files,
       RegistryWriter registry,
       EventLog events,
@@ -78,6 +84,7 @@ final class AgentEffects implements HostEffects {
     this.engine = engine;
     this.raft = raft;
     this.dataPlane = dataPlane;
+    this.balancer = balancer;
     this.files = files;
     this.registry = registry;
     this.events = events;
@@ -184,6 +191,16 @@ final class AgentEffects implements HostEffects {
   @Override
   public void plan(long version, DesiredState desired) {
     dataPlane.plan(version, desired);
+  }
+
+  @Override
+  public void balance(List<ServiceNetwork> networks) {
+    balancer.plan(networks);
+  }
+
+  @Override
+  public void probeBackend(ProbeOrder order) {
+    BackendProbe.start(order, inputs);
   }
 
   @Override

@@ -43,6 +43,7 @@ import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.FlowMonitor;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.services.BalancerWorker;
 import io.weft.node.underlay.HostMonitor;
 import io.weft.node.underlay.SeedResolver;
 import io.weft.overlay.agent.HostCore;
@@ -227,6 +228,7 @@ final class AgentProcess implements AutoCloseable {
             access,
             new EndpointRoutes(Path.of(settings.socket() + ".routes")),
             inbox::put);
+    BalancerWorker balancer = opened(new BalancerWorker(kernel, inbox::put));
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,
@@ -234,6 +236,7 @@ final class AgentProcess implements AutoCloseable {
             input -> {
               inbox.put(input);
               paths.heed(input);
+              balancer.observe(input);
             },
             this::dataPlaneFailed);
     AgentEffects effects =
@@ -242,6 +245,7 @@ final class AgentProcess implements AutoCloseable {
             engine,
             raft,
             worker,
+            balancer,
             files,
             opened(
                 new RegistryWriter(
@@ -265,6 +269,7 @@ final class AgentProcess implements AutoCloseable {
     HealthMonitor health = new HealthMonitor(calls, paths::statuses, paths.text()::cause);
     health.add(new HostProblems(settings.dataDir(), plane.kind()));
     health.add(worker::problems);
+    health.add(balancer::problems);
     health.add(dns::problems);
     health.add(docker::problems);
     AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
@@ -296,6 +301,7 @@ final class AgentProcess implements AutoCloseable {
     kernelCleaner =
         () -> {
           monitor.close();
+          balancer.clear();
           clear(worker, wiring, ports, plane, underlay.advertised(), files);
         };
     LinkCarrier carrier = new LinkCarrier(transport, plane, inbox);

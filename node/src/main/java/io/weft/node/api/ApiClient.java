@@ -1,6 +1,8 @@
 package io.weft.node.api;
 
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.BackendRequest;
+import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
@@ -231,6 +233,16 @@ public final class ApiClient {
   /** Gives a service an address. */
   public ServiceView createService(ServiceRequest request) {
     return call("POST", "/v1/services", request, ServiceView.class);
+  }
+
+  /** A service, with its backends as this agent sees them. */
+  public ServiceView service(String name) {
+    return get("/v1/services/" + encoded(name), ServiceView.class);
+  }
+
+  /** Drains, restores or reweights a backend. */
+  public BackendView setBackend(String service, BackendRequest request) {
+    return call("POST", "/v1/services/" + encoded(service), request, BackendView.class);
   }
 
   /** Removes a service. */

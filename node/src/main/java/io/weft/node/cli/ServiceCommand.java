@@ -1,11 +1,15 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.table.Table;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,32 +21,69 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "service",
     aliases = "services",
-    description = "Manage service addresses, which can move between hosts.",
+    description = "Manage load-balanced services and movable addresses.",
     subcommands = {
       ServiceCommand.Create.class,
       ServiceCommand.Remove.class,
-      ServiceCommand.Ls.class
+      ServiceCommand.Ls.class,
+      BackendCommands.Backends.class,
+      BackendCommands.Drain.class,
+      BackendCommands.Undrain.class,
+      BackendCommands.Weight.class
     },
     footer = {
       "",
       "Example:",
-      "  weft service create web --network blue",
-      "  weft attach blue --netns web --service web"
+      "  weft service create web --network blue --select app=web --port 80:8080",
+      "  weft service backends web"
     })
 final class ServiceCommand extends CommandGroup {
   private static String table(List<ServiceView> services, UnaryOperator<String> hostName) {
-    Table table = new Table("NAME", "NETWORK", "IP", "HOST");
+    boolean balanced = services.stream().anyMatch(s -> s.balancer() != null);
+    Table table =
+        balanced
+            ? new Table("NAME", "NETWORK", "IP", "HOST", "PORTS", "PUBLISHED", "HEALTHY")
+            : new Table("NAME", "NETWORK", "IP", "HOST");
     for (ServiceView s : services) {
-      table.row(s.name(), s.network(), s.ip(), s.host() == null ? null : hostName.apply(s.host()));
+      String host = s.host() == null ? null : hostName.apply(s.host());
+      BalancerView balancer = s.balancer();
+      if (balancer != null) {
+        List<String> publish = Objects.requireNonNullElse(balancer.publish(), List.of());
+        List<BackendView> backends = BackendCommands.of(s);
+        long healthy = backends.stream().filter(b -> b.state().equals("healthy")).count();
+        table.row(
+            s.name(),
+            s.network(),
+            s.ip(),
+            host,
+            String.join(",", balancer.ports()),
+            publish.isEmpty() ? null : String.join(",", publish),
+            healthy + "/" + backends.size());
+      } else if (balanced) {
+        table.row(s.name(), s.network(), s.ip(), host, null, null, null);
+      } else {
+        table.row(s.name(), s.network(), s.ip(), host);
+      }
     }
     return table.format();
   }
 
   @Command(
       name = "create",
-      description = "Assign a reserved address to a service.",
-      footer = {"", "Example:", "  weft service create web --network blue"})
+      description = {
+        "Create a service.",
+        "With --select it gets a DNS name and a load-balanced virtual address. Without, it names a reserved address for 'weft attach --service'."
+      },
+      footer = {
+        "",
+        "Example:",
+        "  weft service create web --network blue --select app=web --port 80:8080",
+        "  weft service create db --network blue"
+      })
   static final class Create extends AgentCall<ServiceView> {
+    /** Waiting for the first checks lets a script use the service at once. */
+    private static final Duration FIRST_CHECKS = Duration.ofSeconds(2);
+
     @Parameters(paramLabel = "NAME", description = "Service name.")
     private String name = "";
 
@@ -50,18 +91,23 @@ final class ServiceCommand extends CommandGroup {
         names = "--network",
         paramLabel = "NAME",
         required = true,
-        description = "A network created with --reserve.")
+        description = "Network name; without --select, one created with --reserve.")
     private String network = "";
 
     @Option(
         names = "--ip",
         paramLabel = "ADDRESS",
-        description = "Address to assign (default: the lowest free address).")
+        description = "Address to assign (default: a free one).")
     private @Nullable String ip;
+
+    @Mixin private final BalancerOptions balancer = new BalancerOptions();
 
     @Override
     ServiceView ask(ApiClient client) {
-      return client.createService(new ServiceRequest(name, network, ip));
+      ServiceView created =
+          client.createService(new ServiceRequest(name, network, ip, balancer.view()));
+      return BackendCommands.await(
+          client, created, b -> b.state().equals("starting"), FIRST_CHECKS);
     }
 
     @Override
@@ -72,7 +118,7 @@ final class ServiceCommand extends CommandGroup {
 
   @Command(
       name = "rm",
-      description = "Remove a service whose address is not in use.",
+      description = "Remove a service, unless an endpoint has its address.",
       footer = {"", "Example:", "  weft service rm web"})
   static final class Remove extends AgentCall<ServiceView> {
     @Parameters(paramLabel = "NAME", description = "Service name.")
@@ -91,7 +137,7 @@ final class ServiceCommand extends CommandGroup {
 
   @Command(
       name = "ls",
-      description = "List services and the hosts they run on.",
+      description = "List services.",
       footer = {"", "Example:", "  weft service ls"})
   static final class Ls extends RegistryCall<ServicesView> {
     @Mixin final ListOptions list = new ListOptions(ResourceType.SERVICE);

@@ -2,6 +2,8 @@ package io.weft.node.dashboard;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dashboard.DashboardState.EventRow;
@@ -10,6 +12,7 @@ import io.weft.node.events.EventLog;
 import io.weft.node.events.FailureEvents;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.services.ServiceViews;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.HostCore;
@@ -17,10 +20,12 @@ import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.health.Quorum;
 import io.weft.overlay.registry.Host;
 import io.weft.security.identity.NodeId;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -33,6 +38,7 @@ public record Dashboard(
     TunnelResource tunnels,
     PolicyResource policies) {
   private static final int MAX_EVENTS = 100;
+  private static final int MAX_SERVICES = 100;
 
   /** Every tunnel rekeys regularly, which would crowd out all other events. */
   private static final String ROUTINE_EVENT = "key-rotated";
@@ -70,7 +76,22 @@ public record Dashboard(
         health.addresses(),
         endpoints.find(search),
         PolicyPanel.of(calls.look(core -> core.registry().policies()), policies),
+        services(),
         recentEvents());
+  }
+
+  private DashboardState.Services services() {
+    List<ServiceView> all =
+        calls.look(ServiceViews::all).stream()
+            .filter(service -> service.balancer() != null)
+            .sorted(Comparator.comparing(Dashboard::isHealthy))
+            .toList();
+    return new DashboardState.Services(all.size(), all.stream().limit(MAX_SERVICES).toList());
+  }
+
+  private static boolean isHealthy(ServiceView service) {
+    List<BackendView> backends = Objects.requireNonNull(service.backends());
+    return !backends.isEmpty() && backends.stream().allMatch(b -> b.state().equals("healthy"));
   }
 
   private static String role(NodeId host, Quorum quorum) {

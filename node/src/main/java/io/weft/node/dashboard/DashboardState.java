@@ -1,5 +1,6 @@
 package io.weft.node.dashboard;
 
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.resource.policies.FlowView;
@@ -15,6 +16,7 @@ public record DashboardState(
     List<AddressUse> subnets,
     Endpoints endpoints,
     Policies policy,
+    Services services,
     List<EventRow> events) {
   /** A member, and this host's tunnel to it. */
   public record HostRow(
@@ -40,6 +42,9 @@ public record DashboardState(
   /** A policy in words, and the packets it has denied here if they are counted. */
   public record PolicyRow(
       String name, String network, String selector, List<String> rules, @Nullable Long denied) {}
+
+  /** The first load-balanced services, those in trouble before the others. */
+  public record Services(int total, List<ServiceView> rows) {}
 
   /** An event, without a user event's payload. */
   public record EventRow(String time, String type, String subject, String cause, boolean failure) {}

@@ -1,17 +1,25 @@
 package io.weft.node.dns;
 
+import io.weft.gossip.Member;
 import io.weft.node.control.ControlLoop;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.services.ServiceController;
+import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Service;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Pushes changes from the control thread to the DNS service. It copies only references. */
@@ -23,6 +31,8 @@ public final class DnsFeed {
   private final Map<String, Integer> clientsByNetwork = new TreeMap<>();
   private PersistentMap<String, LocalEndpoint> local = PersistentMap.empty();
   private PersistentMap<String, DnsState.Client> clients = PersistentMap.empty();
+  private List<Service> services = List.of();
+  private Map<String, Service> servicesByName = Map.of();
   private int resolvers;
   private long revision = -1;
 
@@ -44,6 +54,12 @@ public final class DnsFeed {
   }
 
   private void push(HostCore core) {
+    List<Service> current = core.controller(ServiceController.class).services();
+    if (!current.equals(services)) {
+      servicesByName = PersistentMap.index(current, Service::name);
+      revision = -1;
+    }
+    services = current;
     if (revision != core.topologyRevision()) {
       revision = core.topologyRevision();
       service.update(capture(core));
@@ -69,7 +85,18 @@ public final class DnsFeed {
         clientsByNetwork.keySet().stream()
             .flatMap(id -> core.registry().networkById(id).stream())
             .toList();
-    return new DnsState(clients, networks, core.liveEndpoints());
+    return new DnsState(
+        clients, networks, core.liveEndpoints(), new Preferences(servicesByName, ownRegion(core)));
+  }
+
+  private static Set<NodeId> ownRegion(HostCore core) {
+    String region = core.self().labels().get(Routing.REGION_LABEL);
+    return region == null
+        ? Set.of()
+        : core.members().stream()
+            .filter(m -> region.equals(m.labels().get(Routing.REGION_LABEL)))
+            .map(Member::id)
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   private void count(DnsState.@Nullable Client client, int sign) {

@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.collect.PersistentMap;
@@ -14,10 +15,19 @@ import java.util.List;
  * @param endpoints the endpoints of alive and suspect hosts
  */
 public record DnsState(
-    PersistentMap<String, Client> clients, List<Network> networks, ClusterEndpoints endpoints) {
+    PersistentMap<String, Client> clients,
+    List<Network> networks,
+    ClusterEndpoints endpoints,
+    Preferences preferences) {
   /** The state of a host on which no endpoint uses DNS. */
   public static final DnsState UNUSED =
       new DnsState(PersistentMap.empty(), List.of(), ClusterEndpoints.NONE);
+
+  /** Without services or a region. */
+  public DnsState(
+      PersistentMap<String, Client> clients, List<Network> networks, ClusterEndpoints endpoints) {
+    this(clients, networks, endpoints, Preferences.NONE);
+  }
 
   /**
    * A local endpoint.

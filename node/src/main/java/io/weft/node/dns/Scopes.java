@@ -15,7 +15,10 @@ final class Scopes {
 
   void update(DnsState state) {
     Source old = source;
-    source = new Source(old.zone().rebuild(state.networks(), state.endpoints()), old.hostServers());
+    source =
+        new Source(
+            old.zone().rebuild(state.networks(), state.endpoints()).with(state.preferences()),
+            old.hostServers());
   }
 
   void forwardTo(List<InetSocketAddress> hostServers) {

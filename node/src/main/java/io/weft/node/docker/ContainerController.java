@@ -8,6 +8,7 @@ import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
+import io.weft.overlay.registry.LabelSelector;
 import io.weft.vxlan.ip.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,7 @@ final class ContainerController {
   private final Map<Owner, Source> published = new HashMap<>();
 
   private long policyRevision;
+  private Set<LabelSelector> selectors = Set.of();
 
   private record Source(
       LocalEndpoint endpoint, Containers.Description description, int labelBudget) {}
@@ -52,10 +55,17 @@ final class ContainerController {
     this.sandboxes = sandboxes;
   }
 
-  /** Publishes the labels that new policies match. Needs no engine, which may be down. */
-  void followPolicies() {
+  /**
+   * Publishes the labels that new policies and services match. Needs no engine, which may be down.
+   */
+  void followSelectors() {
     long revision = control.look(core -> core.registry().policyRevision());
-    if (revision != policyRevision) {
+    Set<LabelSelector> current =
+        control.balancedServices().stream()
+            .map(s -> s.balancing().selector())
+            .collect(Collectors.toSet());
+    if (revision != policyRevision || !current.equals(selectors)) {
+      selectors = current;
       policyRevision = revision;
       control.ownedBy(Owner.Kind.DOCKER).forEach(e -> advance(e.owner(), e.record().name()));
     }

@@ -5,10 +5,12 @@ import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.Service;
 import io.weft.overlay.request.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,11 @@ public interface ControlPlane {
   /** Reads this host's endpoints between two steps. */
   default <T> T endpoints(Function<EndpointController, T> question) {
     return look(core -> question.apply(core.controller(LocalEndpoints.class).lifecycle()));
+  }
+
+  /** The load-balanced services. */
+  default List<Service> balancedServices() {
+    return look(core -> core.controller(ServiceController.class).services());
   }
 
   /** Queues one step of an endpoint's lifecycle. */

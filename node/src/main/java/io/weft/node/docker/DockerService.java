@@ -37,6 +37,7 @@ public final class DockerService implements AutoCloseable {
   private final IpamDriver ipam;
   private final Sandboxes sandboxes;
   private final ContainerController containers;
+  private final ContainerHealth health;
   private final ApiServer server;
 
   /** Requests for a pass, each completed once the networks are reconciled. */
@@ -58,6 +59,7 @@ public final class DockerService implements AutoCloseable {
     ipam = new IpamDriver(control, networks, bindings);
     sandboxes = new Sandboxes(control, descriptions, dns);
     containers = new ContainerController(control, engine, descriptions, sandboxes);
+    health = new ContainerHealth(control, engine);
     NetworkDriver driver = new NetworkDriver(control, networks, bindings, ipam, sandboxes);
     try {
       server =
@@ -113,9 +115,12 @@ public final class DockerService implements AutoCloseable {
         try (HttpExchange stream = engine.subscribe()) {
           events = stream;
           control.event("docker-connected", "docker", "the engine's API is available");
-          do {
+          for (String line = "{}";
+              !closed && line != null;
+              line = stream.readLine(Integer.MAX_VALUE)) {
+            health.observe(line);
             changed();
-          } while (!closed && stream.readLine(Integer.MAX_VALUE) != null);
+          }
         } catch (IOException | RuntimeException e) {
           LOG.debug("event=docker-unreachable cause=\"{}\"", e.getMessage());
         }
@@ -142,10 +147,11 @@ public final class DockerService implements AutoCloseable {
                 requests.poll(settled ? RESYNC_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS))
             .ifPresent(waiting::add);
         requests.drainTo(waiting);
-        containers.followPolicies();
+        containers.followSelectors();
         if (events != null) {
           networks.reconcile();
           waiting.forEach(request -> request.complete(true));
+          health.report();
           settled = containers.reconcile();
           lastFailure = "";
         }

@@ -50,7 +50,19 @@ final class Engine {
             + Math.min(
                 minor(supported, "ApiVersion"),
                 Math.max(PREFERRED_MINOR, minor(supported, "MinAPIVersion")));
-    String query = filter("event", "create", "destroy", "connect", "disconnect", "start", "rename");
+    String query =
+        filter(
+            "event",
+            "create",
+            "destroy",
+            "connect",
+            "disconnect",
+            "start",
+            "rename",
+            "health_status",
+            "kill",
+            "pause",
+            "unpause");
     HttpExchange events =
         HttpExchange.openUnchunked(socket, "GET", version + "/events?" + query, new byte[0]);
     try {
@@ -90,6 +102,11 @@ final class Engine {
         .valueStream()
         .filter(c -> c.path("Names").valueStream().anyMatch(n -> n.asText().equals("/" + name)))
         .findFirst();
+  }
+
+  /** The summaries of the running containers. */
+  JsonNode running() throws IOException {
+    return get("/containers/json", TIMEOUT_MILLIS);
   }
 
   JsonNode inspect(String containerId) throws IOException {

@@ -160,6 +160,7 @@ final class Sandboxes implements AutoCloseable {
                 record.id(),
                 described.metadata(),
                 policies,
+                control.balancedServices(),
                 optionalLabels ? control.endpoints(EndpointController::labelBudget) : 0);
     Stage stage;
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {

@@ -53,6 +53,7 @@ public final class AuditTrail implements AutoCloseable {
           "ca-replaced",
           "service-created",
           "service-removed",
+          "service-updated",
           "gossip-key-installed",
           "gossip-key-used",
           "gossip-key-removed",

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 public final class FailureEvents {
   private static final Pattern TYPES =
       Pattern.compile(
-          ".*-(failed|refused|down|degraded|conflict|diverged|unenforced|expired|outdated|required"
+          ".*-(failed|refused|unhealthy|ejected|down|degraded|conflict|diverged|unenforced|expired|outdated|required"
               + "|not-saved|too-large|given-up|undone|disabled|disconnected|superseded|rolled-back|scan|finding|mended"
               + "|superseded|rolled-back|fallback|scan)");
 

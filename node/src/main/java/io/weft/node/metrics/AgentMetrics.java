@@ -17,9 +17,14 @@ import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.relay.RelayedLinks;
+import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.health.AddressUse;
 import io.weft.overlay.health.Quorum;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.service.Backend;
+import io.weft.overlay.service.Rotation;
+import io.weft.vxlan.service.KernelBalancer;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The control plane's metrics, sampled once for each scrape. */
 public final class AgentMetrics {
@@ -35,6 +41,8 @@ public final class AgentMetrics {
   /** The gauges of one scrape. */
   private static final class Sample {
     private final Map<Family, List<MultiGauge.Row<?>>> rows = new HashMap<>();
+
+    private boolean balances;
 
     void gauge(String name, String help, Number value, String... tags) {
       rows.computeIfAbsent(new Family(name, help), _ -> new ArrayList<>())
@@ -46,6 +54,7 @@ public final class AgentMetrics {
   private final CoreClient calls;
   private final HealthMonitor monitor;
   private final PolicyMetrics policy;
+  private final CounterFamily connections;
   private final Map<Family, MultiGauge> gauges = new HashMap<>();
 
   public AgentMetrics(
@@ -54,6 +63,12 @@ public final class AgentMetrics {
     this.calls = new CoreClient(loop);
     this.monitor = monitor;
     policy = new PolicyMetrics(registry);
+    connections =
+        new CounterFamily(
+            registry,
+            "weft.service.connections",
+            "Connections and UDP flows that this host has balanced",
+            "service");
     ProcessMetrics.bind(registry);
     Gauge.builder("weft.build.info", () -> 1)
         .description("Always 1; the labels identify the build")
@@ -79,6 +94,7 @@ public final class AgentMetrics {
     Sample sample = calls.look(AgentMetrics::sampleCore);
     monitor.addresses().forEach(subnet -> addAddresses(sample, subnet));
     addHealth(sample, monitor.check());
+    connections.update(sample.balances ? KernelBalancer.connectionTotals() : Map.of());
     for (Family family : sample.rows.keySet()) {
       gauges.computeIfAbsent(
           family, f -> MultiGauge.builder(f.name()).description(f.help()).register(registry));
@@ -130,9 +146,35 @@ public final class AgentMetrics {
     boolean leads = core.engine().role() == EngineStatus.Role.LEADER;
     sample.gauge("weft.raft.leader", "1 if this host is the Raft leader", leads ? 1 : 0);
     sample.gauge("weft.raft.term", "Raft term; 0 on a non-voter", core.engine().term());
+    addServices(sample, core.controller(ServiceController.class));
     addExpiry(sample, "host", core.identity().certificate());
     addExpiry(sample, "ca", core.identity().caCertificate());
     return sample;
+  }
+
+  private static void addServices(Sample sample, ServiceController services) {
+    sample.balances = !services.planned().isEmpty();
+    for (Service service : services.services()) {
+      List<Backend> backends = services.backends(service.name());
+      sample.gauge(
+          "weft.service.active.backends",
+          "Backends that get this host's new connections",
+          Rotation.active(backends).size(),
+          "service",
+          service.name());
+      backends.stream()
+          .collect(Collectors.groupingBy(Backend::state, Collectors.counting()))
+          .forEach(
+              (state, count) ->
+                  sample.gauge(
+                      "weft.service.backends",
+                      "Backends in each state",
+                      count,
+                      "service",
+                      service.name(),
+                      "state",
+                      state.label()));
+    }
   }
 
   private static void addExpiry(Sample sample, String kind, X509Certificate certificate) {

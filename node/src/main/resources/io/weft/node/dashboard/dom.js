@@ -79,6 +79,7 @@ const TONES = {
   ok: 'good', alive: 'good', up: 'good',
   warn: 'warn', suspect: 'warn', degraded: 'warn',
   fail: 'bad', failed: 'bad', down: 'bad',
+  healthy: 'good', ejected: 'warn', draining: 'warn', unhealthy: 'bad', unreachable: 'bad',
 };
 
 /** @param {string} state of a member, a tunnel or the agent's health */

@@ -1,7 +1,7 @@
 /** @import { State } from './state.js' */
 import { badge, byId, render } from './dom.js';
 import { renderLinks, renderMap } from './map.js';
-import { renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderSummary } from './panels.js';
+import { renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderServices, renderSummary } from './panels.js';
 import { Throughput } from './throughput.js';
 
 const POLL_MILLIS = 2000;
@@ -28,6 +28,7 @@ function show(state) {
   renderSummary(state, throughput.history);
   renderNetworks(state.subnets);
   renderPolicies(state.policy);
+  renderServices(state.services);
   renderEndpoints(state.endpoints);
   renderEvents(state);
   showMap();

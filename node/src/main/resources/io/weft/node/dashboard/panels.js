@@ -1,10 +1,11 @@
-/** @import { State, Status, Subnet } from './state.js' */
+/** @import { Service, State, Status, Subnet } from './state.js' */
 /** @import { Child } from './dom.js' */
 import { badge, el, render, table, tone } from './dom.js';
 import { NONE, bitRate, count, plural } from './format.js';
 
 const HEALTH = { ok: 'Healthy', warn: 'Needs attention', fail: 'Unhealthy' };
 const NEARLY_FULL = 0.9;
+const MAX_BACKENDS = 12;
 const TIME = new Intl.DateTimeFormat(undefined, {
   month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
 });
@@ -90,6 +91,32 @@ export function renderPolicies({ mode, spoofed, policies, denials }) {
   const flows = (denials ?? []).map(flow => [`${flow.from} → ${flow.to}`, flow.port, flow.policies.join(', '), timestamp(flow.time)]);
   const none = denials ? 'No recent denials on this host.' : 'This host cannot list denials; see "weft flows".';
   render('denials', table(['Denied on this host', 'Port', 'Policy', 'Last seen'], flows, none));
+}
+
+/** @param {Service['backends']} backends */
+function backendBadges(backends) {
+  const shown = [...backends].sort((a, b) => Number(a.active) - Number(b.active)).slice(0, MAX_BACKENDS);
+  const badges = shown.flatMap(({ name, state, weight, active }) => {
+    const label = state === 'healthy' && !active ? 'standby' : state;
+    return [badge(label, `${name}${weight === 1 ? '' : ` ×${weight}`}${label === 'healthy' ? '' : ` · ${label}`}`), ' '];
+  });
+  if (shown.length < backends.length) badges.push(`and ${backends.length - shown.length} more`);
+  return badges.length ? badges : badge('warn', 'no matching endpoint');
+}
+
+/** @param {State['services']} services */
+export function renderServices({ total, rows }) {
+  render('service-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : 'as seen from this host');
+  const cells = rows.map(({ name, network, ip, ip6, balancer, backends }) => [
+    el('b', name),
+    network,
+    (ip6 ? [ip, ip6] : [ip]).map(address => el('div', el('code', address))),
+    [...balancer.ports.map(port => el('div', port)), ...balancer.publish.map(port => el('div.muted', `published ${port}`))],
+    Object.entries(balancer.selector).map(([key, value]) => el('span.chip', `${key}=${value}`)),
+    [el('div', balancer.algorithm), el('div.muted', `check ${balancer.health}`)],
+    backendBadges(backends),
+  ]);
+  render('services', table(['Name', 'Network', 'Addresses', 'Ports', 'Selects', 'Balancing', 'Backends'], cells, 'No load-balanced services.'));
 }
 
 /** @param {State['endpoints']} endpoints */

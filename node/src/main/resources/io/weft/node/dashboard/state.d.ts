@@ -8,6 +8,7 @@ export interface State {
   subnets: Subnet[];
   endpoints: { total: number; matched: number; rows: Endpoint[] };
   policy: { mode: 'host' | 'endpoint'; spoofed: number; policies: Policy[]; denials: Denial[] | null };
+  services: { total: number; rows: Service[] };
   events: { time: string; type: string; subject: string; cause: string; failure: boolean }[];
 }
 
@@ -63,6 +64,15 @@ export interface Endpoint {
   addresses: string[];
   host: string;
   labels: string[];
+}
+
+export interface Service {
+  name: string;
+  network: string;
+  ip: string;
+  ip6?: string;
+  balancer: { selector: Record<string, string>; ports: string[]; publish: string[]; algorithm: string; health: string };
+  backends: { name: string; state: string; weight: number; active: boolean }[];
 }
 
 export interface Policy {

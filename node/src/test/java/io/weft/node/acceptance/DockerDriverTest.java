@@ -66,6 +66,27 @@ class DockerDriverTest {
   }
 
   @Test
+  void aServiceFollowsDockersHealthStatus() {
+    createNetwork(hosts, "shop", "");
+    serve(
+        two,
+        "cart",
+        "--network shop --label com.docker.compose.oneoff=False --health-interval 300ms --health-retries 1 --health-cmd 'test ! -e /sick'");
+    two.sh(
+        "weft service create store --network shop --select com.docker.compose.oneoff=False --port 80 --publish 9080");
+    // Host 1 has no container on the network yet.
+    awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.1:9080", "cart");
+    assertThat(one.sh("docker run --rm --network shop busybox timeout 20 wget -qO- http://store"))
+        .isEqualTo("cart");
+    awaitOutput(two, fetch("cart", "store"), "cart");
+    two.sh("docker exec cart touch /sick");
+    eventually(() -> assertRefused(two, fetch("cart", "store"), "refused"));
+    two.sh("docker exec cart rm /sick");
+    awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:9080", "cart");
+    two.sh("weft service rm store");
+  }
+
+  @Test
   void explainTakesContainerNamesAliasesAndIds() {
     assertThat(one.sh("weft explain $(docker inspect -f '{{.Id}}' app) sql tcp/80"))
         .endsWith("no problem found");

@@ -34,8 +34,8 @@ class DashboardPageTest {
         assertThat(browser.count("#markup")).isZero();
         assertThat(
                 browser.texts(
-                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #endpoints, #events"))
-            .hasSize(8)
+                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #services, #endpoints, #events"))
+            .hasSize(9)
             .allMatch(text -> text.contains(MARKUP));
 
         String light = browser.evaluate(BACKGROUND);

@@ -2,7 +2,10 @@ package io.weft.node.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.WeftVersion;
+import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.TunnelView;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Generated data for more hosts than a lab can run. The last 30 are across a partition. */
@@ -92,6 +96,7 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                     "denied",
                     "ingress",
                     List.of(userText)))),
+        services(),
         List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));
   }
 
@@ -121,6 +126,41 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
         n <= 5 ? "voter" : "",
         19,
         failed || n == 1 ? null : view(tunnel, TunnelView.class));
+  }
+
+  private DashboardState.Services services() {
+    BalancerView balancer =
+        new BalancerView(
+            new TreeMap<>(Map.of("app", "web")),
+            List.of("80:8080/tcp"),
+            List.of("9080:80/tcp"),
+            "round-robin",
+            "http:8080/healthz",
+            null,
+            null,
+            null,
+            null);
+    List<String> states = List.of("unhealthy", "draining", "healthy");
+    List<BackendView> backends =
+        IntStream.range(0, 30)
+            .mapToObj(
+                n ->
+                    new BackendView(
+                        "",
+                        n == 4 ? userText : "web-" + n,
+                        "",
+                        "",
+                        states.get(Math.min(n, 2)),
+                        n == 3 ? 5 : 1,
+                        n > 2,
+                        null))
+            .toList();
+    return new DashboardState.Services(
+        2,
+        List.of(
+            new ServiceView("api", "blue", "10.32.15.253", null, null, balancer, List.of()),
+            new ServiceView(
+                "web", "blue", "10.32.15.254", null, "fd00::ff7f", balancer, backends)));
   }
 
   private static <T> T view(Map<String, Object> fields, Class<T> type) {

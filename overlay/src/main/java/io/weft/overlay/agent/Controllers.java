@@ -41,6 +41,9 @@ import io.weft.overlay.agent.replication.RegistryFeed;
 import io.weft.overlay.agent.replication.ReplicationController;
 import io.weft.overlay.agent.replication.UpgradeController;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.agent.services.HealthController;
+import io.weft.overlay.agent.services.PublishController;
+import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.agent.tunnels.OnDemandTunnels;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
@@ -86,6 +89,8 @@ final class Controllers {
     var expiry = new ExpiryController(cluster, certificates);
     var admin = new HostAdminController(cluster);
     var replication = new ReplicationController(cluster);
+    var plans = new PlanController(cluster, tunnels, takeover, endpoints, nats, paths);
+    var health = new HealthController(cluster, endpoints);
     return List.of(
         new UpgradeController(cluster),
         new GossipController(cluster, keyring, gossip, nats, router),
@@ -133,6 +138,9 @@ final class Controllers {
         takeover,
         new HostRecordPublisher(cluster, nats, keys),
         new PolicyController(cluster),
-        new PlanController(cluster, tunnels, takeover, endpoints, nats, paths));
+        new PublishController(cluster, endpoints),
+        plans,
+        health,
+        new ServiceController(cluster, gossip, endpoints, plans, health));
   }
 }

@@ -7,7 +7,9 @@ import io.weft.vxlan.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,19 @@ record EndpointIndex(
   List<EndpointRecord> named(String name) {
     var matches = byName.get(name);
     return matches == null ? List.of() : List.copyOf(matches.values());
+  }
+
+  /** Those of a name's endpoints that are on the preferred hosts, or all if none is. */
+  List<EndpointRecord> nearest(String name, Set<NodeId> preferred) {
+    var matches = preferred.isEmpty() ? null : byName.get(name);
+    List<EndpointRecord> nearby =
+        matches == null
+            ? List.of()
+            : matches.entrySet().stream()
+                .filter(e -> preferred.contains(e.getKey().host()))
+                .map(Map.Entry::getValue)
+                .toList();
+    return nearby.isEmpty() ? named(name) : nearby;
   }
 
   boolean hasNamesBelow(String name) {

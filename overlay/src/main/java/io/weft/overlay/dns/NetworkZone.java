@@ -2,6 +2,8 @@ package io.weft.overlay.dns;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServicePort;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
@@ -11,13 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The records of one network. Names are relative to {@code NETWORK.weft}. */
-record NetworkZone(Network network, EndpointIndex index) {
+record NetworkZone(Network network, EndpointIndex index, Preferences preferences) {
   /** Keeps a wide port range from crowding the other replicas out of a response. */
   private static final int MAX_SRV_PER_ENDPOINT = 64;
 
@@ -26,7 +29,14 @@ record NetworkZone(Network network, EndpointIndex index) {
 
   /** The records of a name, or null if no endpoint has that name. */
   @Nullable Lookup lookup(String name, QueryType type) {
-    List<EndpointRecord> endpoints = index.named(name);
+    Service balanced = balanced(name);
+    if (balanced != null) {
+      return new Lookup.Found(
+          type == QueryType.SRV
+              ? srvOf(balanced, _ -> true)
+              : addresses(virtualAddresses(balanced), type));
+    }
+    List<EndpointRecord> endpoints = index.nearest(name, preferences.region());
     if (endpoints.isEmpty()) {
       return name.startsWith("_") ? lookupService(name, type) : null;
     }
@@ -40,14 +50,38 @@ record NetworkZone(Network network, EndpointIndex index) {
             .limit(MAX_SRV_PER_ENDPOINT)
             .forEach(port -> records.add(srv(endpoint, port)));
       }
-      for (InetAddress address : endpoint.ips()) {
-        QueryType family = address instanceof Inet4Address ? QueryType.A : QueryType.AAAA;
-        if ((type == family || type == QueryType.ANY) && contains(address)) {
-          records.add(new ZoneRecord.Address(address));
-        }
-      }
+      records.addAll(addresses(endpoint.ips(), type));
     }
     return new Lookup.Found(records);
+  }
+
+  private List<ZoneRecord> addresses(List<InetAddress> ips, QueryType type) {
+    List<ZoneRecord> records = new ArrayList<>();
+    for (InetAddress address : ips) {
+      QueryType family = address instanceof Inet4Address ? QueryType.A : QueryType.AAAA;
+      if ((type == family || type == QueryType.ANY) && contains(address)) {
+        records.add(new ZoneRecord.Address(address));
+      }
+    }
+    return records;
+  }
+
+  private @Nullable Service balanced(String name) {
+    Service service = preferences.services().get(name);
+    return service != null && service.network().equals(network.name()) ? service : null;
+  }
+
+  private static List<InetAddress> virtualAddresses(Service service) {
+    return service.addresses().stream().map(IpAddress::toInetAddress).toList();
+  }
+
+  private List<ZoneRecord> srvOf(Service service, Predicate<ServicePort> wanted) {
+    return service.balancing().ports().stream()
+        .filter(wanted)
+        .<ZoneRecord>map(
+            p -> new ZoneRecord.Srv(p.port(), qualify(service.name()), virtualAddresses(service)))
+        .distinct()
+        .toList();
   }
 
   private @Nullable Lookup lookupService(String name, QueryType type) {
@@ -55,8 +89,9 @@ record NetworkZone(Network network, EndpointIndex index) {
     if (!service.matches()) {
       return null;
     }
-    List<EndpointRecord> endpoints = index.named(service.group(3));
-    if (endpoints.isEmpty()) {
+    List<EndpointRecord> endpoints = index.nearest(service.group(3), preferences.region());
+    Service balanced = balanced(service.group(3));
+    if (endpoints.isEmpty() && balanced == null) {
       return null;
     }
     int port =
@@ -67,10 +102,12 @@ record NetworkZone(Network network, EndpointIndex index) {
         };
     var protocol = PortRange.Protocol.valueOf(service.group(2).toUpperCase(Locale.ROOT));
     List<ZoneRecord> records =
-        endpoints.stream()
-            .filter(endpoint -> exposes(endpoint, protocol, port))
-            .map(endpoint -> srv(endpoint, port))
-            .toList();
+        balanced != null
+            ? srvOf(balanced, p -> p.protocol() == protocol && p.port() == port)
+            : endpoints.stream()
+                .filter(endpoint -> exposes(endpoint, protocol, port))
+                .map(endpoint -> srv(endpoint, port))
+                .toList();
     return records.isEmpty()
         ? Lookup.Miss.NXDOMAIN
         : new Lookup.Found(type == QueryType.SRV || type == QueryType.ANY ? records : List.of());
@@ -83,7 +120,11 @@ record NetworkZone(Network network, EndpointIndex index) {
 
   Lookup reverse(InetAddress address, QueryType type) {
     Optional<String> name =
-        index.at(address).map(e -> DomainNames.normalize(e.name())).filter(DomainNames::isValid);
+        index
+            .at(address)
+            .map(e -> DomainNames.normalize(e.name()))
+            .or(() -> serviceAt(IpAddress.of(address)))
+            .filter(DomainNames::isValid);
     if (name.isEmpty()) {
       return Lookup.Miss.NXDOMAIN;
     }
@@ -91,11 +132,19 @@ record NetworkZone(Network network, EndpointIndex index) {
     return new Lookup.Found(wanted ? List.of(new ZoneRecord.Ptr(qualify(name.get()))) : List.of());
   }
 
+  private Optional<String> serviceAt(IpAddress address) {
+    return preferences.services().values().stream()
+        .filter(s -> s.addresses().contains(address))
+        .map(Service::name)
+        .findFirst();
+  }
+
   /** Whether names may exist below this one, which NXDOMAIN would deny (RFC 8020). */
   boolean isNonTerminal(String name) {
     boolean protocol = name.startsWith("_tcp.") || name.startsWith("_udp.");
+    String parent = name.substring(name.indexOf('.') + 1);
     return index.hasNamesBelow(name)
-        || (protocol && !index.named(name.substring(name.indexOf('.') + 1)).isEmpty());
+        || (protocol && (!index.named(parent).isEmpty() || balanced(parent) != null));
   }
 
   boolean contains(InetAddress address) {

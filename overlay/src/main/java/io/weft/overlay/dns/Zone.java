@@ -52,7 +52,10 @@ public final class Zone {
             .sorted(Comparator.comparing(Network::name))
             .map(
                 network ->
-                    new NetworkZone(network, Objects.requireNonNull(indexes.get(network.id()))))
+                    new NetworkZone(
+                        network,
+                        Objects.requireNonNull(indexes.get(network.id())),
+                        Preferences.NONE))
             .toList(),
         live);
   }
@@ -67,6 +70,15 @@ public final class Zone {
           (host, e) ->
               indexes.computeIfPresent(e.networkId(), (_, index) -> index.update(host, e, true)));
     }
+  }
+
+  /** This zone with services and a preferred region. */
+  public Zone with(Preferences preferences) {
+    return new Zone(
+        networks.stream()
+            .map(zone -> new NetworkZone(zone.network(), zone.index(), preferences))
+            .toList(),
+        endpoints);
   }
 
   /** The part of this zone that a member of the given networks may see. */

@@ -111,7 +111,7 @@ final class Attachments {
 
   void detach(String idOrName, Reply<LocalEndpoint> reply) {
     List<LocalEndpoint> named = named(idOrName);
-    List<LocalEndpoint> found = named.stream().filter(e -> !e.owner().isEngine()).toList();
+    List<LocalEndpoint> found = detachable(idOrName);
     if (named.isEmpty()) {
       reply.refused(
           new Refusal(
@@ -192,5 +192,9 @@ final class Attachments {
 
   long nextDeadlineNanos() {
     return restoreNanos.isEmpty() ? Long.MAX_VALUE : Collections.min(restoreNanos.values());
+  }
+
+  List<LocalEndpoint> detachable(String idOrName) {
+    return named(idOrName).stream().filter(e -> !e.owner().isEngine()).toList();
   }
 }

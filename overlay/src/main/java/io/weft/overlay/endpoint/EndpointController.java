@@ -112,6 +112,11 @@ public final class EndpointController {
     attachments.detach(idOrName, reserved.untilGivenBack(reply));
   }
 
+  /** The endpoints that {@link #detach} would take this ID or name for. */
+  public List<LocalEndpoint> detachable(String idOrName) {
+    return attachments.detachable(idOrName);
+  }
+
   /** The veth pair was created, or could not be. */
   public void wired(String id, @Nullable String error) {
     lifecycle.wired(id, error);

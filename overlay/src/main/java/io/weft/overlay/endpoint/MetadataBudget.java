@@ -3,6 +3,8 @@ package io.weft.overlay.endpoint;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,13 +44,20 @@ public final class MetadataBudget {
   }
 
   /**
-   * Keeps the labels that policies use, then the shortest others up to {@code optionalBytes}. A
-   * label is never truncated: it could come to match a selector.
+   * Keeps the labels that policies and services use, then the shortest others up to {@code
+   * optionalBytes}. A label is never truncated: it could come to match a selector.
    *
    * @param id names the endpoint if its own name is unusable
    */
-  public static Metadata fit(String id, Metadata full, List<Policy> policies, int optionalBytes) {
+  public static Metadata fit(
+      String id, Metadata full, List<Policy> policies, List<Service> services, int optionalBytes) {
     SortedMap<String, String> labels = PolicyLabels.required(full.labels(), policies);
+    for (Service service : services) {
+      if (service.isBalanced() && service.balancing().selector().matches(full.labels())) {
+        labels.putAll(service.balancing().selector().labels());
+        labels.compute(ServiceSpec.WEIGHT_LABEL, (key, _) -> full.labels().get(key));
+      }
+    }
     List<Map.Entry<String, String>> optional =
         full.labels().entrySet().stream()
             .filter(
@@ -70,6 +79,11 @@ public final class MetadataBudget {
         labels,
         aliases(full),
         full.ports().stream().limit(RecordLimits.MAX_PORTS).toList());
+  }
+
+  /** The same where no service selects labels. */
+  public static Metadata fit(String id, Metadata full, List<Policy> policies, int optionalBytes) {
+    return fit(id, full, policies, List.of(), optionalBytes);
   }
 
   private static List<String> aliases(Metadata full) {

@@ -3,6 +3,7 @@ package io.weft.overlay.policy;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
@@ -13,6 +14,8 @@ import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
@@ -40,6 +43,7 @@ final class NetworkGroups {
 
   private String name = "";
   private long revision = UNKNOWN;
+  private List<PortRange> published = List.of();
   private List<FilterPolicy> policies = List.of();
   private SortedMap<String, LabelSelector> selectors = new TreeMap<>();
   private PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
@@ -59,7 +63,7 @@ final class NetworkGroups {
     network.local().diff(local, (id, _, _) -> changed.add(id));
     local = network.local();
     if (network.known().isPresent()
-        && revision != registry.policyRevision()
+        && isOutdated(registry, network.known().get())
         && compile(registry, network.known().get())) {
       changed.addAll(local.keySet());
       network.holders().forEach(this::updateAddress);
@@ -82,10 +86,16 @@ final class NetworkGroups {
         .map(port -> port.port().deviceName());
   }
 
+  private boolean isOutdated(RegistryView registry, Network network) {
+    return revision != registry.policyRevision()
+        || (!policies.isEmpty() && !published.equals(PublishedAccess.targets(registry, network)));
+  }
+
   /** Returns whether the selectors have changed. */
   private boolean compile(RegistryView registry, Network network) {
     name = network.name();
     revision = registry.policyRevision();
+    published = PublishedAccess.targets(registry, network);
     SortedMap<String, LabelSelector> before = selectors;
     selectors = new TreeMap<>();
     List<FilterPolicy> compiled = new ArrayList<>();
@@ -99,10 +109,18 @@ final class NetworkGroups {
                           policy.id(),
                           group(policy.select()),
                           direction,
-                          rules.stream().map(this::rule).toList())));
+                          rules(direction, rules))));
     }
     policies = List.copyOf(compiled);
     return !selectors.equals(before);
+  }
+
+  private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {
+    return Stream.concat(
+            rules.stream().map(this::rule),
+            PublishedAccess.gatewayRules(
+                rules, direction == PolicyDirection.INGRESS ? published : List.of()))
+        .toList();
   }
 
   private FilterPolicy.Rule rule(Policy.Rule rule) {
@@ -146,11 +164,19 @@ final class NetworkGroups {
         endpoint.equals(local.get(endpoint.id())) ? endpoint.id() : null,
         endpoint.mac(),
         endpoint.allowedAddresses(),
-        // No selector matches a gateway, whose address stands for masqueraded clients.
-        selectors.isEmpty() || endpoint.gateway() != null
-            ? List.of()
-            : matches.computeIfAbsent(endpoint.labels(), this::groups),
+        groupsOf(endpoint),
         PolicyLabels.namedPorts(endpoint.labels()));
+  }
+
+  /** No selector matches a gateway, whose address stands for masqueraded clients. */
+  private List<String> groupsOf(EndpointRecord endpoint) {
+    GatewayRole gateway = endpoint.gateway();
+    if (gateway != null) {
+      return gateway.publishes() ? List.of(PublishedAccess.GATEWAYS) : List.of();
+    }
+    return selectors.isEmpty()
+        ? List.of()
+        : matches.computeIfAbsent(endpoint.labels(), this::groups);
   }
 
   private List<String> groups(Map<String, String> labels) {

@@ -29,16 +29,18 @@ public final class PolicyEvaluator {
     }
     Map<String, PortRange> named =
         to.endpoint() == null ? Map.of() : PolicyLabels.namedPorts(to.endpoint().labels());
-    Predicate<Policy.Rule> onPort =
-        rule ->
-            rule.portCount() == 0
-                || Stream.concat(
-                        rule.ports().stream(),
-                        rule.namedPorts().stream().flatMap(name -> name.resolve(named).stream()))
-                    .anyMatch(range -> port != null && range.contains(port));
+    Predicate<Policy.Rule> onPort = rule -> covers(rule, named, port);
     return new Verdict(
         decide(policies, PolicyDirection.EGRESS, from, to, onPort),
         decide(policies, PolicyDirection.INGRESS, to, from, onPort));
+  }
+
+  static boolean covers(Policy.Rule rule, Map<String, PortRange> named, @Nullable PortRange port) {
+    return rule.portCount() == 0
+        || Stream.concat(
+                rule.ports().stream(),
+                rule.namedPorts().stream().flatMap(name -> name.resolve(named).stream()))
+            .anyMatch(range -> port != null && range.contains(port));
   }
 
   private static Verdict.Decision decide(

@@ -72,6 +72,10 @@ final class LeaseRules {
           "%s is reserved, or the first or last address of %s; choose another"
               .formatted(c.address(), subnet));
     }
+    bad = BalancerRules.checkLeasable(data, network, c.address());
+    if (bad != null) {
+      return bad;
+    }
     Lease known = data.leases.at(network.id(), c.address()).orElse(null);
     if (known == null) {
       if (data.isYoung()) {

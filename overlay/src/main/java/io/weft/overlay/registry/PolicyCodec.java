@@ -161,7 +161,7 @@ final class PolicyCodec {
         proto.hasCidr() ? new IpBlock(ProtoValues.block(proto.getCidr()), except) : null);
   }
 
-  private static LabelSelector selector(NetworkPolicy.Labels proto) {
+  static LabelSelector selector(NetworkPolicy.Labels proto) {
     SortedMap<String, String> labels = new TreeMap<>();
     proto.getLabelsList().forEach(label -> labels.put(label.getKey(), label.getValue()));
     return new LabelSelector(

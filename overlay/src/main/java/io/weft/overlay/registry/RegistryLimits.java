@@ -56,6 +56,9 @@ public final class RegistryLimits {
   /** Services at once. */
   public static final int MAX_SERVICES = 4096;
 
+  /** Drained or reweighted backends of one service. */
+  public static final int MAX_BACKEND_SETTINGS = 128;
+
   /** Policies at once. */
   public static final int MAX_POLICIES = 1024;
 

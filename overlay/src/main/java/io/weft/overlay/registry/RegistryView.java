@@ -2,6 +2,7 @@ package io.weft.overlay.registry;
 
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,6 +92,11 @@ public interface RegistryView {
 
   /** All services, by name. */
   List<Service> services();
+
+  /** The parts of a network that load-balanced services keep from hosts. */
+  default List<IpPrefix> virtualAddresses(Network network) {
+    return BalancerRules.taken(services(), network);
+  }
 
   /** The host that has leased a service's address. */
   Optional<NodeId> holder(Service service);

@@ -47,6 +47,10 @@ final class ReservedRules {
     if (bad != null) {
       return bad;
     }
+    bad = BalancerRules.checkLeasable(data, network, c.address());
+    if (bad != null) {
+      return bad;
+    }
     Lease known = data.leases.at(network.id(), c.address()).orElse(null);
     if (known != null && !known.holder().equals(c.host())) {
       return taken(data, known);

@@ -36,7 +36,7 @@ public final class ResultCodec {
       case LeaseAnswer(List<Lease> leases) ->
           done.setLeases(
               LeaseList.newBuilder().addAllLeases(leases.stream().map(StateCodec::lease).toList()));
-      case ServiceAnswer(Service service) -> done.setService(StateCodec.service(service));
+      case ServiceAnswer(Service service) -> done.setService(ServiceCodec.encode(service));
       case HostAnswer(Host host) -> done.setHost(StateCodec.host(host));
       case TokenAnswer(Token token) -> done.setToken(StateCodec.token(token));
     }
@@ -70,7 +70,7 @@ public final class ResultCodec {
         }
         yield new LeaseAnswer(leases);
       }
-      case SERVICE -> new ServiceAnswer(StateCodec.service(done.getService()));
+      case SERVICE -> new ServiceAnswer(ServiceCodec.decode(done.getService()));
       case HOST -> new HostAnswer(StateCodec.host(done.getHost()));
       case TOKEN -> new TokenAnswer(StateCodec.token(done.getToken()));
       case ANSWER_NOT_SET -> new Nothing();

@@ -3,19 +3,33 @@ package io.weft.overlay.registry;
 import com.google.protobuf.ByteString;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.vxlan.ip.IpAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for services. */
 public final class ServiceCommands {
+  private static final FeatureLevel.Requirement BALANCING =
+      new FeatureLevel.Requirement(2, "a load-balanced service");
+
   private ServiceCommands() {}
 
   /**
    * Gives a {@link Service} its address.
    *
-   * @param address of the network's reserved part, or null: the lowest that is free
+   * @param address null to choose one
+   * @param spec null for a reserved address without load balancing
    */
-  public record CreateService(String name, String network, @Nullable IpAddress address)
+  public record CreateService(
+      String name, String network, @Nullable IpAddress address, @Nullable ServiceSpec spec)
       implements RegistryCommand {
+    public CreateService(String name, String network, @Nullable IpAddress address) {
+      this(name, network, address, null);
+    }
+
+    @Override
+    public FeatureLevel.Requirement requirement() {
+      return spec == null ? FeatureLevel.NONE : BALANCING;
+    }
 
     @Override
     public boolean permits(Requester from) {
@@ -34,6 +48,9 @@ public final class ServiceCommands {
           .setName(name)
           .setNetwork(network)
           .setIp(address == null ? ByteString.EMPTY : ProtoValues.ip(address));
+      if (spec != null) {
+        envelope.getCreateServiceBuilder().setSpec(ServiceCodec.encode(spec));
+      }
     }
 
     @Override
@@ -76,12 +93,69 @@ public final class ServiceCommands {
     }
   }
 
+  /**
+   * Drains, restores or reweights a backend.
+   *
+   * @param forget endpoints that no longer exist, which the registry cannot know
+   */
+  public record SetBackend(String service, BackendSetting setting, List<String> forget)
+      implements RegistryCommand {
+    @Override
+    public FeatureLevel.Requirement requirement() {
+      return BALANCING;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return BalancerRules.setBackend(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getSetBackendBuilder()
+          .setService(service)
+          .setSetting(ServiceCodec.encode(setting))
+          .addAllForget(forget);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event(
+          "service-updated",
+          service,
+          "backend %s is %s%s"
+              .formatted(
+                  setting.endpointId(),
+                  setting.drained() ? "drained" : "enabled",
+                  setting.weight() == 0 ? "" : ", with weight " + setting.weight()));
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft service backends'; it is safe to retry";
+    }
+  }
+
   static @Nullable RegistryCommand decode(Command envelope) throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
       case CREATE_SERVICE -> {
         var c = envelope.getCreateService();
         yield new CreateService(
-            c.getName(), c.getNetwork(), c.getIp().isEmpty() ? null : ProtoValues.ip(c.getIp()));
+            c.getName(),
+            c.getNetwork(),
+            c.getIp().isEmpty() ? null : ProtoValues.ip(c.getIp()),
+            c.hasSpec() ? ServiceCodec.decode(c.getSpec()) : null);
+      }
+      case SET_BACKEND -> {
+        var c = envelope.getSetBackend();
+        yield new SetBackend(
+            c.getService(), ServiceCodec.decode(c.getSetting()), List.copyOf(c.getForgetList()));
       }
       case REMOVE_SERVICE -> new RemoveService(envelope.getRemoveService().getName());
       default -> null;

@@ -27,6 +27,10 @@ final class ServiceRules {
     if (network == null) {
       return Refusals.noNetwork(c.network());
     }
+    ServiceSpec spec = c.spec();
+    if (spec != null) {
+      return BalancerRules.create(data, network, c, spec);
+    }
     IpPrefix reserved = network.reserved();
     if (reserved == null) {
       return Refusals.invalid(
@@ -59,8 +63,7 @@ final class ServiceRules {
               .formatted(address, named.get(address)));
     }
     Service service = new Service(c.name(), network.name(), address);
-    data.services.put(service.name(), service);
-    data.changedByName.add(new RegistryChange.ServiceIs(service));
+    put(data, service);
     return new Done(new ServiceAnswer(service));
   }
 
@@ -78,7 +81,7 @@ final class ServiceRules {
             "the limit of %d services is reached".formatted(data.services.size()));
   }
 
-  private static @Nullable IpAddress lowestFree(
+  static @Nullable IpAddress lowestFree(
       RegistryData data, Network network, IpPrefix reserved, Set<IpAddress> named) {
     return LongStream.range(0, reserved.size().longValueExact())
         .mapToObj(reserved.base()::plus)
@@ -113,6 +116,11 @@ final class ServiceRules {
         .filter(service -> service.network().equals(network.name()))
         .toList()
         .forEach(service -> drop(data, service));
+  }
+
+  static void put(RegistryData data, Service service) {
+    data.services.put(service.name(), service);
+    data.changedByName.add(new RegistryChange.ServiceIs(service));
   }
 
   private static void drop(RegistryData data, Service service) {

@@ -82,7 +82,7 @@ final class SnapshotCodec {
     if (data.caRotation.number() > 0) {
       snapshot.setCaRotation(StateCodec.caRotation(data.caRotation));
     }
-    data.services.values().forEach(s -> snapshot.addServices(StateCodec.service(s)));
+    data.services.values().forEach(s -> snapshot.addServices(ServiceCodec.encode(s)));
     data.remembered.forEach(
         (key, result) ->
             snapshot.addRemembered(
@@ -177,7 +177,7 @@ final class SnapshotCodec {
     data.revocations.decode(snapshot.getRevocations());
     data.caRotation = StateCodec.caRotation(snapshot.getCaRotation());
     for (var proto : snapshot.getServicesList()) {
-      data.services.put(proto.getName(), StateCodec.service(proto));
+      data.services.put(proto.getName(), ServiceCodec.decode(proto));
     }
     for (var proto : snapshot.getRememberedList()) {
       data.remembered.put(

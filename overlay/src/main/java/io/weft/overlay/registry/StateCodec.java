@@ -233,17 +233,4 @@ final class StateCodec {
         ProtoValues.nodes(r.getUnawareList()),
         ProtoValues.nodes(r.getUnrenewedList()));
   }
-
-  static io.weft.overlay.registry.proto.Service service(Service s) {
-    return io.weft.overlay.registry.proto.Service.newBuilder()
-        .setName(s.name())
-        .setNetwork(s.network())
-        .setIp(ProtoValues.ip(s.address()))
-        .build();
-  }
-
-  static Service service(io.weft.overlay.registry.proto.Service s)
-      throws MalformedRegistryException {
-    return new Service(s.getName(), s.getNetwork(), ProtoValues.ip(s.getIp()));
-  }
 }

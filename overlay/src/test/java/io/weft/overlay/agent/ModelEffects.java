@@ -9,9 +9,11 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.service.ProbeOrder;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
@@ -189,6 +191,13 @@ final class ModelEffects implements HostEffects {
     }
     host.world.clock.afterMillis(
         10, () -> host.putIn(life, new HostInput.Wired(order.endpointId(), error)));
+  }
+
+  @Override
+  public void probeBackend(ProbeOrder order) {
+    String failure = host.failing.contains(order.endpointId()) ? "refused" : null;
+    host.world.clock.afterMillis(
+        1, () -> host.putIn(life, new ServiceInput.Probed(order, failure)));
   }
 
   @Override

@@ -51,6 +51,10 @@ final class SimHost {
   final Path engineDirectory;
   PeerAddress address;
   boolean founds;
+
+  /** Endpoints whose probes fail, by ID. */
+  final Set<String> failing = new TreeSet<>();
+
   int featureLevel;
   boolean alwaysUdp;
   TopologyConfig topology;

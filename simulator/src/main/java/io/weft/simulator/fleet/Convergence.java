@@ -291,6 +291,10 @@ final class Convergence {
       } else if (fleet.audits(host)) {
         dns.wrongName(host.number, running, live)
             .ifPresent(name -> missing.add("INV-SYN-1", host, "has wrong DNS records for " + name));
+        Services.wrongBackends(running)
+            .ifPresent(
+                name ->
+                    missing.add("INV-SYN-1", host, "has the wrong backends for service " + name));
       }
     }
   }

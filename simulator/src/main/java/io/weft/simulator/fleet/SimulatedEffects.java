@@ -13,10 +13,12 @@ import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RelayPacket;
+import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.service.ProbeOrder;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
@@ -234,6 +236,12 @@ final class SimulatedEffects implements HostEffects {
   @Override
   public void wire(WireOrder order) {
     then(() -> dataPlane.wire(order));
+  }
+
+  /** Simulated endpoints always pass. */
+  @Override
+  public void probeBackend(ProbeOrder order) {
+    then(() -> host.ask(new ServiceInput.Probed(order, null)));
   }
 
   @Override

@@ -93,6 +93,7 @@ final class Workload {
     switch (work) {
       case Work.CreateNetwork w -> createNetwork(w, MAX_TRIES);
       case Work.RemoveNetwork w -> removeNetwork(w);
+      case Work.CreateService w -> createService(w, OPERATOR_TRIES);
       case Work.Attach w -> attach(w);
       case Work.Churn w -> churn(w);
       case Work.Contend w -> rivals.begin(w);
@@ -225,6 +226,14 @@ final class Workload {
                 })));
   }
 
+  private void createService(Work.CreateService work, int tries) {
+    operator(
+        work,
+        tries - 1,
+        reply -> new HostInput.Submit(Services.create(work), reply),
+        () -> createService(work, tries - 1));
+  }
+
   private void removeHost(Work.RemoveHost work, int tries) {
     operator(
         work,
@@ -273,7 +282,14 @@ final class Workload {
     }
     String id = fleet.nextEndpointId();
     AttachOrder order =
-        new AttachOrder(id, network, "/netns/" + id, "eth0", ip, null, new TreeMap<>());
+        new AttachOrder(
+            id,
+            network,
+            "/netns/" + id,
+            "eth0",
+            ip,
+            null,
+            Services.endpointLabels(fleet.scenario().workload()));
     AddressHistory.Call call = addresses.attaching(host);
     host.ask(
         new HostInput.Attach(

@@ -240,6 +240,9 @@ final class ScenarioWriter {
                   Shape.millis(w.untilMillis()),
                   quoted(w.network()),
                   w.addresses());
+      case Work.CreateService w ->
+          "{%s, createService: {name: %s, network: %s}}"
+              .formatted(at, quoted(w.name()), quoted(w.network()));
       case Work.Churn w ->
           "{%s, every: %s, until: %s, churn: {network: %s, fraction: %s}}"
               .formatted(

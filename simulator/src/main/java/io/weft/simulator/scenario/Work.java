@@ -139,6 +139,9 @@ public sealed interface Work {
    */
   record Traffic(long atMillis, String network) implements Work {}
 
+  /** Somebody creates a service that is balanced over all endpoints of a network. */
+  record CreateService(long atMillis, String name, String network) implements Work {}
+
   /** Somebody rotates the gossip key. */
   record RotateGossipKey(long atMillis) implements Work {}
 

@@ -16,6 +16,7 @@ final class WorkParser {
   private static final List<String> KINDS =
       List.of(
           "createNetwork",
+          "createService",
           "attach",
           "churn",
           "contend",
@@ -117,6 +118,14 @@ final class WorkParser {
     return Optional.of(
         switch (kind) {
           case "createNetwork" -> create(fields, body);
+          case "createService" -> {
+            Fields service =
+                Fields.open(body, fields.at(kind), problems, List.of("name", "network"));
+            yield new Work.CreateService(
+                fields.required("at", time, 0L),
+                service.required("name", NETWORK_NAME, "?"),
+                service.required("network", known(), "?"));
+          }
           case "attach" -> attach(fields, body);
           case "churn" -> churn(fields, body);
           case "contend" -> contend(fields, body);

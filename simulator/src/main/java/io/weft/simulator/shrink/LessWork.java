@@ -37,7 +37,7 @@ final class LessWork {
           less.add(new Work.Move(w.atMillis(), w.everyMillis(), w.untilMillis(), w.network(), 1));
       case Work.Attach _, Work.Churn _, Work.CreateNetwork _, Work.Move _ -> {}
       case Work.RemoveNetwork _, Work.RotateGossipKey _, Work.RotateTunnelKeys _ -> {}
-      case Work.RemoveHost _, Work.SetVoters _, Work.Traffic _ -> {}
+      case Work.RemoveHost _, Work.SetVoters _, Work.Traffic _, Work.CreateService _ -> {}
     }
     return less;
   }

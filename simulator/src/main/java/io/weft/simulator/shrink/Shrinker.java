@@ -199,6 +199,7 @@ public final class Shrinker {
                   case Work.RemoveHost _, Work.SetVoters _ -> true;
                   case Work.Contend _ -> true;
                   case Work.Attach w -> created.contains(w.network());
+                  case Work.CreateService w -> created.contains(w.network());
                   case Work.Churn w -> created.contains(w.network());
                   case Work.Traffic w -> created.contains(w.network());
                   case Work.Move w -> created.contains(w.network());

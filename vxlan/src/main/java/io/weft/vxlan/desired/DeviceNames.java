@@ -31,6 +31,9 @@ public final class DeviceNames {
   /** Prefix of the host's own interface on an exposed network. */
   public static final String EXPOSED = "wfh";
 
+  /** Prefix of the bridge port that stands for a network's virtual addresses. */
+  public static final String SERVICES = "wfs";
+
   /** Prefix of VXLAN devices. */
   public static final String VXLAN = "wfx";
 
@@ -87,6 +90,11 @@ public final class DeviceNames {
   /** The VNI in the name of the host's interface on a network; empty for other names. */
   public static OptionalInt vniOfExposed(String name) {
     return vni(name, EXPOSED);
+  }
+
+  /** The VNI in the name of a {@link #SERVICES} port; empty for other names. */
+  public static OptionalInt vniOfServices(String name) {
+    return vni(name, SERVICES);
   }
 
   /** The VNI in a bridge's name; empty when it is not a bridge name of Weft's. */

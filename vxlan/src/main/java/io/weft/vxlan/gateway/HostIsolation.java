@@ -130,7 +130,12 @@ public final class HostIsolation {
   /** A second barrier on a bridge, for the time after a firewall flush. */
   public static void harden(String bridge) {
     new Sysctl(true, bridge, "accept_ra").set(false);
-    new Sysctl(true, bridge, "disable_ipv6").set(true);
+    int vni = DeviceNames.vniOfBridge(bridge).orElseThrow();
+    boolean balances = new Sysctl(false, DeviceNames.SERVICES + vni, "forwarding").exists();
+    if (!balances) { // services need an IPv6 route on the bridge
+      new Sysctl(true, bridge, "disable_ipv6").set(true);
+    }
+    new Sysctl(false, bridge, "route_localnet").set(false);
     // With no address on the bridge, these two reject everything.
     new Sysctl(false, bridge, "rp_filter").set(true);
     new Sysctl(false, bridge, "arp_filter").set(true);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A per-interface switch in the calling thread's network namespace. */
-record Sysctl(boolean ipv6, String device, String name) {
+public record Sysctl(boolean ipv6, String device, String name) {
   boolean exists() {
     return Files.exists(path());
   }
@@ -23,7 +23,7 @@ record Sysctl(boolean ipv6, String device, String name) {
     }
   }
 
-  void set(boolean on) {
+  public void set(boolean on) {
     if (isOn() != on) {
       write(on ? 1 : 0);
     }

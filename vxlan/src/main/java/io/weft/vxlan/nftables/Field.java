@@ -17,6 +17,7 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   private static final int TYPE_MAC = 9;
   private static final int TYPE_PROTOCOL = 12;
   private static final int TYPE_PORT = 13;
+  private static final int TYPE_MARK = 19;
   private static final int TYPE_IFINDEX = 20;
   private static final int LINK = 0;
   private static final int NETWORK = 1;
@@ -43,6 +44,16 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field DESTINATION_PORT = payload(TRANSPORT, 2, 2, TYPE_PORT);
   public static final Field TCP_FLAGS = payload(TRANSPORT, 13, 1, TYPE_INTEGER);
 
+  public static final Field CONNECTION_STATUS = word("ct", 2);
+  public static final Field CONNECTION_MARK = word("ct", 3);
+
+  /**
+   * A number that goes round from {@code first} to {@code first + count - 1}, one step a packet.
+   */
+  public static Field sequence(int first, int count) {
+    return word("numgen", count, 0, first);
+  }
+
   /** The IP source address. The rule must check the family first. */
   public static Field source(boolean ipv6) {
     return ipv6 ? payload(NETWORK, 8, 16, TYPE_IPV6) : payload(NETWORK, 12, 4, TYPE_IPV4);
@@ -61,6 +72,10 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   /** How many 32-bit registers it fills. */
   int registers() {
     return Math.ceilDiv(bytes, Integer.BYTES);
+  }
+
+  private static Field word(String expression, Integer... arguments) {
+    return new Field(expression, List.of(arguments), Integer.BYTES, TYPE_MARK, Integer.SIZE);
   }
 
   private static Field meta(int key, int bytes, int type) {

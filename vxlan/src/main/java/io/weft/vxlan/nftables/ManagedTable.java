@@ -94,13 +94,6 @@ public final class ManagedTable {
       Ruleset before, Ruleset desired, SetContents contents, List<Consumer<TableChange>> steps) {
     missing(desired.counters, before.counters)
         .forEach(name -> steps.add(change -> change.counter(name)));
-    for (NamedSet set : desired.sets.values()) {
-      if (!before.sets.containsKey(set.name())) {
-        steps.add(change -> change.declare(set));
-        keys(contents.of(set.name()))
-            .forEach(keys -> steps.add(change -> change.addElements(set.name(), keys)));
-      }
-    }
     desired.chains.forEach(
         (name, chain) -> {
           Ruleset.Hook hook = chain.hook;
@@ -108,9 +101,17 @@ public final class ManagedTable {
             steps.add(
                 hook == null
                     ? change -> change.chain(name)
-                    : change -> change.chain(name, hook.number(), hook.priority()));
+                    : change -> change.hook(name, hook.number(), hook.priority(), hook.type()));
           }
         });
+    // After the chains, which a verdict map refers to.
+    for (NamedSet set : desired.sets.values()) {
+      if (!before.sets.containsKey(set.name())) {
+        steps.add(change -> change.declare(set));
+        keys(contents.of(set.name()))
+            .forEach(keys -> steps.add(change -> change.addElements(set.name(), keys)));
+      }
+    }
   }
 
   private static void changeElements(
@@ -171,9 +172,7 @@ public final class ManagedTable {
     return names.stream().filter(name -> !from.contains(name)).toList();
   }
 
-  private static Stream<List<byte[]>> keys(Collection<SetElement> elements) {
-    return elements.stream()
-        .map(SetElement::bytes)
-        .gather(Gatherers.windowFixed(TableChange.MAX_ELEMENTS_A_MESSAGE));
+  private static Stream<List<SetElement>> keys(Collection<SetElement> elements) {
+    return elements.stream().gather(Gatherers.windowFixed(TableChange.MAX_ELEMENTS_A_MESSAGE));
   }
 }

@@ -70,7 +70,7 @@ public final class RuleWriter {
   private static final int QUEUE_BYPASS = 1;
   private static final int DROP = 0;
   private static final int ACCEPT = 1;
-  private static final int JUMP = -3;
+  static final int JUMP = -3;
   private static final int RETURN = -5;
   private static final int ETH_P_IP = 0x0800;
   private static final int ETH_P_IPV6 = 0x86dd;
@@ -423,6 +423,11 @@ public final class RuleWriter {
     end();
   }
 
+  /** Continues with a statement of load balancing. */
+  public NatWriter nat() {
+    return new NatWriter(this, sink, rule, expressions);
+  }
+
   /** Ends the rule without a verdict. */
   public void end() {
     sink.append(chain, rule.end(start));
@@ -533,7 +538,7 @@ public final class RuleWriter {
   }
 
   private static byte[] encode(Field field, int value) {
-    return field.equals(Field.MARK)
+    return field.bytes() == Integer.BYTES
         ? hostOrder(value)
         : field.bytes() == 1 ? octet(value) : port(value);
   }
@@ -554,7 +559,7 @@ public final class RuleWriter {
     return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
   }
 
-  private static byte[] hostOrder(int... values) {
+  static byte[] hostOrder(int... values) {
     ByteBuffer bytes =
         ByteBuffer.allocate(values.length * Integer.BYTES).order(ByteOrder.nativeOrder());
     bytes.asIntBuffer().put(values);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The chains, sets and counters that a {@link ManagedTable} should have. */
 public final class Ruleset extends RuleSink {
-  record Hook(int number, int priority) {}
+  record Hook(int number, int priority, String type) {}
 
   static final class Chain {
     final @Nullable Hook hook;
@@ -43,7 +43,19 @@ public final class Ruleset extends RuleSink {
 
   /** Adds a base chain. A name must always come with the same hook and priority. */
   public void chain(String name, int hook, int priority) {
-    chains.putIfAbsent(name, new Chain(new Hook(hook, priority)));
+    chains.putIfAbsent(name, new Chain(new Hook(hook, priority, "filter")));
+  }
+
+  /** Adds a base chain that sees the first packet of each connection. */
+  public void natChain(String name, int hook, int priority) {
+    chains.putIfAbsent(name, new Chain(new Hook(hook, priority, "nat")));
+  }
+
+  /** Adds a finished part, whose rules need not be encoded again. */
+  public void include(Ruleset part) {
+    chains.putAll(part.chains);
+    sets.putAll(part.sets);
+    counters.addAll(part.counters);
   }
 
   /** Adds a counter, and returns its name. */

@@ -1,6 +1,7 @@
 package io.weft.vxlan.nftables;
 
 import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netlink.NetlinkSocket;
@@ -16,8 +17,10 @@ import java.util.stream.Stream;
  * An element of a named set.
  *
  * @param key one character per byte, which is compact and comparable
+ * @param value in the same form, for an element of a map; otherwise empty
+ * @param chain where an element of a verdict map jumps; otherwise empty
  */
-public record SetElement(String set, String key) {
+public record SetElement(String set, String key, String value, String chain) {
   private static final int IFNAMSIZ = 16;
   private static final int GETSET = 10;
   private static final int GETSETELEM = 13;
@@ -29,7 +32,32 @@ public record SetElement(String set, String key) {
       key.append(new String(value, StandardCharsets.ISO_8859_1));
       key.repeat('\0', values.length == 1 ? 0 : -value.length & 3);
     }
-    return new SetElement(set, key.toString());
+    return new SetElement(set, key.toString(), "", "");
+  }
+
+  /** This key with a value. */
+  public SetElement mappedTo(byte[]... values) {
+    return new SetElement(set, key, of(set, values).key, "");
+  }
+
+  /** This key with a jump. */
+  public SetElement jumpingTo(String target) {
+    return new SetElement(set, key, "", target);
+  }
+
+  void encode(MessageWriter message, boolean withData) {
+    int element = message.begin(1 | TableChange.NESTED);
+    int keyStart = message.begin(1 | TableChange.NESTED);
+    message.attribute(1, bytes()).end(keyStart);
+    if (withData && !value.isEmpty()) {
+      int data = message.begin(2 | TableChange.NESTED);
+      message.attribute(1, value.getBytes(StandardCharsets.ISO_8859_1)).end(data);
+    } else if (withData && !chain.isEmpty()) {
+      int data = message.begin(2 | TableChange.NESTED);
+      int verdict = message.begin(2 | TableChange.NESTED);
+      message.attributeBe32(1, RuleWriter.JUMP).attributeString(2, chain).end(verdict).end(data);
+    }
+    message.end(element);
   }
 
   /** An interface name as a value. */

@@ -32,7 +32,7 @@ public final class TableChange extends RuleSink {
   /** The kernel puts a number of its own into it. */
   static final String SET_NAME = "__set%d";
 
-  static final int MAX_ELEMENTS_A_MESSAGE = 200;
+  static final int MAX_ELEMENTS_A_MESSAGE = 100;
   private static final int NFPROTO_UNSPEC = 0;
 
   private static final int BATCH_BEGIN = 16;
@@ -51,6 +51,8 @@ public final class TableChange extends RuleSink {
   private static final int DELOBJ = 20;
   private static final int SET_ANONYMOUS_CONSTANT = 3;
   private static final int SET_TIMEOUT_EVAL = 0x30;
+  private static final int SET_MAP = 8;
+  private static final int DATA_VERDICT = 0xffffff00;
 
   private final Table table;
   private final int tableFlags;
@@ -116,7 +118,7 @@ public final class TableChange extends RuleSink {
     hook(name, hook, priority, "nat");
   }
 
-  private void hook(String name, int hook, int priority, String type) {
+  void hook(String name, int hook, int priority, String type) {
     MessageWriter chain = add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
     int mark = chain.begin(4 | NESTED);
     chain.attributeBe32(1, hook).attributeBe32(2, priority).end(mark).attributeString(7, type);
@@ -141,12 +143,12 @@ public final class TableChange extends RuleSink {
     add(DELOBJ, 0).attributeString(2, name).attributeBe32(3, OBJECT_COUNTER);
   }
 
-  void addElements(String set, List<byte[]> keys) {
-    elements(() -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, set), keys);
+  void addElements(String set, List<SetElement> added) {
+    elements(() -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, set), added, true);
   }
 
-  void deleteElements(String set, List<byte[]> keys) {
-    elements(() -> add(DELSETELEM, 0).attributeString(2, set), keys);
+  void deleteElements(String set, List<SetElement> deleted) {
+    elements(() -> add(DELSETELEM, 0).attributeString(2, set), deleted, false);
   }
 
   /** Begins a rule, which its verdict appends to the chain. */
@@ -190,8 +192,18 @@ public final class TableChange extends RuleSink {
           .attributeBe32(3, SET_TIMEOUT_EVAL)
           .attribute(11, Expressions.be64(set.timeoutMillis()));
     }
-    if (set.keyType() == Field.TYPE_IFNAME) {
-      // Without this note on the key's byte order, nft(8) prints the names as empty.
+    List<Field> value = set.value();
+    if (value != null && value.isEmpty()) {
+      message.attributeBe32(3, SET_MAP).attributeBe32(6, DATA_VERDICT);
+    } else if (value != null) {
+      NamedSet layout = NamedSet.of("", value.toArray(Field[]::new));
+      message
+          .attributeBe32(3, SET_MAP)
+          .attributeBe32(6, layout.keyType())
+          .attributeBe32(7, layout.keyBytes());
+    }
+    if (set.keyType() == Field.TYPE_IFNAME || set.keyType() == Field.CONNECTION_MARK.type()) {
+      // Without this note on the key's byte order, nft(8) misprints the keys.
       int userData = message.begin(13);
       message.u8(0).u8(Integer.BYTES).u32(1).end(userData);
     }
@@ -208,19 +220,19 @@ public final class TableChange extends RuleSink {
         .attributeBe32(10, id);
     elements(
         () -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, SET_NAME).attributeBe32(4, id),
-        keys);
+        keys.stream().map(key -> SetElement.of(SET_NAME, key)).toList(),
+        false);
     return id;
   }
 
-  private static void elements(Supplier<MessageWriter> messages, List<byte[]> keys) {
+  private static void elements(
+      Supplier<MessageWriter> messages, List<SetElement> keys, boolean withData) {
     for (int from = 0; from < keys.size(); from += MAX_ELEMENTS_A_MESSAGE) {
       MessageWriter message = messages.get();
       int list = message.begin(3 | NESTED);
-      for (byte[] octets :
+      for (SetElement element :
           keys.subList(from, Math.min(keys.size(), from + MAX_ELEMENTS_A_MESSAGE))) {
-        int element = message.begin(1 | NESTED);
-        int key = message.begin(1 | NESTED);
-        message.attribute(1, octets).end(key).end(element);
+        element.encode(message, withData);
       }
       message.end(list);
     }

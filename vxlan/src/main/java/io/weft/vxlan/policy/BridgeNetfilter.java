@@ -5,6 +5,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,8 +13,10 @@ import java.util.Map;
 /**
  * Turns br_netfilter on for single bridges, so that policy does not depend on the global sysctl.
  */
-final class BridgeNetfilter {
+public final class BridgeNetfilter {
   private static final int RTM_NEWLINK = 16;
+  private static final int RTM_GETLINK = 18;
+  private static final int IFINFO_BYTES = 16;
   private static final int IFLA_LINKINFO = 18;
   private static final int NF_CALL_IPTABLES = 36;
   private static final int NF_CALL_IP6TABLES = 37;
@@ -31,7 +34,12 @@ final class BridgeNetfilter {
     for (Layout.Network network : layout.networks()) {
       host.link(DeviceNames.bridge(network.vni()))
           .filter(link -> link.kind().equals(LinkState.BRIDGE))
-          .ifPresent(link -> desired.put(link.index(), network.restricted()));
+          .ifPresent(
+              link ->
+                  desired.put(
+                      link.index(),
+                      network.restricted()
+                          || host.link(DeviceNames.SERVICES + network.vni()).isPresent()));
     }
     desired.forEach(
         (index, on) -> {
@@ -40,6 +48,18 @@ final class BridgeNetfilter {
           }
         });
     byIndex = desired;
+  }
+
+  /** Turns it on for a bridge, without causing a notification if it is on already. */
+  public static void enable(int index) {
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
+      NetlinkMessage link =
+          socket.get(new MessageWriter(RTM_GETLINK, Netlink.ACK).u32(0).u32(index).u64(0));
+      if (link.attributes(IFINFO_BYTES).nested(IFLA_LINKINFO).nested(2).u8(NF_CALL_IPTABLES, 0)
+          == 0) {
+        set(index, 1);
+      }
+    }
   }
 
   private static void set(int index, int value) {

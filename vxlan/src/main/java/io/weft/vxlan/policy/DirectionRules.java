@@ -70,6 +70,9 @@ final class DirectionRules {
   private void write(String chain) {
     exempt(chain);
     String deny = "deny-" + direction;
+    if (bridged) {
+      allowHairpin(deny);
+    }
     rules.rule(deny).protocol(Protocols.IGMP).drop();
     Protocols.ICMPV6_CHATTER.forEach(type -> icmpv6(rules.rule(deny), type).drop());
     for (Layout.Network network : layout.networks()) {
@@ -85,6 +88,20 @@ final class DirectionRules {
     }
     rules.rule(deny).drop();
     rules.rule(allow).accept();
+  }
+
+  /** No policy keeps an endpoint from itself, also when a service leads back to it. */
+  private void allowHairpin(String chain) {
+    for (boolean ipv6 : FAMILIES) {
+      String own = SetNames.family(SetNames.OWN, ipv6);
+      Field to = Field.destination(ipv6);
+      rules
+          .rule(chain)
+          .family(ipv6)
+          .in(NamedSet.of(own, Field.IIFNAME, to))
+          .in(NamedSet.of(own, Field.OIFNAME, to))
+          .accept();
+    }
   }
 
   private void exempt(String chain) {

@@ -61,13 +61,17 @@ record Layout(
             network.vni(), 0); // NAT needs the host's zone; GatewayRules checks sources instead
       } else if (network.restricted()) {
         int slot = network.vni();
-        while (zones.containsValue(FIRST_ZONE + slot % ZONES)) {
+        while (zones.containsValue(zone(slot))) {
           slot++;
         }
-        zones.put(network.vni(), FIRST_ZONE + slot % ZONES);
+        zones.put(network.vni(), zone(slot));
       }
     }
     return zones;
+  }
+
+  static int zone(int slot) {
+    return FIRST_ZONE + slot % ZONES;
   }
 
   /**

@@ -1,11 +1,22 @@
 package io.weft.node.api.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that is to have an address.
+ * A service to create.
  *
  * @param network the network's name
- * @param ip one of the network's reserved addresses, null for the lowest that is free
+ * @param ip null to choose one
+ * @param balancer null for a reserved address without load balancing
  */
-public record ServiceRequest(String name, String network, @Nullable String ip) {}
+public record ServiceRequest(
+    String name,
+    String network,
+    @Nullable String ip,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BalancerView balancer) {
+  /** A name for a reserved address. */
+  public ServiceRequest(String name, String network, @Nullable String ip) {
+    this(name, network, ip, null);
+  }
+}

@@ -18,6 +18,7 @@ import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.endpoint.AllowedAddresses;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
@@ -203,11 +204,14 @@ public final class EndpointResource {
   @Route(
       value = "DELETE /v1/endpoints/{endpoint}",
       summary = "Detach an endpoint",
-      description = "Removes an endpoint of this host and releases its addresses.")
+      description =
+          "Removes an endpoint of this host and releases its addresses. A backend is drained first, for up to 10 s.")
   public CompletableFuture<EndpointView> detach(
       @Param(name = "endpoint", description = "The endpoint name or ID.") String endpoint) {
     return calls
-        .<LocalEndpoint>ask(answer -> new HostInput.Detach(endpoint, answer))
+        .<Boolean>ask(reply -> new ServiceInput.Retire(endpoint, reply))
+        .thenCompose(
+            _ -> calls.<LocalEndpoint>ask(answer -> new HostInput.Detach(endpoint, answer)))
         .thenApply(this::view);
   }
 }

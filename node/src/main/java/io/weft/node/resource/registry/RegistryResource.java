@@ -14,7 +14,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyViews;
-import io.weft.node.resource.services.ServiceResource;
+import io.weft.node.resource.services.ServiceViews;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
@@ -146,7 +146,7 @@ public final class RegistryResource {
               "policy", id, null, null, null, PolicyViews.view(c.policy()), null);
       case RegistryChange.ServiceIs c ->
           new RegistryChangeView(
-              "service", id, null, null, null, null, ServiceResource.view(c.service(), null));
+              "service", id, null, null, null, null, ServiceViews.definition(c.service()));
       case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
       case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
       case RegistryChange.HostGone c -> new RegistryChangeView("host", id, null, null, null);

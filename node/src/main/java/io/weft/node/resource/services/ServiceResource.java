@@ -1,27 +1,35 @@
 package io.weft.node.resource.services;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
 import io.weft.node.api.Route;
+import io.weft.node.api.view.BackendRequest;
+import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.ServiceRequest;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.endpoints.RangeExchange;
+import io.weft.overlay.registry.BackendSetting;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceCommands;
-import io.weft.security.identity.NodeId;
+import io.weft.overlay.registry.ServiceSpec;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
-/** Serves service addresses. */
+/** Serves services and their backends. */
 public final class ServiceResource {
+  private static final String NAME = "The service name.";
+  private static final int MIN_ID_PREFIX = 4;
+
   private final CoreClient calls;
 
   public ServiceResource(CoreClient calls) {
@@ -32,18 +40,27 @@ public final class ServiceResource {
   public ServicesView listServices(
       @Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
-    return new ServicesView(all(), freshness.stale(), freshness.ageSeconds());
+    return new ServicesView(
+        calls.look(ServiceViews::all), freshness.stale(), freshness.ageSeconds());
   }
 
-  private List<ServiceView> all() {
-    return calls.look(
-        core -> core.registry().services().stream().map(s -> view(core.registry(), s)).toList());
+  @Route(
+      value = "GET /v1/services/{service}",
+      summary = "Show a service",
+      description = "With its backends, as this host sees them.")
+  public ServiceView getService(@Param(name = "service", description = NAME) String name) {
+    if (calls.look(
+        core -> core.registry().services().stream().noneMatch(s -> s.name().equals(name)))) {
+      var _ = calls.confirm(); // it may just have been created on another host
+    }
+    return calls.look(core -> ServiceViews.of(core, find(core, name)));
   }
 
   @Route(
       value = "POST /v1/services",
-      summary = "Assign an address to a service",
-      description = "The address comes from the network's reserved range.")
+      summary = "Create a service",
+      description =
+          "With a balancer it gets a virtual address; without, one from the network's reserved range.")
   public CompletableFuture<ServiceView> createService(ServiceRequest request) {
     IpAddress wanted;
     try {
@@ -51,7 +68,59 @@ public final class ServiceResource {
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, "ip: " + e.getMessage(), e);
     }
-    return submit(new ServiceCommands.CreateService(request.name(), request.network(), wanted));
+    ServiceSpec spec = request.balancer() == null ? null : ServiceViews.spec(request.balancer());
+    var command =
+        new ServiceCommands.CreateService(request.name(), request.network(), wanted, spec);
+    return view(
+        spec == null
+            ? calls.submit(command)
+            : calls.ask(reply -> new RangeExchange.ClaimForService(command, reply)));
+  }
+
+  @Route(
+      value = "POST /v1/services/{service}",
+      summary = "Drain, restore or reweight a backend",
+      description = "Applies on every host. Does not wait for connections to end.")
+  public CompletableFuture<BackendView> setBackend(
+      @Param(name = "service", description = NAME) String name, BackendRequest request) {
+    Integer weight = request.weight();
+    if (weight != null && (weight < 1 || weight > BackendSetting.MAX_WEIGHT)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "the weight must be from 1 to %d; to stop traffic, use 'weft service drain'"
+              .formatted(BackendSetting.MAX_WEIGHT));
+    }
+    var _ = calls.confirm();
+    ServiceCommands.SetBackend command =
+        calls.look(core -> change(core, find(core, name), request));
+    return calls
+        .submit(command)
+        .thenApply(
+            _ ->
+                calls.look(
+                    core -> backend(core, find(core, name), command.setting().endpointId())));
+  }
+
+  private static ServiceCommands.SetBackend change(
+      HostCore core, Service service, BackendRequest request) {
+    BackendSetting old = service.settingOf(backend(core, service, request.endpoint()).id());
+    List<String> present =
+        ServiceViews.backends(core, service).stream().map(BackendView::id).toList();
+    // Only when room is needed: a host that has just started does not know every endpoint.
+    List<String> gone =
+        service.settings().size() < RegistryLimits.MAX_BACKEND_SETTINGS
+            ? List.of()
+            : service.settings().stream()
+                .map(BackendSetting::endpointId)
+                .filter(id -> !present.contains(id))
+                .toList();
+    return new ServiceCommands.SetBackend(
+        service.name(),
+        new BackendSetting(
+            old.endpointId(),
+            requireNonNullElse(request.weight(), old.weight()),
+            requireNonNullElse(request.drained(), old.drained())),
+        gone);
   }
 
   @Route(
@@ -59,22 +128,49 @@ public final class ServiceResource {
       summary = "Remove a service",
       description = "Releases its address.")
   public CompletableFuture<ServiceView> removeService(
-      @Param(name = "service", description = "The service name.") String name) {
-    return submit(new ServiceCommands.RemoveService(name));
+      @Param(name = "service", description = NAME) String name) {
+    return view(calls.submit(new ServiceCommands.RemoveService(name)));
   }
 
-  private CompletableFuture<ServiceView> submit(RegistryCommand command) {
-    return calls
-        .submit(command)
+  private CompletableFuture<ServiceView> view(CompletableFuture<CommandResult.Answer> result) {
+    return result
         .thenApply(answer -> ((CommandResult.ServiceAnswer) answer).service())
-        .thenApply(service -> calls.look(core -> view(core.registry(), service)));
+        .thenApply(service -> calls.look(core -> ServiceViews.of(core, service)));
   }
 
-  private static ServiceView view(RegistryView registry, Service service) {
-    return view(service, registry.holder(service).map(NodeId::hex).orElse(null));
+  private static Service find(HostCore core, String name) {
+    return core.registry().services().stream()
+        .filter(service -> service.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.NOT_FOUND_OR_FALSE,
+                    "there is no service '%s'; 'weft service ls' lists them".formatted(name)));
   }
 
-  public static ServiceView view(Service service, @Nullable String host) {
-    return new ServiceView(service.name(), service.network(), service.address().toString(), host);
+  private static BackendView backend(HostCore core, Service service, String text) {
+    List<BackendView> all = service.isBalanced() ? ServiceViews.backends(core, service) : List.of();
+    List<BackendView> found =
+        all.stream()
+            .filter(
+                b ->
+                    b.name().equals(text)
+                        || b.ip().equals(text)
+                        || (text.length() >= MIN_ID_PREFIX && b.id().startsWith(text)))
+            .toList();
+    if (found.isEmpty()) {
+      throw new ApiException(
+          ErrorKind.NOT_FOUND_OR_FALSE,
+          "service '%1$s' has no backend '%2$s'; see 'weft service backends %1$s'"
+              .formatted(service.name(), text));
+    }
+    if (found.size() > 1) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "'%s' matches %d backends; use an address from 'weft service backends %s'"
+              .formatted(text, found.size(), service.name()));
+    }
+    return found.getFirst();
   }
 }

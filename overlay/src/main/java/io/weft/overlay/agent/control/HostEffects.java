@@ -4,12 +4,14 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.overlay.service.ProbeOrder;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.ServiceNetwork;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
@@ -66,6 +68,12 @@ public interface HostEffects {
 
   /** Removes an address from the ARP or ND caches of these network namespaces. */
   default void forgetNeighbour(InetAddress ip, List<String> namespaces) {}
+
+  /** Makes these the services that this host's kernel balances. */
+  default void balance(List<ServiceNetwork> networks) {}
+
+  /** Runs a health check; its result follows as an input. */
+  default void probeBackend(ProbeOrder order) {}
 
   /** Keeps what only this host knows of its endpoints. */
   void saveLocal(LocalState state);

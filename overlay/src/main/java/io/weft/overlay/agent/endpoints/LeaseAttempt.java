@@ -11,6 +11,7 @@ import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.ServiceCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -57,7 +58,12 @@ final class LeaseAttempt {
     this.network = network;
     this.command = command;
     this.reply = reply;
-    this.wanted = command instanceof LeaseCommands.LeaseBlockAt at ? at.address() : null;
+    this.wanted =
+        switch (command) {
+          case LeaseCommands.LeaseBlockAt at -> at.address();
+          case ServiceCommands.CreateService service -> service.address();
+          default -> null;
+        };
     this.deadlineNanos = cluster.context().inMillis(TIMEOUT_MILLIS);
   }
 
@@ -74,12 +80,12 @@ final class LeaseAttempt {
       return;
     }
     List<Lease> leases = view.leases().stream().filter(this::isInTheWay).toList();
-    if (wanted == null ? !coverSubnet(leases) : leases.stream().noneMatch(this::isHeldByPeer)) {
+    if (wanted == null ? !coverSubnet(leases) : leases.stream().noneMatch(this::canBeAsked)) {
       reply.refused(refusal);
       return;
     }
     List<Lease> untried =
-        leases.stream().filter(this::isHeldByPeer).filter(l -> !tried.contains(l)).toList();
+        leases.stream().filter(this::canBeAsked).filter(l -> !tried.contains(l)).toList();
     if (untried.isEmpty()) {
       reply.refused(new Refusal(Refusal.Kind.REFUSED, explain(leases)));
     } else if (cluster.context().now() >= deadlineNanos) {
@@ -118,14 +124,22 @@ final class LeaseAttempt {
         && (wanted == null || lease.block().contains(wanted));
   }
 
-  private boolean isHeldByPeer(Lease lease) {
-    return lease.state() == LeaseState.LEASED && !lease.holder().equals(cluster.context().self);
+  private boolean canBeAsked(Lease lease) {
+    return lease.state() == LeaseState.LEASED
+        && (command instanceof ServiceCommands.CreateService
+            || !lease.holder().equals(cluster.context().self));
   }
 
   private boolean coverSubnet(List<Lease> leases) {
-    return Stream.concat(leases.stream().map(Lease::block), Stream.ofNullable(network.reserved()))
-            .mapToLong(this::capacity)
-            .sum()
+    long virtual =
+        cluster.replica().view().virtualAddresses(network).stream()
+            .filter(ip -> !ip.isIpv6() && !network.reserves(ip))
+            .count();
+    return virtual
+            + Stream.concat(
+                    leases.stream().map(Lease::block), Stream.ofNullable(network.reserved()))
+                .mapToLong(this::capacity)
+                .sum()
         == capacity(network.subnet());
   }
 

@@ -4,15 +4,18 @@ import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.RangeRequest;
 import io.weft.overlay.agent.proto.RangeResponse;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.ServiceCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
@@ -35,6 +38,11 @@ public final class RangeExchange implements Controller {
   record Requested(Network network, @Nullable IpAddress wanted, Reply<Boolean> reply)
       implements Signal {}
 
+  /** Creates a load-balanced service, asking hosts for its address if that is leased. */
+  public record ClaimForService(
+      ServiceCommands.CreateService command, Reply<CommandResult.Answer> reply)
+      implements HostInput {}
+
   private record Pending(NodeId holder, long deadlineNanos, Consumer<Outcome> then) {}
 
   private final Cluster cluster;
@@ -47,11 +55,30 @@ public final class RangeExchange implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
+    bus.on(ClaimForService.class, this::claim);
     bus.onMessage(BodyCase.RANGE_REQUEST, (peer, m) -> requested(peer, m.getRangeRequest()));
     bus.onMessage(BodyCase.RANGE_RESPONSE, (peer, m) -> responded(peer, m.getRangeResponse()));
   }
 
+  private void claim(ClaimForService c) {
+    cluster
+        .replica()
+        .view()
+        .network(c.command().network())
+        .ifPresentOrElse(
+            network -> new LeaseAttempt(cluster, this, network, c.command(), c.reply()).propose(),
+            () -> cluster.proposer().submit(c.command(), c.reply()));
+  }
+
   void ask(NodeId holder, Network network, @Nullable IpAddress wanted, Consumer<Outcome> then) {
+    if (holder.equals(cluster.context().self)) {
+      Reply<Boolean> reply =
+          Reply.of(
+              returned -> then.accept(returned ? Outcome.RETURNED : Outcome.NONE_FREE),
+              _ -> then.accept(Outcome.BUSY));
+      cluster.context().bus.publish(new Requested(network, wanted, reply));
+      return;
+    }
     var request = RangeRequest.newBuilder().setId(++lastId).setNetworkId(network.id());
     if (wanted != null) {
       request.setIp(ByteString.copyFrom(wanted.toBytes()));

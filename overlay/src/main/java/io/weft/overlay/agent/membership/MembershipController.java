@@ -16,6 +16,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.EndpointReader;
+import io.weft.overlay.service.HealthRecord;
 import java.util.List;
 
 /** Joins the seeds, and turns gossip events into operator events, wanted links and signals. */
@@ -56,7 +57,9 @@ public final class MembershipController implements Controller {
   }
 
   private void handle(GossipEvent event) {
-    if (event instanceof GossipEvent.OfUser) {
+    if (event instanceof GossipEvent.OfUser
+        || (event instanceof GossipEvent.RecordChanged health
+            && health.key().startsWith(HealthRecord.KEY_PREFIX))) {
       return;
     }
     cluster.directory().handle(event);

@@ -1,0 +1,11 @@
+package io.weft.node.api.view;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change to one backend of a service; null leaves a value as it is.
+ *
+ * @param endpoint its name, address, ID or ID prefix
+ */
+public record BackendRequest(
+    String endpoint, @Nullable Boolean drained, @Nullable Integer weight) {}

@@ -1,0 +1,175 @@
+package io.weft.node.acceptance;
+
+import static io.weft.node.acceptance.AcceptanceLab.until;
+import static io.weft.node.acceptance.ServiceRig.ask;
+import static io.weft.node.acceptance.ServiceRig.backend;
+import static io.weft.node.acceptance.ServiceRig.connect;
+import static io.weft.node.acceptance.ServiceRig.flow;
+import static io.weft.node.acceptance.ServiceRig.untilRound;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.api.view.BackendRequest;
+import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.testing.Dig;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Load-balanced services on real agents. */
+@Tag("netns")
+@Tag("ci")
+@ExtendWith(SharedLab.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ServiceClusterTest {
+  private AcceptanceLab lab;
+  private ServiceRig rig;
+  private Path client;
+
+  @BeforeAll
+  void start(AcceptanceLab shared) throws Exception {
+    lab = shared;
+    rig = new ServiceRig(lab);
+    client = rig.client.netns();
+  }
+
+  @AfterEach
+  void nothingIsLeft() throws Exception {
+    rig.reset();
+    until(
+        "host 1 is clean",
+        () ->
+            !lab.sh(1, "nft list tables; ip link; ip rule; ip -6 rule")
+                .matches("(?s).*(weft-services|wfs|lookup 7940).*"));
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    if (rig != null) {
+      rig.close();
+    }
+  }
+
+  @Test
+  void balancesBothFamiliesByWeightAndPolicySeesTheClient() throws Exception {
+    ServiceView web = rig.create("lb-web", "");
+    String ip6 = Objects.requireNonNull(web.ip6());
+    Dig.require();
+    assertThat(
+            Dig.query(client, "+short lb-web A lb-web AAAA _http._tcp.lb-web SRV -x " + web.ip()))
+        .contains(web.ip(), ip6, " 80 lb-web.balanced.weft.")
+        .hasLineCount(4);
+    Path backend = rig.endpoints.get(1).netns();
+    for (String ip : List.of(web.ip(), ip6)) {
+      untilRound(client, ip, 80, "b1", "b2", "b3");
+      untilRound(backend, ip, 80, "b1", "b2", "b3");
+      assertThat(ask(client, ip, 81)).isEqualTo("ConnectException");
+      try (DatagramSocket flow = flow(client, ip, 80)) {
+        assertThat(ask(flow)).startsWith("b");
+      }
+    }
+    assertThat(ask(client, web.ip(), 80)).endsWith(" " + rig.client.view().ip());
+    rig.weft("service weight lb-web b3 3");
+    rig.untilRound(web, "b1", "b2", "b3", "b3", "b3");
+
+    lab.client(3).setBackend("lb-web", new BackendRequest("b3", true, null));
+    rig.untilRound(web, "b1", "b2");
+    try (Socket held = connect(client, web.ip(), 80)) {
+      String before = ask(held);
+      rig.applyPolicy(
+          new PolicyRuleView(new TreeMap<>(Map.of("app", "client")), null, List.of("tcp/8080")));
+      untilRound(backend, web.ip(), 80, "b2", ServiceRig.TIMEOUT);
+      untilRound(client, ip6, 80, "b1", "b2");
+      rig.untilRound(web, "b1", "b2");
+      assertThat(ask(held)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void flowsLeaveAnUnhealthyBackendAndConnectionsOutliveADrain() throws Exception {
+    ServiceView web =
+        rig.create(
+            "lb-sticky",
+            "--algorithm source-hash --health http:/healthz --health-interval 200ms --eject-time 1s");
+    try (DatagramSocket flow = flow(client, web.ip(), 80);
+        Socket held = connect(client, web.ip(), 80)) {
+      String chosen = backend(ask(held));
+      rig.untilRound(web, chosen, chosen, chosen);
+      assertThat(backend(ask(flow))).isEqualTo(chosen);
+      TestBackend server = rig.servers.get(chosen.charAt(1) - '1');
+      server.status = 503;
+      until("the UDP flow moves", () -> ask(flow).matches("(?!" + chosen + ")b.*"));
+      server.status = 200;
+      rig.untilRound(web, chosen);
+
+      var drain = lab.weft(1, "service", "drain", "lb-sticky", chosen, "--timeout", "2500ms");
+      assertThat(drain.code()).as(drain.err()).isEqualTo(1);
+      assertThat(ask(client, web.ip(), 80)).startsWith("b").doesNotStartWith(chosen);
+      assertThat(ask(held)).startsWith(chosen);
+      held.shutdownOutput();
+      assertThat(rig.weft("service drain lb-sticky " + chosen)).contains("drained");
+    }
+  }
+
+  @Test
+  void leastConnectionsAvoidsABusyBackendAndRefusalsEjectOne() throws Exception {
+    ServiceView web =
+        rig.create(
+            "lb-least",
+            "--algorithm least-connections --health none --max-fails 3 --eject-time 1h");
+    try (Socket held = connect(client, web.ip(), 80)) {
+      String busy = backend(ask(held));
+      rig.untilRound(
+          web, Stream.of("b1", "b2", "b3").filter(b -> !b.equals(busy)).toArray(String[]::new));
+      until(
+          "only that connection counts",
+          () ->
+              backends("lb-least")
+                  .allMatch(b -> Objects.equals(b.connections(), b.name().equals(busy) ? 1 : 0)));
+    }
+    rig.servers.get(2).close();
+    try {
+      rig.untilRound(web, "b1", "b1", "b1", "b2", "b2", "b2");
+      assertThat(backends("lb-least").map(BackendView::state))
+          .containsExactly("healthy", "healthy", "ejected");
+    } finally {
+      rig.servers.set(2, new TestBackend(rig.endpoints.get(2)));
+    }
+  }
+
+  @Test
+  void everyHostServesAPublishedPort() throws Exception {
+    rig.create("lb-public", "--publish 9080");
+    Path one = Path.of(lab.lab().status().hosts().getFirst().netns());
+    for (var host : lab.lab().status().hosts()) {
+      untilRound(one, host.address(), 9080, "b1", "b2", "b3");
+      try (DatagramSocket flow = flow(one, host.address(), 9080)) {
+        until("UDP is published", () -> ask(flow).startsWith("b"));
+      }
+    }
+    untilRound(one, "127.0.0.1", 9080, "b1", "b2", "b3");
+
+    var hosts = lab.lab().status().hosts();
+    rig.applyPolicy(new PolicyRuleView(null, hosts.get(0).address() + "/32", List.of("tcp/8080")));
+    untilRound(Path.of(hosts.get(2).netns()), hosts.get(1).address(), 9080, ServiceRig.TIMEOUT);
+    untilRound(one, hosts.get(1).address(), 9080, "b1", "b2", "b3");
+  }
+
+  private Stream<BackendView> backends(String service) {
+    return Objects.requireNonNull(lab.client(1).service(service).backends()).stream();
+  }
+}

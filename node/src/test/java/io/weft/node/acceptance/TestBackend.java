@@ -1,0 +1,92 @@
+package io.weft.node.acceptance;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.netns.NetworkNamespace;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+
+/**
+ * A backend. It responds to each line and datagram with its name and the client's address, and to
+ * an HTTP request with {@link #status}.
+ */
+final class TestBackend implements AutoCloseable {
+  static final int PORT = 8080;
+
+  volatile int status = 200;
+  private final String name;
+  private final ServerSocket tcp;
+  private final DatagramSocket udp;
+
+  private interface Task {
+    void run() throws IOException;
+  }
+
+  TestBackend(AcceptanceLab.Attached endpoint) {
+    name = endpoint.view().name();
+    try (NetworkNamespace inside = NetworkNamespace.open(endpoint.netns())) {
+      tcp = inside.call(() -> new ServerSocket(PORT));
+      udp = inside.call(() -> new DatagramSocket(PORT));
+    }
+    start(this::accept);
+    start(this::receive);
+  }
+
+  private void accept() throws IOException {
+    while (true) {
+      Socket client = tcp.accept();
+      start(() -> serve(client));
+    }
+  }
+
+  private void serve(Socket client) throws IOException {
+    try (client) {
+      BufferedReader in =
+          new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        if (line.startsWith("GET /healthz ")) {
+          client.getOutputStream().write(("HTTP/1.0 " + status + " \r\n\r\n").getBytes(US_ASCII));
+          return;
+        }
+        client.getOutputStream().write(response(client.getInetAddress()));
+      }
+    }
+  }
+
+  private void receive() throws IOException {
+    while (true) {
+      DatagramPacket packet = new DatagramPacket(new byte[1], 1);
+      udp.receive(packet);
+      packet.setData(response(packet.getAddress()));
+      udp.send(packet);
+    }
+  }
+
+  private byte[] response(InetAddress client) {
+    return (name + " " + IpAddress.of(client) + "\n").getBytes(US_ASCII);
+  }
+
+  private static void start(Task task) {
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            task.run();
+          } catch (IOException _) {
+            // The socket was closed.
+          }
+        });
+  }
+
+  @Override
+  public void close() throws IOException {
+    tcp.close();
+    udp.close();
+  }
+}

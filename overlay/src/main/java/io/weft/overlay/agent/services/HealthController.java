@@ -1,0 +1,258 @@
+package io.weft.overlay.agent.services;
+
+import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.HealthCheck;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.request.Reply;
+import io.weft.overlay.service.BackendState;
+import io.weft.overlay.service.HealthRecord;
+import io.weft.overlay.service.ProbeOrder;
+import io.weft.overlay.service.Selections.Selection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks this host's backends and gossips their states. Only a backend's own host probes it, so the
+ * cost does not grow with the cluster and policy is no obstacle.
+ */
+public final class HealthController implements Controller {
+  private static final long RETIRE_MILLIS = 10_000;
+
+  /** An endpoint that is still attached by then returns to service. */
+  private static final long DETACH_MILLIS = 5_000;
+
+  /** A state has changed, or the checks must be selected again. */
+  record Changed() implements Signal {}
+
+  private static final class Watched {
+    LocalEndpoint endpoint;
+    final Map<HealthCheck, CheckRun> runs = new LinkedHashMap<>();
+    final List<Reply<Boolean>> waiting = new ArrayList<>();
+    long retireNanos = Long.MAX_VALUE;
+    HealthRecord published = HealthRecord.NONE;
+
+    Watched(LocalEndpoint endpoint) {
+      this.endpoint = endpoint;
+    }
+
+    boolean retiring() {
+      return retireNanos != Long.MAX_VALUE;
+    }
+  }
+
+  private final HostContext context;
+  private final EndpointController local;
+  private final Map<String, Watched> watched = new TreeMap<>();
+  private final Set<String> inherited = new TreeSet<>();
+  private @Nullable Map<String, BackendState> engine;
+  private long nextNanos = Long.MAX_VALUE;
+
+  public HealthController(Cluster cluster, EndpointController local) {
+    context = cluster.context();
+    this.local = local;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(ServiceInput.Probed.class, this::probed);
+    bus.on(ServiceInput.Retire.class, this::retire);
+    bus.on(
+        ServiceInput.EngineHealth.class,
+        report -> {
+          engine = report.states();
+          watched.values().forEach(this::publish);
+        });
+  }
+
+  /** Starts and stops checks. {@code atStart} is for the backends of the previous run. */
+  void select(Collection<Selection> selections, boolean atStart) {
+    Map<String, Set<HealthCheck>> wanted = wantedChecks(selections);
+    if (atStart) {
+      inherited.addAll(wanted.keySet());
+    }
+    watched.forEach(
+        (id, backend) -> {
+          if (!wanted.containsKey(id)) {
+            backend.waiting.forEach(reply -> reply.done(true));
+            context.gossip(new GossipInput.RemoveRecord(HealthRecord.KEY_PREFIX + id));
+          }
+        });
+    watched.keySet().retainAll(wanted.keySet());
+    wanted.forEach(
+        (id, checks) -> {
+          LocalEndpoint endpoint = Objects.requireNonNull(local.published().get(id));
+          Watched backend = watched.computeIfAbsent(id, _ -> new Watched(endpoint));
+          backend.endpoint = endpoint;
+          backend.runs.keySet().retainAll(checks);
+          for (HealthCheck check : checks) {
+            CheckRun run =
+                backend.runs.computeIfAbsent(
+                    check, _ -> new CheckRun(check, atStart, context.now()));
+            nextNanos = Math.min(nextNanos, run.dueNanos());
+          }
+          publish(backend);
+        });
+  }
+
+  private Map<String, Set<HealthCheck>> wantedChecks(Collection<Selection> selections) {
+    Map<String, Set<HealthCheck>> wanted = new TreeMap<>();
+    for (Selection selection : selections) {
+      Service service = selection.service();
+      for (PlacedEndpoint placed : selection.endpoints()) {
+        if (placed.host().equals(context.self)) {
+          String id = placed.endpoint().id();
+          Set<HealthCheck> checks = wanted.computeIfAbsent(id, _ -> new LinkedHashSet<>());
+          checks.add(service.balancing().health());
+          Watched known = watched.get(id);
+          if (service.settingOf(id).drained() || (known != null && known.retiring())) {
+            checks.add(service.balancing().drainCheck());
+          }
+        }
+      }
+    }
+    return wanted;
+  }
+
+  HealthRecord recordOf(String endpointId) {
+    Watched backend = watched.get(endpointId);
+    return backend == null ? HealthRecord.NONE : backend.published;
+  }
+
+  private void probed(ServiceInput.Probed result) {
+    Watched backend = watched.get(result.order().endpointId());
+    CheckRun run = backend == null ? null : backend.runs.get(result.order().check());
+    if (backend == null || run == null) {
+      return;
+    }
+    BackendState before = run.state();
+    run.finished(result.failure() == null, context.now());
+    nextNanos = Math.min(nextNanos, run.dueNanos());
+    if (run.state() == before) {
+      return;
+    }
+    String name = backend.endpoint.record().name();
+    if (run.state() == BackendState.UNHEALTHY) {
+      context.event("backend-unhealthy", name, run.check.probe() + " failed: " + result.failure());
+    } else if (run.state() == BackendState.HEALTHY) {
+      context.event("backend-healthy", name, run.check.probe() + " passed");
+    }
+    publish(backend);
+    if (run.drains()
+        && backend.runs.values().stream().noneMatch(r -> r.state() == BackendState.DRAINING)) {
+      finishRetiring(backend, true);
+    }
+  }
+
+  private void publish(Watched backend) {
+    BackendState runtime =
+        backend.retiring() ? BackendState.DRAINING : runtimeState(backend.endpoint);
+    SortedMap<Integer, BackendState> states = new TreeMap<>();
+    backend.runs.forEach(
+        (check, run) ->
+            states.put(
+                check.id(),
+                run.drains() || runtime == BackendState.HEALTHY ? run.state() : runtime));
+    if (!states.equals(backend.published.states())) {
+      backend.published = new HealthRecord(states);
+      context.gossip(
+          new GossipInput.PutRecord(
+              HealthRecord.KEY_PREFIX + backend.endpoint.record().id(),
+              backend.published.encode()));
+      context.bus.publish(new Changed());
+    }
+  }
+
+  private BackendState runtimeState(LocalEndpoint endpoint) {
+    Owner owner = endpoint.owner();
+    if (owner.runtime() == Owner.Kind.HOST) {
+      return BackendState.UNHEALTHY; // bridged DNAT cannot lead to an address of the host
+    }
+    if (owner.runtime() != Owner.Kind.DOCKER
+        || (engine == null && inherited.contains(endpoint.record().id()))) {
+      return BackendState.HEALTHY;
+    }
+    return engine == null
+        ? BackendState.STARTING
+        : engine.getOrDefault(owner.id(), BackendState.STARTING);
+  }
+
+  private void retire(ServiceInput.Retire request) {
+    List<LocalEndpoint> named =
+        watched.isEmpty() ? List.of() : local.detachable(request.idOrName());
+    Watched backend = named.size() == 1 ? watched.get(named.getFirst().record().id()) : null;
+    if (backend == null
+        || backend.runs.values().stream().allMatch(run -> run.state() == BackendState.UNHEALTHY)) {
+      request.reply().done(true);
+      return;
+    }
+    backend.runs.values().removeIf(CheckRun::drains); // its other services may still be sending
+    backend.waiting.add(request.reply());
+    retireUntil(backend, context.inMillis(RETIRE_MILLIS));
+  }
+
+  private void finishRetiring(Watched backend, boolean drained) {
+    if (!backend.waiting.isEmpty()) {
+      backend.waiting.forEach(reply -> reply.done(drained));
+      backend.waiting.clear();
+      retireUntil(backend, context.inMillis(DETACH_MILLIS));
+    }
+  }
+
+  private void retireUntil(Watched backend, long nanos) {
+    backend.retireNanos = nanos;
+    nextNanos = Math.min(nextNanos, nanos);
+    context.bus.publish(new Changed());
+  }
+
+  @Override
+  public void runDue() {
+    if (nextNanos > context.now()) {
+      return;
+    }
+    nextNanos = Long.MAX_VALUE;
+    for (Watched backend : watched.values()) {
+      if (backend.retireNanos <= context.now()) {
+        retireUntil(backend, Long.MAX_VALUE);
+        finishRetiring(backend, false);
+      }
+      nextNanos = Math.min(nextNanos, backend.retireNanos);
+      EndpointRecord record = backend.endpoint.record();
+      for (CheckRun run : backend.runs.values()) {
+        if (run.dueNanos() <= context.now()) {
+          run.started();
+          context
+              .out()
+              .probeBackend(
+                  new ProbeOrder(
+                      record.id(), local.netnsOf(record.id()), record.ips().getFirst(), run.check));
+        }
+        nextNanos = Math.min(nextNanos, run.dueNanos());
+      }
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return nextNanos;
+  }
+}

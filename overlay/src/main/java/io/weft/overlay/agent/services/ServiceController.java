@@ -1,0 +1,281 @@
+package io.weft.overlay.agent.services;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.core.GossipCore;
+import io.weft.gossip.core.GossipEvent;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.control.RegistryUpdate;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.underlay.UnderlayInput;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.path.PathState;
+import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryChange;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.service.Backend;
+import io.weft.overlay.service.BackendState;
+import io.weft.overlay.service.HealthRecord;
+import io.weft.overlay.service.Selections;
+import io.weft.overlay.service.Selections.Selection;
+import io.weft.overlay.service.ServicePlanner;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.ServiceNetwork;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where this host's clients are sent. It needs no quorum, so each side of a partition
+ * adapts.
+ */
+public final class ServiceController implements Controller {
+  /** How long a restarted agent leaves the kernel's rules alone while it waits for peers. */
+  private static final long TAKEOVER_MILLIS = 10_000;
+
+  private static final long TAKEOVER_POLL_MILLIS = 500;
+
+  private record RecordKey(NodeId host, String key) {}
+
+  private final Cluster cluster;
+  private final HostContext context;
+  private final GossipCore gossip;
+  private final EndpointController local;
+  private final PlanController plans;
+  private final HealthController health;
+  private final ClientTraffic traffic;
+  private final ServicePlanner planner;
+  private final Selections selections = new Selections();
+
+  /** Gossip hides the records of a failed host, whose backends are still the last resort. */
+  private final Map<RecordKey, HealthRecord> remoteHealth = new LinkedHashMap<>();
+
+  private Set<NodeId> tunnelsDown = Set.of();
+  private @Nullable List<ServiceNetwork> planned;
+  private List<Service> services = List.of();
+  private long topologyRevision = -1;
+  private long takeoverEndNanos;
+  private long takeoverPollNanos = Long.MAX_VALUE;
+  private boolean servicesStale = true;
+  private boolean stale;
+
+  public ServiceController(
+      Cluster cluster,
+      GossipCore gossip,
+      EndpointController local,
+      PlanController plans,
+      HealthController health) {
+    this.cluster = cluster;
+    this.gossip = gossip;
+    this.local = local;
+    this.plans = plans;
+    this.health = health;
+    context = cluster.context();
+    traffic = new ClientTraffic(context);
+    planner =
+        new ServicePlanner(
+            List.of(context.options.address().port(), context.options.espPort()),
+            this::backendsOf,
+            traffic::isSteady);
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        Signal.RegistryUpdated.class, signal -> servicesStale |= changesServices(signal.update()));
+    bus.on(Signal.FromGossip.class, signal -> gossiped(signal.event()));
+    bus.on(HealthController.Changed.class, _ -> stale = true);
+    bus.on(UnderlayInput.Paths.class, paths -> measured(paths.statuses()));
+    bus.on(
+        ServiceInput.Sampled.class,
+        sampled -> {
+          traffic.update(sampled.traffic(), selections.all());
+          stale = true;
+        });
+  }
+
+  @Override
+  public void start() {
+    takeoverEndNanos = context.inMillis(TAKEOVER_MILLIS);
+    if (cluster.replica().view().services().stream().anyMatch(Service::isBalanced)) {
+      takeoverPollNanos = context.now();
+    }
+  }
+
+  static boolean changesServices(RegistryUpdate update) {
+    return update.reset()
+        || update.changes().stream()
+            .anyMatch(
+                c ->
+                    c instanceof RegistryChange.ServiceIs
+                        || c instanceof RegistryChange.ServiceGone);
+  }
+
+  private void gossiped(GossipEvent event) {
+    NodeId host = event.member().id();
+    if (event instanceof GossipEvent.MemberForgotten || event instanceof GossipEvent.MemberLeft) {
+      remoteHealth.keySet().removeIf(key -> key.host().equals(host));
+    } else if (event instanceof GossipEvent.RecordChanged record
+        && record.key().startsWith(HealthRecord.KEY_PREFIX)) {
+      byte[] value = record.value();
+      remoteHealth.compute(
+          new RecordKey(host, record.key()),
+          (_, _) -> value == null ? null : HealthRecord.decode(value));
+      stale = true;
+    }
+  }
+
+  /** A peer without a tunnel counts as reachable: in a large cluster, traffic opens one. */
+  private void measured(List<PathStatus> paths) {
+    Set<NodeId> down = new TreeSet<>();
+    paths.stream()
+        .filter(path -> path.state() == PathState.DOWN)
+        .forEach(path -> down.add(path.peer().id()));
+    stale |= !down.equals(tunnelsDown);
+    tunnelsDown = down;
+  }
+
+  @Override
+  public void runDue() {
+    stale |= traffic.expire();
+    if (takeoverPollNanos <= context.now()) {
+      boolean over = context.now() >= takeoverEndNanos || knowsAllHosts();
+      takeoverPollNanos = over ? Long.MAX_VALUE : context.inMillis(TAKEOVER_POLL_MILLIS);
+      stale |= over;
+    }
+  }
+
+  private boolean knowsAllHosts() {
+    return cluster.replica().view().hosts().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .map(Host::id)
+        .allMatch(
+            id ->
+                id.equals(context.self)
+                    || (cluster.directory().host(id) != null && gossip.isWhole(id)));
+  }
+
+  @Override
+  public void settle() {
+    if (servicesStale) {
+      servicesStale = false;
+      selections.update(cluster.replica().view());
+      services = selections.all().stream().map(Selection::service).toList();
+    } else if (services.isEmpty() || (!stale && topologyRevision == plans.topologyRevision())) {
+      return;
+    }
+    selections.update(cluster.directory().endpoints().known().with(context.self, local.records()));
+    health.select(selections.all(), topologyRevision < 0);
+    topologyRevision = plans.topologyRevision();
+    stale = false;
+    if (takeoverPollNanos == Long.MAX_VALUE) {
+      List<ServiceNetwork> next =
+          planner.plan(cluster.replica().view(), plans.networks(), selections.all());
+      if (!next.equals(planned)) {
+        planned = next;
+        context.out().balance(next);
+      }
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return Math.min(takeoverPollNanos, traffic.nextDeadlineNanos());
+  }
+
+  /** The load-balanced services; the same list until one changes. */
+  public List<Service> services() {
+    return services;
+  }
+
+  /** What the kernel was last told. */
+  public List<ServiceNetwork> planned() {
+    return Objects.requireNonNullElse(planned, List.of());
+  }
+
+  /** A service's backends as this host sees them. */
+  public List<Backend> backends(String service) {
+    return selections.of(service).map(this::backendsOf).orElse(List.of());
+  }
+
+  private List<Backend> backendsOf(Selection selection) {
+    Service service = selection.service();
+    int checkId = service.balancing().health().id();
+    String region = gossip.self().labels().get(Routing.REGION_LABEL);
+    List<Backend> backends = new ArrayList<>();
+    for (PlacedEndpoint placed : selection.endpoints()) {
+      EndpointRecord endpoint = placed.endpoint();
+      Optional<Member> host = gossip.member(placed.host());
+      BackendState state = reportedState(service, checkId, placed);
+      boolean reachable =
+          host.filter(Member::present).isPresent() && !tunnelsDown.contains(placed.host());
+      if (!reachable && (state == BackendState.HEALTHY || state == BackendState.EJECTED)) {
+        state = BackendState.UNREACHABLE;
+      } else if (state == BackendState.HEALTHY && traffic.isEjected(service, endpoint)) {
+        state = BackendState.EJECTED;
+      }
+      boolean nearby =
+          region != null
+              && host.filter(h -> region.equals(h.labels().get(Routing.REGION_LABEL))).isPresent();
+      backends.add(
+          new Backend(
+              placed.host(),
+              endpoint,
+              state,
+              Backend.weightOf(endpoint, service.settingOf(endpoint.id())),
+              nearby,
+              traffic.connections(service, endpoint)));
+    }
+    return backends;
+  }
+
+  private BackendState reportedState(Service service, int checkId, PlacedEndpoint placed) {
+    String id = placed.endpoint().id();
+    HealthRecord record =
+        placed.host().equals(context.self)
+            ? health.recordOf(id)
+            : remoteHealth.getOrDefault(
+                new RecordKey(placed.host(), HealthRecord.KEY_PREFIX + id), HealthRecord.NONE);
+    return service.settingOf(id).drained()
+        ? record.states().getOrDefault(service.balancing().drainCheck().id(), BackendState.DRAINING)
+        : record.stateOf(checkId);
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    List<String> down =
+        planned().stream()
+            .flatMap(network -> network.frontends().stream())
+            .filter(f -> f.slots().isEmpty() && !f.isIpv6())
+            .map(Frontend::service)
+            .distinct()
+            .filter(
+                name -> backends(name).stream().anyMatch(b -> b.state() == BackendState.UNHEALTHY))
+            .toList();
+    if (!down.isEmpty()) {
+      String more = down.size() > 1 ? " (nor have " + (down.size() - 1) + " more)" : "";
+      report.accept(
+          Problem.warn(
+              "service-down",
+              "service '" + down.getFirst() + "' has no healthy backend" + more,
+              "see 'weft service backends " + down.getFirst() + "'"));
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.weft.overlay.agent.services;
+
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.request.Reply;
+import io.weft.overlay.service.BackendState;
+import io.weft.overlay.service.ProbeOrder;
+import io.weft.vxlan.desired.ServiceTraffic;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The inputs of load balancing. */
+public sealed interface ServiceInput extends HostInput {
+  /** A probe has ended; the failure is null if it passed. */
+  record Probed(ProbeOrder order, @Nullable String failure) implements ServiceInput {}
+
+  /** Docker's opinion of all its running containers, by Docker's endpoint ID. */
+  record EngineHealth(Map<String, BackendState> states) implements ServiceInput {}
+
+  /** The kernel's latest view of this host's connections. */
+  record Sampled(ServiceTraffic traffic) implements ServiceInput {}
+
+  /** Drains a local endpoint before it is detached. The reply is false if connections remain. */
+  record Retire(String idOrName, Reply<Boolean> reply) implements ServiceInput {}
+}

@@ -1,0 +1,170 @@
+package io.weft.overlay.registry;
+
+import io.weft.overlay.ipam.LocalAddresses;
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.ServiceCommands.CreateService;
+import io.weft.overlay.registry.ServiceCommands.SetBackend;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for load-balanced services. No lease ever covers a virtual address (INV-IPAM-1). */
+final class BalancerRules {
+  /** The top of an IPv6 subnet is for anycast (RFC 2526). */
+  private static final int ANYCAST_ADDRESSES = 128;
+
+  private static final int FIRST_AGENT_PORT = 7940;
+  private static final int LAST_AGENT_PORT = 7943;
+
+  private BalancerRules() {}
+
+  static CommandResult create(
+      RegistryData data, Network network, CreateService c, ServiceSpec spec) {
+    if (network.kind() == NetworkKind.POOL
+        || (spec.publishes() && network.kind() != NetworkKind.OVERLAY)) {
+      return Refusals.invalid(
+          "network '%s' is of kind %s and cannot %s; use an overlay network"
+              .formatted(
+                  network.name(),
+                  network.kind().text(),
+                  spec.publishes() ? "publish ports" : "balance services"));
+    }
+    Refused bad = checkHostPorts(data, spec);
+    if (bad != null) {
+      return bad;
+    }
+    if (data.isYoung()) {
+      return Refusals.young(data, "an address that seems free may be in use: try again in %d s");
+    }
+    Set<IpAddress> named = new TreeSet<>();
+    data.services.values().forEach(service -> named.addAll(service.addresses()));
+    IpAddress address = c.address() != null ? c.address() : choose(data, network, named);
+    IpPrefix subnet6 = network.subnet6();
+    IpAddress address6 = subnet6 == null ? null : highestFree(data, network, subnet6, named);
+    if (address == null || (subnet6 != null && address6 == null)) {
+      return new Refused(
+          RefusalCode.EXHAUSTED,
+          "network '%s' has no unleased address for a service; use a larger --subnet, or --reserve"
+              .formatted(network.name()));
+    }
+    if (!network.subnet().contains(address)
+        || LocalAddresses.isNeverGiven(network.subnet(), address)) {
+      return Refusals.invalid(
+          "%s is not a usable address of %s; choose another".formatted(address, network.subnet()));
+    }
+    if (named.contains(address) || data.leases.at(network.id(), address).isPresent()) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "%s belongs to a service or is leased to a host; choose another, or omit --ip"
+              .formatted(address));
+    }
+    Service service = new Service(c.name(), network.name(), address, address6, spec, List.of());
+    ServiceRules.put(data, service);
+    return new Done(new CommandResult.ServiceAnswer(service));
+  }
+
+  private static @Nullable Refused checkHostPorts(RegistryData data, ServiceSpec spec) {
+    for (ServicePort port : spec.ports().stream().filter(p -> p.published() != 0).toList()) {
+      if (port.published() >= FIRST_AGENT_PORT && port.published() <= LAST_AGENT_PORT) {
+        return Refusals.invalid(
+            "port %d is Weft's own; publish another".formatted(port.published()));
+      }
+      for (Service other : data.services.values()) {
+        if (other.isBalanced()
+            && other.balancing().ports().stream().anyMatch(port::sharesHostPort)) {
+          return new Refused(
+              RefusalCode.CONFLICT,
+              "service '%s' already publishes port %d; choose another"
+                  .formatted(other.name(), port.published()));
+        }
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable IpAddress choose(
+      RegistryData data, Network network, Set<IpAddress> named) {
+    IpPrefix reserved = network.reserved();
+    IpAddress address =
+        reserved == null ? null : ServiceRules.lowestFree(data, network, reserved, named);
+    return address != null ? address : highestFree(data, network, network.subnet(), named);
+  }
+
+  /** From the top, because hosts lease from the bottom. */
+  private static @Nullable IpAddress highestFree(
+      RegistryData data, Network network, IpPrefix subnet, Set<IpAddress> named) {
+    IpAddress above = subnet.last().plus(subnet.isIpv6() ? 1 - ANYCAST_ADDRESSES : 0);
+    IpAddress lowest = subnet.base().plus(1);
+    while (above.compareTo(lowest) > 0) {
+      above = above.plus(-1);
+      if (!named.contains(above)) {
+        Optional<Lease> lease = data.leases.at(network.id(), above);
+        if (lease.isEmpty()) {
+          return above;
+        }
+        above = lease.get().block().base();
+      }
+    }
+    return null;
+  }
+
+  /** A network's virtual addresses. An IPv6 one takes its whole block, as those are never split. */
+  static List<IpPrefix> taken(Collection<Service> services, Network network) {
+    return services.stream()
+        .filter(service -> service.isBalanced() && service.network().equals(network.name()))
+        .flatMap(service -> service.addresses().stream())
+        .map(ip -> ip.isIpv6() ? network.leasedWith(ip) : new IpPrefix(ip, ip.bits()))
+        .distinct()
+        .toList();
+  }
+
+  /** Why a host cannot lease this address, or null. */
+  static @Nullable Refused checkLeasable(RegistryData data, Network network, IpAddress address) {
+    return taken(data.services.values(), network).stream()
+            .anyMatch(range -> range.contains(address))
+        ? new Refused(
+            RefusalCode.CONFLICT,
+            "%s is kept for a load-balanced service; choose another address, and use --label to add a backend"
+                .formatted(address))
+        : null;
+  }
+
+  static CommandResult setBackend(RegistryData data, SetBackend c) {
+    Service old = data.services.get(c.service());
+    if (old == null || !old.isBalanced()) {
+      return new Refused(
+          RefusalCode.UNKNOWN,
+          "there is no load-balanced service '%s'; see 'weft service ls'".formatted(c.service()));
+    }
+    List<BackendSetting> settings = new ArrayList<>(old.settings());
+    settings.removeIf(
+        s ->
+            s.endpointId().equals(c.setting().endpointId()) || c.forget().contains(s.endpointId()));
+    if (c.setting().drained() || c.setting().weight() != 0) {
+      settings.add(c.setting());
+    }
+    if (settings.size() > RegistryLimits.MAX_BACKEND_SETTINGS) {
+      return new Refused(
+          RefusalCode.LIMIT,
+          "at most %d backends of a service can be drained or reweighted; use the label %s"
+              .formatted(RegistryLimits.MAX_BACKEND_SETTINGS, ServiceSpec.WEIGHT_LABEL));
+    }
+    ServiceRules.put(
+        data,
+        new Service(
+            old.name(),
+            old.network(),
+            old.address(),
+            old.address6(),
+            old.spec(),
+            List.copyOf(settings)));
+    return new Done(new CommandResult.Nothing());
+  }
+}

@@ -1,0 +1,105 @@
+package io.weft.overlay.registry;
+
+import io.weft.vxlan.desired.PortRange.Protocol;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Services in the log and in snapshots. */
+final class ServiceCodec {
+  private ServiceCodec() {}
+
+  static io.weft.overlay.registry.proto.Service encode(Service service) {
+    var proto =
+        io.weft.overlay.registry.proto.Service.newBuilder()
+            .setName(service.name())
+            .setNetwork(service.network())
+            .setIp(ProtoValues.ip(service.address()));
+    Optional.ofNullable(service.address6()).map(ProtoValues::ip).ifPresent(proto::setIp6);
+    if (service.isBalanced()) {
+      proto.setSpec(encode(service.balancing()));
+    }
+    service.settings().forEach(setting -> proto.addSettings(encode(setting)));
+    return proto.build();
+  }
+
+  static io.weft.overlay.registry.proto.ServiceSpec encode(ServiceSpec spec) {
+    HealthCheck health = spec.health();
+    var proto =
+        io.weft.overlay.registry.proto.ServiceSpec.newBuilder()
+            .setSelector(PolicyCodec.encode(spec.selector()))
+            .setAlgorithm(spec.algorithm().label())
+            .setProbe(health.probe().toString())
+            .setIntervalMillis(health.intervalMillis())
+            .setTimeoutMillis(health.timeoutMillis())
+            .setMaxFails(health.maxFails())
+            .setEjectMillis(health.ejectMillis());
+    for (ServicePort port : spec.ports()) {
+      proto
+          .addPortsBuilder()
+          .setUdp(port.protocol() == Protocol.UDP)
+          .setPort(port.port())
+          .setTarget(port.target())
+          .setPublished(port.published());
+    }
+    return proto.build();
+  }
+
+  static io.weft.overlay.registry.proto.BackendSetting encode(BackendSetting setting) {
+    return io.weft.overlay.registry.proto.BackendSetting.newBuilder()
+        .setEndpoint(setting.endpointId())
+        .setWeight(setting.weight())
+        .setDrained(setting.drained())
+        .build();
+  }
+
+  static Service decode(io.weft.overlay.registry.proto.Service proto)
+      throws MalformedRegistryException {
+    List<BackendSetting> settings = new ArrayList<>();
+    for (var setting : proto.getSettingsList()) {
+      settings.add(decode(setting));
+    }
+    return new Service(
+        proto.getName(),
+        proto.getNetwork(),
+        ProtoValues.ip(proto.getIp()),
+        proto.getIp6().isEmpty() ? null : ProtoValues.ip(proto.getIp6()),
+        proto.hasSpec() ? decode(proto.getSpec()) : null,
+        List.copyOf(settings));
+  }
+
+  static ServiceSpec decode(io.weft.overlay.registry.proto.ServiceSpec proto)
+      throws MalformedRegistryException {
+    try {
+      return new ServiceSpec(
+          PolicyCodec.selector(proto.getSelector()),
+          proto.getPortsList().stream()
+              .map(
+                  p ->
+                      new ServicePort(
+                          p.getUdp() ? Protocol.UDP : Protocol.TCP,
+                          p.getPort(),
+                          p.getTarget(),
+                          p.getPublished()))
+              .toList(),
+          ServiceSpec.algorithm(proto.getAlgorithm()),
+          new HealthCheck(
+              Probe.parse(proto.getProbe(), List.of()),
+              proto.getIntervalMillis(),
+              proto.getTimeoutMillis(),
+              proto.getMaxFails(),
+              proto.getEjectMillis()));
+    } catch (IllegalArgumentException e) {
+      throw new MalformedRegistryException("invalid service: " + e.getMessage());
+    }
+  }
+
+  static BackendSetting decode(io.weft.overlay.registry.proto.BackendSetting proto)
+      throws MalformedRegistryException {
+    try {
+      return new BackendSetting(proto.getEndpoint(), proto.getWeight(), proto.getDrained());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedRegistryException("invalid backend setting: " + e.getMessage());
+    }
+  }
+}

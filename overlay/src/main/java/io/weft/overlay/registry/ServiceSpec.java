@@ -1,0 +1,75 @@
+package io.weft.overlay.registry;
+
+import io.weft.vxlan.desired.Frontend.Algorithm;
+import io.weft.vxlan.desired.PortRange;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a load-balanced service selects, and how it balances. An invalid one cannot be built. */
+public record ServiceSpec(
+    LabelSelector selector, List<ServicePort> ports, Algorithm algorithm, HealthCheck health) {
+  /** The endpoint label that gives a backend its weight. */
+  public static final String WEIGHT_LABEL = "weft.weight";
+
+  private static final int MAX_PORTS = 16;
+  private static final int MAX_SELECTOR_LENGTH = 1_024;
+
+  public ServiceSpec {
+    ports = List.copyOf(ports);
+    if (ports.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a service with --select needs a port, such as --port 80:8080");
+    }
+    if (selector.labels().isEmpty() || selector.labels().containsKey("")) {
+      throw new IllegalArgumentException("the selector needs a label, such as --select app=web");
+    }
+    checkRange("the number of ports", ports.size(), 1, MAX_PORTS);
+    checkRange("the selector's length", selector.toString().length(), 1, MAX_SELECTOR_LENGTH);
+    for (int i = 0; i < ports.size(); i++) {
+      ServicePort port = ports.get(i);
+      for (ServicePort other : ports.subList(0, i)) {
+        if (port.sharesHostPort(other)
+            || (port.protocol() == other.protocol() && port.port() == other.port())) {
+          throw new IllegalArgumentException(
+              "%s and %s use the same port; give each its own".formatted(other, port));
+        }
+      }
+    }
+  }
+
+  /** Reads an algorithm's label. */
+  public static Algorithm algorithm(String label) {
+    return Stream.of(Algorithm.values())
+        .filter(a -> a.label().equals(label))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "'%s' is not an algorithm: use round-robin, source-hash or least-connections"
+                        .formatted(label)));
+  }
+
+  /** The backends' TCP ports. */
+  public static List<Integer> tcpTargets(List<ServicePort> ports) {
+    return ports.stream()
+        .filter(p -> p.protocol() == PortRange.Protocol.TCP)
+        .map(ServicePort::target)
+        .toList();
+  }
+
+  /** The check that tells when a backend has drained. */
+  public HealthCheck drainCheck() {
+    return HealthCheck.of(new Probe.Idle(tcpTargets(ports)));
+  }
+
+  public boolean publishes() {
+    return ports.stream().anyMatch(port -> port.published() != 0);
+  }
+
+  static void checkRange(String what, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          "%s must be from %d to %d, not %d".formatted(what, min, max, value));
+    }
+  }
+}

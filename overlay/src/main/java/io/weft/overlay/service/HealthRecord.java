@@ -1,0 +1,47 @@
+package io.weft.overlay.service;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.overlay.records.proto.BackendHealth;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What a host gossips about one of its backends: a state for each check, by the check's ID. */
+public record HealthRecord(SortedMap<Integer, BackendState> states) {
+  /** The endpoint's ID completes the key. */
+  public static final String KEY_PREFIX = "hc/";
+
+  public static final HealthRecord NONE = new HealthRecord(Collections.emptySortedMap());
+
+  /** As many as fit a gossip record. */
+  private static final int MAX_CHECKS = 512;
+
+  private static final List<BackendState> STATES = List.of(BackendState.values());
+
+  public BackendState stateOf(int checkId) {
+    return states.getOrDefault(checkId, BackendState.STARTING);
+  }
+
+  public byte[] encode() {
+    BackendHealth.Builder proto = BackendHealth.newBuilder();
+    states.entrySet().stream()
+        .limit(MAX_CHECKS)
+        .forEach(
+            e -> proto.addChecksBuilder().setId(e.getKey()).setState(STATES.indexOf(e.getValue())));
+    return proto.build().toByteArray();
+  }
+
+  /** What cannot be read is left out, so that the backend gets no traffic. */
+  public static HealthRecord decode(byte[] bytes) {
+    try {
+      SortedMap<Integer, BackendState> states = new TreeMap<>();
+      BackendHealth.parseFrom(bytes).getChecksList().stream()
+          .filter(check -> check.getState() >= 0 && check.getState() < STATES.size())
+          .forEach(check -> states.put(check.getId(), STATES.get(check.getState())));
+      return new HealthRecord(states);
+    } catch (InvalidProtocolBufferException _) {
+      return NONE;
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.weft.overlay.service;
+
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.service.Selections.Selection;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Plans the services of the networks on this host, reusing the frontends whose inputs are
+ * unchanged.
+ */
+public final class ServicePlanner {
+  private record Inputs(
+      Service service,
+      List<Backend> backends,
+      boolean steady,
+      boolean gateway,
+      List<Policy> policies) {}
+
+  private record Planned(Inputs inputs, List<Frontend> frontends) {}
+
+  private final List<Integer> agentPorts;
+  private final Function<Selection, List<Backend>> backendsOf;
+  private final Predicate<Selection> steady;
+  private Map<String, Planned> planned = Map.of();
+
+  /** The agent's own ports are never published, since that would cut the host off. */
+  public ServicePlanner(
+      List<Integer> agentPorts,
+      Function<Selection, List<Backend>> backendsOf,
+      Predicate<Selection> steady) {
+    this.agentPorts = agentPorts;
+    this.backendsOf = backendsOf;
+    this.steady = steady;
+  }
+
+  public List<ServiceNetwork> plan(
+      RegistryView registry, List<NetworkEndpoints> networks, Collection<Selection> all) {
+    Map<String, Planned> before = planned;
+    planned = new TreeMap<>();
+    List<ServiceNetwork> result = new ArrayList<>();
+    for (NetworkEndpoints network : networks) {
+      List<Selection> own =
+          all.stream().filter(s -> s.network().id().equals(network.id())).toList();
+      if (!own.isEmpty()) {
+        result.add(
+            planNetwork(network, own, registry.policiesOf(own.getFirst().network()), before));
+      }
+    }
+    return result;
+  }
+
+  private ServiceNetwork planNetwork(
+      NetworkEndpoints network,
+      List<Selection> selections,
+      List<Policy> policies,
+      Map<String, Planned> before) {
+    boolean gateway = network.local().values().stream().anyMatch(e -> e.gateway() != null);
+    Map<InetAddress, String> clients = new LinkedHashMap<>();
+    Map<InetAddress, MacAddress> neighbours = new LinkedHashMap<>();
+    for (EndpointRecord endpoint : network.local().values()) {
+      if (endpoint.gateway() == null) {
+        for (InetAddress ip : endpoint.ips()) {
+          clients.put(ip, DeviceNames.port(endpoint.id()));
+          neighbours.put(ip, endpoint.mac());
+        }
+      }
+    }
+    List<Frontend> frontends = new ArrayList<>();
+    for (Selection selection : selections) {
+      Service service = selection.service();
+      List<Backend> backends =
+          backendsOf.apply(selection).stream().filter(b -> holdsItsAddresses(network, b)).toList();
+      backends.forEach(
+          b -> b.endpoint().ips().forEach(ip -> neighbours.put(ip, b.endpoint().mac())));
+      Inputs inputs =
+          new Inputs(
+              service,
+              backends,
+              steady.test(selection),
+              gateway,
+              service.balancing().publishes() ? policies : List.of());
+      Planned entry = before.get(service.name());
+      if (entry == null || !entry.inputs().equals(inputs)) {
+        entry =
+            new Planned(
+                inputs,
+                Rotation.frontends(
+                    service,
+                    backends,
+                    inputs.steady(),
+                    port -> gateway && !agentPorts.contains(port),
+                    policies));
+      }
+      planned.put(service.name(), entry);
+      frontends.addAll(entry.frontends());
+    }
+    Network known = selections.getFirst().network();
+    List<IpPrefix> subnets =
+        Stream.concat(Stream.of(known.subnet()), Stream.ofNullable(known.subnet6())).toList();
+    return new ServiceNetwork(network.vni(), subnets, gateway, clients, neighbours, frontends);
+  }
+
+  /** A failed host's address may have passed to an endpoint that is no backend. */
+  private static boolean holdsItsAddresses(NetworkEndpoints network, Backend backend) {
+    PlacedEndpoint placed = new PlacedEndpoint(backend.host(), backend.endpoint());
+    return backend.endpoint().ips().stream()
+        .allMatch(ip -> placed.equals(network.holders().get(ip)));
+  }
+}

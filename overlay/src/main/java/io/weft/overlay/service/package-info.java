@@ -1,0 +1,5 @@
+/** Chooses and weights the backends of load-balanced services. See docs/internals/services.md. */
+@NullMarked
+package io.weft.overlay.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,217 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.endpoints.RangeExchange;
+import io.weft.overlay.agent.services.ServiceController;
+import io.weft.overlay.agent.services.ServiceInput;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.BackendSetting;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.HealthCheck;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.Probe;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceCommands;
+import io.weft.overlay.registry.ServiceCommands.CreateService;
+import io.weft.overlay.registry.ServicePort;
+import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.service.BackendState;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Services on three whole control planes, in virtual time. Host N runs backend N. */
+final class LoadBalancingTest {
+  private static final SortedMap<String, String> WEB = new TreeMap<>(Map.of("app", "web"));
+
+  private final HostWorld world;
+  private final List<EndpointRecord> backends = new ArrayList<>();
+
+  LoadBalancingTest(@TempDir Path directory) {
+    world = new HostWorld(1, directory).grown(3);
+    world.submit(
+        1,
+        new NetworkCommands.CreateNetwork("blue", IpPrefix.parse("10.32.0.0/26"), null, 0, 0, 27));
+    world.run(1_000);
+    for (int host = 1; host <= 3; host++) {
+      AttachOrder order =
+          new AttachOrder(
+              world.order("blue").id(), "blue", "/netns/web", "eth0", null, "web" + host, WEB);
+      backends.add(world.await(world.attaching(host, order)).granted().record());
+    }
+    create("web", null, Frontend.Algorithm.ROUND_ROBIN).granted(); // every address is leased by now
+    world.run(2_000);
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  @Test
+  void aFailingBackendLeavesEveryRotationAndWaitsOutItsEjection() {
+    assertEveryHostUses(1, 2, 3);
+    world.get(2).failing.add(backends.get(1).id());
+    world.run(2_000);
+    assertEveryHostUses(1, 3);
+    world.get(2).failing.clear();
+    world.run(7_000);
+    assertEveryHostUses(1, 3);
+    world.run(4_000);
+    assertEveryHostUses(1, 2, 3);
+  }
+
+  @Test
+  void eachSideOfAPartitionUsesItsOwnBackends() {
+    world.network.cut(3);
+    world.run(30_000);
+    assertThat(slots(1, "web")).containsExactly(1, 2);
+    assertThat(slots(3, "web")).containsExactly(3);
+    world.get(3).failing.add(backends.get(2).id());
+    world.run(2_000);
+    assertThat(slots(3, "web")).as("the last resort").containsExactly(1, 2);
+    world.get(3).failing.clear();
+    world.network.heal();
+    world.run(30_000);
+    assertEveryHostUses(1, 2, 3);
+  }
+
+  @Test
+  void theLocalRegionComesFirstWhileItHasAHealthyBackend() {
+    for (int host = 1; host <= 3; host++) {
+      world
+          .get(host)
+          .put(
+              new HostInput.ChangeLabels(
+                  new TreeMap<>(Map.of("region", host == 3 ? "us" : "eu")),
+                  List.of(),
+                  new Answer<>()));
+    }
+    world.run(2_000);
+    assertThat(slots(1, "web")).containsExactly(1, 2);
+    assertThat(slots(3, "web")).containsExactly(3);
+    world.get(3).failing.add(backends.get(2).id());
+    world.run(2_000);
+    assertEveryHostUses(1, 2);
+  }
+
+  @Test
+  void aRestartChangesNoRotationAndKeepsTheSettings() {
+    set("web", 1, 3, false);
+    set("web", 3, 0, true);
+    world.run(5_000);
+    world.get(2).restart();
+    for (int i = 0; i < 300; i++) {
+      world.run(10);
+      assertThat(slots(1, "web")).containsExactly(1, 1, 2, 1);
+      if (!services(2).planned().isEmpty()) {
+        assertThat(slots(2, "web")).containsExactly(1, 1, 2, 1);
+      }
+    }
+    assertEveryHostUses(1, 1, 2, 1);
+    assertThat(services(2).backends("web").getLast().state()).isEqualTo(BackendState.DRAINED);
+  }
+
+  @Test
+  void aRetiredBackendIsUnusedByTheReplyAndReturnsIfItStaysAttached() {
+    Answer<Boolean> retired = new Answer<>();
+    world.get(2).put(new ServiceInput.Retire("web2", retired));
+    assertThat(world.await(retired).granted()).isTrue();
+    assertEveryHostUses(1, 3);
+    world.run(7_000);
+    assertEveryHostUses(1, 2, 3);
+  }
+
+  @Test
+  void sourceHashMovesOnlyTheClientsOfTheBackendThatLeft() {
+    create("sticky", null, Frontend.Algorithm.SOURCE_HASH).granted();
+    world.run(1_000);
+    List<Integer> before = slots(1, "sticky");
+    assertThat(before).contains(1, 2, 3).isEqualTo(slots(2, "sticky"));
+    set("sticky", 2, 0, true);
+    List<Integer> after = slots(1, "sticky");
+    assertThat(IntStream.range(0, before.size()))
+        .allMatch(i -> before.get(i).equals(after.get(i)) == (before.get(i) != 2));
+  }
+
+  @Test
+  void noEndpointSharesAVirtualAddress_INV_IPAM_1() {
+    IpAddress used = IpAddress.of(backends.getFirst().ips().getFirst());
+    assertThat(create("taken", used, Frontend.Algorithm.ROUND_ROBIN).refusal().message())
+        .contains("in use on host");
+    create("chosen", used.plus(1), Frontend.Algorithm.ROUND_ROBIN).granted();
+    assertThat(
+            world
+                .await(world.attaching(1, world.order("blue", used.plus(1).toString())))
+                .refusal()
+                .message())
+        .contains("load-balanced service");
+    List<IpAddress> virtual =
+        world.get(1).core().registry().services().stream().map(Service::address).toList();
+    for (int free = 62 - backends.size() - virtual.size(); free > 0; free--) {
+      assertThat(IpAddress.of(world.attached(1, "blue").record().ips().getFirst()))
+          .isNotIn(virtual);
+    }
+    assertThat(world.await(world.attaching(2, world.order("blue"))).refusal().message())
+        .contains("no free address");
+  }
+
+  private Answer<CommandResult.Answer> create(
+      String name, @Nullable IpAddress ip, Frontend.Algorithm algorithm) {
+    ServiceSpec spec =
+        new ServiceSpec(
+            new LabelSelector(WEB),
+            ServicePort.parse(List.of("80"), List.of()),
+            algorithm,
+            HealthCheck.of(new Probe.Tcp(80)));
+    Answer<CommandResult.Answer> answer = new Answer<>();
+    world
+        .get(1)
+        .put(new RangeExchange.ClaimForService(new CreateService(name, "blue", ip, spec), answer));
+    return world.await(answer);
+  }
+
+  private void set(String service, int backend, int weight, boolean drained) {
+    world.submit(
+        1,
+        new ServiceCommands.SetBackend(
+            service,
+            new BackendSetting(backends.get(backend - 1).id(), weight, drained),
+            List.of()));
+  }
+
+  private void assertEveryHostUses(Integer... expected) {
+    for (int host = 1; host <= 3; host++) {
+      assertThat(slots(host, "web")).as("host %d", host).containsExactly(expected);
+    }
+  }
+
+  private ServiceController services(int host) {
+    return world.get(host).core().controller(ServiceController.class);
+  }
+
+  private List<Integer> slots(int host, String service) {
+    List<InetAddress> addresses = backends.stream().map(b -> b.ips().getFirst()).toList();
+    return services(host).planned().getFirst().frontends().stream()
+        .filter(f -> f.service().equals(service))
+        .flatMap(f -> f.slots().stream())
+        .map(slot -> addresses.indexOf(slot.getAddress()) + 1)
+        .toList();
+  }
+}

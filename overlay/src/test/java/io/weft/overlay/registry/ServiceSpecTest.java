@@ -1,0 +1,69 @@
+package io.weft.overlay.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.weft.vxlan.desired.Frontend;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ServiceSpecTest {
+  @ParameterizedTest
+  @CsvSource({
+    "80:8080, 9000, tcp, 9000:80/tcp, tcp:8080",
+    "53:5353/UDP 53, 53, http, 53:53/udp 53:53/tcp, http:53/",
+    "80 443:8443, 443, http:/up?a=%20, 443:443/tcp, http:80/up?a=%20",
+    "udp/53 80, 54/udp 81:80, http:9/x, 54:53/udp 81:80/tcp, http:9/x"
+  })
+  void readsWhatUsersWrite(
+      String ports, String publish, String check, String published, String probe)
+      throws MalformedRegistryException {
+    ServiceSpec spec = spec(ports, publish, check);
+    assertThat(spec.ports())
+        .filteredOn(port -> port.published() != 0)
+        .map(ServicePort::publishedText)
+        .containsExactly(published.split(" ", -1));
+    assertThat(spec.health().probe()).hasToString(probe);
+    assertThat(ServiceCodec.decode(ServiceCodec.encode(spec))).isEqualTo(spec);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1, tcp, from 1 to 65535",
+    "80:65536, 1, tcp, from 1 to 65535",
+    "80/sctp, 1, tcp, is not a port",
+    "80:1 80:2, 1, tcp, the same port",
+    "80 81, 1:80 1:81, tcp, the same port",
+    "80 81, 9000, tcp, HOSTPORT:PORT",
+    "80, 1 2, tcp, published twice",
+    "53/udp, 53, tcp, no TCP port",
+    "80, 1, http:/a b, not a health check"
+  })
+  void namesWhatIsWrong(String ports, String publish, String check, String message) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> spec(ports, publish, check))
+        .withMessageContaining(message);
+  }
+
+  @Test
+  void needsFeatureLevelTwo() {
+    assertThat(
+            FeatureLevel.requiredBy(
+                new ServiceCommands.CreateService("web", "blue", null, spec("80", "80", "none"))))
+        .isEqualTo(2);
+  }
+
+  private static ServiceSpec spec(String ports, String publish, String check) {
+    List<ServicePort> parsed =
+        ServicePort.parse(List.of(ports.split(" ", -1)), List.of(publish.split(" ", -1)));
+    return new ServiceSpec(
+        new LabelSelector(new TreeMap<>(Map.of("app", "web"))),
+        parsed,
+        Frontend.Algorithm.SOURCE_HASH,
+        HealthCheck.of(Probe.parse(check, ServiceSpec.tcpTargets(parsed))));
+  }
+}

@@ -1,0 +1,49 @@
+package io.weft.vxlan.desired;
+
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One port of a virtual address, and where its new connections go.
+ *
+ * @param published a port on the host's own addresses that leads here too, or 0
+ * @param sources a client of the published port must be in each of these lists
+ * @param slots the backends, each as often as its weight asks; if empty, connections are refused
+ * @param reportRefusals whether to report the connections that backends refuse
+ */
+public record Frontend(
+    String service,
+    PortRange.Protocol protocol,
+    InetSocketAddress address,
+    int published,
+    List<List<IpBlock>> sources,
+    Algorithm algorithm,
+    List<InetSocketAddress> slots,
+    CatchUp catchUp,
+    boolean reportRefusals) {
+  /** The longest list of slots. */
+  public static final int MAX_SLOTS = 8_192;
+
+  /** How a connection's backend is chosen. */
+  public enum Algorithm {
+    ROUND_ROBIN,
+    SOURCE_HASH,
+    LEAST_CONNECTIONS;
+
+    /** As the CLI and the API spell it. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** Backends with too few connections, which get all new ones within a rate limit. */
+  public record CatchUp(List<InetSocketAddress> slots, int burst, int perSecond) {
+    public static final CatchUp NONE = new CatchUp(List.of(), 0, 0);
+  }
+
+  public boolean isIpv6() {
+    return address.getAddress() instanceof Inet6Address;
+  }
+}

@@ -1,0 +1,169 @@
+package io.weft.vxlan.service;
+
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.desired.ServiceTraffic;
+import io.weft.vxlan.kernel.CachedKernel;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.nftables.TableCounters;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Reconciles the kernel with the host's services. They keep working after it is closed; apply an
+ * empty list to remove them. Use it from one thread, in the host's network namespace.
+ */
+public final class KernelBalancer implements AutoCloseable {
+  private static final Path BR_NETFILTER = Path.of("/proc/sys/net/bridge");
+
+  private final Kernel host = CachedKernel.openForLinks();
+  private final ServiceBridges bridges = new ServiceBridges(host);
+  private final ServiceTables tables = new ServiceTables();
+  private final Connections connections = new Connections();
+  private List<ServiceNetwork> applied = List.of();
+  private Map<InetSocketAddress, Set<InetSocketAddress>> udpBackends = Map.of();
+  private Set<SetElement> observed = Set.of();
+  private boolean complete;
+  private boolean countsConnections;
+  private boolean countsRefusals;
+
+  /** New connections from this host by service; empty if it has no table. */
+  public static Map<String, Long> connectionTotals() {
+    Map<String, Long> totals = new TreeMap<>();
+    TableCounters.read(ServiceRuleset.INET)
+        .forEach((name, count) -> totals.put(name.replaceFirst(ServiceRuleset.COUNTER, ""), count));
+    return totals;
+  }
+
+  /**
+   * Applies what has changed, and repairs what others have. A network's bridge may appear later.
+   *
+   * @return whether someone else had modified the tables
+   */
+  public boolean apply(List<ServiceNetwork> networks) {
+    boolean damaged = tables.takeModified();
+    boolean changed = damaged || !complete || !networks.equals(applied);
+    if (!bridges.takeDrift() && !changed) {
+      return false;
+    }
+    complete = false;
+    if (damaged) {
+      tables.invalidate();
+      udpBackends = Map.of(); // flows that began meanwhile were not translated
+    }
+    if (!networks.isEmpty() && !Files.exists(BR_NETFILTER)) {
+      throw new IllegalStateException("br_netfilter is not loaded; run 'modprobe br_netfilter'");
+    }
+    bridges.retain(networks);
+    eachBridge(networks, bridges::prepare);
+    if (changed) {
+      countsConnections =
+          frontends(networks).anyMatch(f -> f.algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS);
+      countsRefusals = frontends(networks).anyMatch(Frontend::reportRefusals);
+      tables.apply(networks, needsSamples());
+    }
+    eachBridge(networks, bridges::announce);
+    clearUdp(networks);
+    clearUnanswered(networks);
+    applied = networks;
+    complete = true;
+    return damaged;
+  }
+
+  private void eachBridge(
+      List<ServiceNetwork> networks, BiConsumer<ServiceNetwork, LinkState> action) {
+    for (ServiceNetwork network : networks) {
+      host.link(network.bridge())
+          .filter(link -> link.up() && link.kind().equals(LinkState.BRIDGE))
+          .ifPresent(bridge -> action.accept(network, bridge));
+    }
+  }
+
+  /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
+  private void clearUdp(List<ServiceNetwork> networks) {
+    Map<InetSocketAddress, Set<InetSocketAddress>> now = new HashMap<>();
+    for (Frontend frontend :
+        frontends(networks).filter(f -> f.protocol() == PortRange.Protocol.UDP).toList()) {
+      Set<InetSocketAddress> backends = Set.copyOf(frontend.slots());
+      now.put(frontend.address(), backends);
+      if (frontend.published() != 0) {
+        host.addresses().stream()
+            .map(InterfaceAddress::prefix)
+            .filter(own -> own.isIpv6() == frontend.isIpv6())
+            .forEach(
+                own ->
+                    now.put(new InetSocketAddress(own.address(), frontend.published()), backends));
+      }
+    }
+    if (!now.equals(udpBackends)) {
+      Map<InetSocketAddress, Set<InetSocketAddress>> withRemoved = new HashMap<>(now);
+      udpBackends.keySet().forEach(frontend -> withRemoved.putIfAbsent(frontend, Set.of()));
+      connections.deleteStaleUdp(withRemoved);
+      udpBackends = now;
+    }
+  }
+
+  private void clearUnanswered(List<ServiceNetwork> networks) {
+    Set<InetAddress> gone = new HashSet<>();
+    applied.forEach(network -> gone.addAll(network.neighbours().keySet()));
+    networks.forEach(network -> gone.removeAll(network.neighbours().keySet()));
+    if (!gone.isEmpty()) {
+      connections.deleteUnanswered(gone);
+    }
+  }
+
+  private static Stream<Frontend> frontends(List<ServiceNetwork> networks) {
+    return networks.stream().flatMap(network -> network.frontends().stream());
+  }
+
+  /** Whether any service depends on {@link #sample}. */
+  public boolean needsSamples() {
+    return countsConnections || countsRefusals;
+  }
+
+  /** Reads the traffic. Call it at least twice a second, or refusals are missed. */
+  public ServiceTraffic sample() {
+    Set<SetElement> before = observed;
+    observed =
+        countsRefusals
+            ? SetElement.read(
+                ServiceRuleset.INET,
+                set ->
+                    set.startsWith(ServiceRuleset.REFUSED)
+                        || set.startsWith(ServiceRuleset.ACCEPTED))
+            : Set.of();
+    Map<InetSocketAddress, Integer> refused = new HashMap<>();
+    Set<InetSocketAddress> accepting = new HashSet<>();
+    for (SetElement element : observed) {
+      if (element.set().startsWith(ServiceRuleset.ACCEPTED)) {
+        accepting.add(ServiceRuleset.backendOf(element));
+      } else if (!before.contains(element)) {
+        refused.merge(ServiceRuleset.backendOf(element), 1, Integer::sum);
+      }
+    }
+    return new ServiceTraffic(
+        countsConnections ? connections.countOpen() : Map.of(), refused, accepting);
+  }
+
+  @Override
+  public void close() {
+    connections.close();
+    tables.close();
+    bridges.close();
+    host.close();
+  }
+}

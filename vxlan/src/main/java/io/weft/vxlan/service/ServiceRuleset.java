@@ -1,0 +1,302 @@
+package io.weft.vxlan.service;
+
+import static io.weft.vxlan.nftables.Field.CONNECTION_MARK;
+import static io.weft.vxlan.nftables.Field.CONNECTION_STATUS;
+import static io.weft.vxlan.nftables.Field.DESTINATION_PORT;
+import static io.weft.vxlan.nftables.Field.IIFNAME;
+import static io.weft.vxlan.nftables.Field.OIFNAME;
+import static io.weft.vxlan.nftables.Field.PROTOCOL;
+import static io.weft.vxlan.nftables.Field.SOURCE_PORT;
+import static io.weft.vxlan.nftables.Field.TCP_FLAGS;
+
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.NamedSet;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.policy.PolicyEnforcer;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Renders the rules and set elements. A new connection costs three hash lookups, however many
+ * services and backends there are.
+ *
+ * <pre>
+ * chain prerouting { iifname . daddr &#64;addresses jump virtual; local daddr: vmap &#64;published }
+ * chain virtual    { daddr . protocol . dport vmap &#64;frontends; dnat to the sender }
+ * chain svc-F      { dnat to numgen inc mod N offset B map &#64;slots }
+ * </pre>
+ */
+final class ServiceRuleset {
+  static final Table INET = Table.inet("weft-services");
+  static final Table BRIDGE = Table.bridge(INET.name());
+
+  /** Prefix of a service's connection counter. */
+  static final String COUNTER = "connections-";
+
+  static final String REFUSED = "refused";
+  static final String ACCEPTED = "accepted";
+
+  /** Connection mark of an open connection that counts for least connections. */
+  static final int OPEN = 0x0010_0000;
+
+  private static final int MASQUERADE = 0x0020_0000;
+
+  /** After policy, whose choice of a zone comes first, and before defragmentation. */
+  private static final int EARLY = -440;
+
+  // Ahead of iptables and kube-proxy.
+  private static final int DNAT_PRIORITY = -110;
+  private static final int SNAT_PRIORITY = 90;
+
+  private static final int TCP = PortRange.Protocol.TCP.number();
+  private static final int UDP = PortRange.Protocol.UDP.number();
+  private static final int FIN = 1;
+  private static final int SYN = 2;
+  private static final int RST = 4;
+  private static final int REFUSALS_PER_SECOND = 200;
+  private static final int OBSERVED_MILLIS = 600;
+  private static final String VIRTUAL = "virtual";
+  private static final List<Boolean> FAMILIES = List.of(false, true);
+
+  private static final NamedSet SAME_PORT = NamedSet.of("same-port", IIFNAME, OIFNAME);
+
+  /** The chains and elements of a frontend. Its ID gives it a range of the slot map. */
+  record Part(int id, Ruleset rules, List<SetElement> elements) {}
+
+  private ServiceRuleset() {}
+
+  /** Hairpin mode would also return an endpoint's broadcasts to it. */
+  static Ruleset bridge() {
+    Ruleset rules = new Ruleset(BRIDGE);
+    rules.chain("forward", TableChange.FORWARD, EARLY);
+    rules.rule("forward").has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1).in(SAME_PORT).drop();
+    return rules;
+  }
+
+  /** The base chains, to which the frontends' parts are added. */
+  static Ruleset inet(List<ServiceNetwork> networks, boolean observe) {
+    Ruleset rules = new Ruleset(INET);
+    rules.chain("early", TableChange.PREROUTING, EARLY);
+    networks.forEach(network -> setZone(rules, network));
+    destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
+    destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
+    rules.natChain("postrouting", TableChange.POSTROUTING, SNAT_PRIORITY);
+    rules.rule("postrouting").has(CONNECTION_MARK, MASQUERADE, MASQUERADE).masquerade();
+    for (boolean ipv6 : FAMILIES) {
+      rules.rule("postrouting").family(ipv6).in(hairpins(ipv6)).nat().fromOriginalDestination(ipv6);
+      rules.rule(VIRTUAL).family(ipv6).nat().dispatch(frontends(ipv6));
+      // The host has no route for a rejection, so the client's own stack refuses, or answers a
+      // ping.
+      rules.rule(VIRTUAL).family(ipv6).protocol(TCP).nat().toSender(ipv6, true);
+      rules.rule(VIRTUAL).family(ipv6).protocol(UDP).nat().toSender(ipv6, true);
+      rules.rule(VIRTUAL).family(ipv6).nat().toSender(ipv6, false);
+    }
+    if (observe) {
+      observeTcp(rules);
+    }
+    return rules;
+  }
+
+  /** A bridge with a gateway shares the host's zone, because its connections are also routed. */
+  private static void setZone(Ruleset rules, ServiceNetwork network) {
+    if (!network.gateway()) {
+      rules
+          .rule("early")
+          .inByName(new String(SetElement.device(network.bridge()), StandardCharsets.US_ASCII))
+          .setConntrackZone(PolicyEnforcer.conntrackZone(network.vni()))
+          .accept();
+    }
+  }
+
+  private static void destinationNat(Ruleset rules, String chain, int hook, Field device) {
+    rules.natChain(chain, hook, DNAT_PRIORITY);
+    FAMILIES.forEach(
+        ipv6 -> rules.rule(chain).family(ipv6).in(addresses(ipv6, device)).jump(VIRTUAL));
+    // Nothing from ::1 can leave the host. Refused, a client of localhost tries 127.0.0.1.
+    rules.rule(chain).to(InetAddress.ofLiteral("::1")).accept();
+    FAMILIES.forEach(
+        ipv6 -> rules.rule(chain).family(ipv6).toHost().nat().dispatch(published(ipv6)));
+  }
+
+  /** Runs while a reply still has the backend's source address. */
+  private static void observeTcp(Ruleset rules) {
+    String chain = "observe";
+    for (int hook : List.of(TableChange.INPUT, TableChange.POSTROUTING)) {
+      String base = chain + "-" + hook;
+      rules.chain(base, hook, SNAT_PRIORITY);
+      rules.rule(base).protocol(TCP).has(TCP_FLAGS, FIN | SYN | RST, 0).accept();
+      rules.rule(base).protocol(TCP).afterDnat().jump(chain);
+    }
+    rules.rule(chain).protocol(TCP).has(TCP_FLAGS, SYN, 0).nat().markConnection(OPEN, 0).end();
+    for (boolean ipv6 : FAMILIES) {
+      Field backend = Field.source(ipv6);
+      Supplier<RuleWriter> reply = () -> rules.rule(chain).family(ipv6).protocol(TCP).reply();
+      reply
+          .get()
+          .has(TCP_FLAGS, SYN, SYN)
+          .update(NamedSet.dynamic(name(ACCEPTED, ipv6), OBSERVED_MILLIS, SOURCE_PORT, backend))
+          .end();
+      reply
+          .get()
+          .has(TCP_FLAGS, RST, RST)
+          .has(CONNECTION_STATUS, Connections.ASSURED, 0)
+          .limit(REFUSALS_PER_SECOND, REFUSALS_PER_SECOND)
+          .update(
+              NamedSet.dynamic(
+                  name(REFUSED, ipv6), OBSERVED_MILLIS, SOURCE_PORT, backend, DESTINATION_PORT))
+          .end();
+    }
+  }
+
+  /** The backend in an element of {@link #REFUSED} or {@link #ACCEPTED}. */
+  static InetSocketAddress backendOf(SetElement observed) {
+    ByteBuffer key = ByteBuffer.wrap(observed.bytes());
+    byte[] address = new byte[Field.source(observed.set().endsWith("6")).bytes()];
+    key.get(Integer.BYTES, address);
+    return new InetSocketAddress(IpAddress.ofBytes(address).toInetAddress(), key.getChar(0));
+  }
+
+  static List<SetElement> clients(ServiceNetwork network) {
+    List<SetElement> elements = new ArrayList<>();
+    network
+        .clients()
+        .forEach(
+            (ip, port) -> {
+              elements.add(
+                  SetElement.of(
+                      hairpins(ip instanceof Inet6Address).name(),
+                      ip.getAddress(),
+                      ip.getAddress()));
+              elements.add(
+                  SetElement.of(
+                      SAME_PORT.name(), SetElement.device(port), SetElement.device(port)));
+            });
+    return elements;
+  }
+
+  static Part frontend(int id, int vni, Frontend frontend) {
+    Part part = new Part(id, new Ruleset(INET), new ArrayList<>());
+    boolean ipv6 = frontend.isIpv6();
+    byte[] address = frontend.address().getAddress().getAddress();
+    byte[] protocol = {(byte) frontend.protocol().number()};
+    int port = frontend.address().getPort();
+    String chain = name("svc-" + frontend.service() + "-" + frontend.protocol() + "-" + port, ipv6);
+    for (String device : List.of(DeviceNames.bridge(vni), DeviceNames.exposed(vni))) {
+      part.elements.add(
+          SetElement.of(addresses(ipv6, IIFNAME).name(), SetElement.device(device), address));
+    }
+    part.elements.add(
+        SetElement.of(frontends(ipv6).name(), address, protocol, port(port)).jumpingTo(chain));
+    part.rules.rule(chain).count(part.rules.counter(COUNTER + frontend.service())).end();
+    if (frontend.slots().isEmpty()) {
+      return part;
+    }
+    balance(part, chain, frontend);
+    if (frontend.published() != 0) {
+      String entry = "pub-" + chain;
+      checkSources(part.rules, entry, frontend);
+      part.rules.rule(entry).nat().markConnection(MASQUERADE, MASQUERADE).jump(chain);
+      part.elements.add(
+          SetElement.of(published(ipv6).name(), protocol, port(frontend.published()))
+              .jumpingTo(entry));
+    }
+    return part;
+  }
+
+  private static void checkSources(Ruleset rules, String entry, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    for (int i = 0; i < frontend.sources().size(); i++) {
+      String chain = entry + "-" + i;
+      for (IpBlock block : frontend.sources().get(i)) {
+        if (block.cidr().isIpv6() == ipv6) {
+          rules
+              .rule(chain)
+              .family(ipv6)
+              .within(Field.source(ipv6), block.cidr(), block.except())
+              .leave();
+        }
+      }
+      rules.rule(chain).drop();
+      rules.rule(entry).jump(chain);
+    }
+  }
+
+  private static void balance(Part part, String chain, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    NamedSet slots =
+        NamedSet.of(name("slots", ipv6), Field.sequence(0, 1))
+            .mappedTo(Field.destination(ipv6), DESTINATION_PORT);
+    int first = part.id * 2 * Frontend.MAX_SLOTS;
+    int count = frontend.slots().size();
+    Frontend.CatchUp catchUp = frontend.catchUp();
+    int slot = first;
+    for (InetSocketAddress backend :
+        Stream.concat(frontend.slots().stream(), catchUp.slots().stream()).toList()) {
+      byte[] key =
+          ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(slot++).array();
+      part.elements.add(
+          SetElement.of(slots.name(), key)
+              .mappedTo(backend.getAddress().getAddress(), port(backend.getPort())));
+    }
+    Supplier<RuleWriter> rule =
+        () -> part.rules.rule(chain).family(ipv6).protocol(frontend.protocol().number());
+    if (frontend.algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS) {
+      rule.get().nat().markConnection(OPEN, OPEN).end();
+    }
+    if (!catchUp.slots().isEmpty()) {
+      rule.get()
+          .limit(catchUp.perSecond(), catchUp.burst())
+          .nat()
+          .toNextSlot(ipv6, slots, first + count, catchUp.slots().size());
+    }
+    if (frontend.algorithm() == Frontend.Algorithm.SOURCE_HASH) {
+      rule.get().nat().toHashedSlot(ipv6, slots, first, count);
+    } else {
+      rule.get().nat().toNextSlot(ipv6, slots, first, count);
+    }
+  }
+
+  /** Keyed by device, so that no network can reach another's services. */
+  private static NamedSet addresses(boolean ipv6, Field device) {
+    return NamedSet.of(name("addresses", ipv6), device, Field.destination(ipv6));
+  }
+
+  private static NamedSet frontends(boolean ipv6) {
+    return NamedSet.of(name("frontends", ipv6), Field.destination(ipv6), PROTOCOL, DESTINATION_PORT)
+        .mappedToChains();
+  }
+
+  private static NamedSet published(boolean ipv6) {
+    return NamedSet.of(name("published", ipv6), PROTOCOL, DESTINATION_PORT).mappedToChains();
+  }
+
+  private static NamedSet hairpins(boolean ipv6) {
+    return NamedSet.of(name("hairpins", ipv6), Field.source(ipv6), Field.destination(ipv6));
+  }
+
+  private static String name(String stem, boolean ipv6) {
+    return stem + (ipv6 ? ".v6" : ".v4");
+  }
+
+  private static byte[] port(int port) {
+    return ByteBuffer.allocate(Short.BYTES).putShort((short) port).array();
+  }
+}

@@ -1,0 +1,88 @@
+package io.weft.vxlan.service;
+
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.nftables.ManagedTable;
+import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.SetContents;
+import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.service.ServiceRuleset.Part;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Keeps the nftables tables current. Only the frontends that changed are rendered and sent. */
+final class ServiceTables implements AutoCloseable {
+  private record Key(int vni, Frontend frontend) {}
+
+  private final NftConnection connection = new NftConnection(ServiceRuleset.INET.name());
+  private final ManagedTable inet = new ManagedTable(connection, ServiceRuleset.INET, false);
+  private final ManagedTable bridge = new ManagedTable(connection, ServiceRuleset.BRIDGE, false);
+  private final SetContents contents = new SetContents();
+  private final Map<Key, Part> parts = new HashMap<>();
+  private final BitSet ids = new BitSet();
+  private List<SetElement> clients = List.of();
+
+  /** Whether someone else has changed the tables since the last call. */
+  boolean takeModified() {
+    return connection.takeModified();
+  }
+
+  /** Makes the next {@link #apply} replace the tables. */
+  void invalidate() {
+    inet.invalidate();
+    bridge.invalidate();
+  }
+
+  void apply(List<ServiceNetwork> networks, boolean observe) {
+    updateParts(networks);
+    clients.forEach(contents::remove);
+    clients = networks.stream().flatMap(n -> ServiceRuleset.clients(n).stream()).toList();
+    clients.forEach(contents::add);
+    boolean unused = networks.isEmpty();
+    Ruleset rules =
+        unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, observe);
+    parts.values().forEach(part -> rules.include(part.rules()));
+    Map<SetElement, Boolean> changes = contents.takeChanges();
+    try {
+      bridge.apply(
+          unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(), contents, changes);
+      inet.apply(rules, contents, changes);
+    } catch (LibcException e) {
+      invalidate(); // a table has missed these changes
+      throw e;
+    }
+  }
+
+  private void updateParts(List<ServiceNetwork> networks) {
+    Set<Key> wanted = new LinkedHashSet<>();
+    networks.forEach(
+        n -> n.frontends().forEach(frontend -> wanted.add(new Key(n.vni(), frontend))));
+    parts.forEach(
+        (key, part) -> {
+          if (!wanted.contains(key)) {
+            ids.clear(part.id());
+            part.elements().forEach(contents::remove);
+          }
+        });
+    parts.keySet().retainAll(wanted);
+    wanted.forEach(key -> parts.computeIfAbsent(key, this::add));
+  }
+
+  private Part add(Key key) {
+    Part part = ServiceRuleset.frontend(ids.nextClearBit(0), key.vni(), key.frontend());
+    ids.set(part.id());
+    part.elements().forEach(contents::add);
+    return part;
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}
