@@ -17,6 +17,9 @@ import io.weft.node.lab.PingLoop;
 import io.weft.node.testing.Netns;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.filter.PortFilters;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +94,7 @@ final class ReleasedUpgradeTest {
   @Test
   @Order(1)
   void hostsUpgradeAndRollBackUnderTraffic() throws Exception {
+    List<Integer> devices = vxlanDevices(1);
 
     restart(1, lab.lab());
     lab.createNetwork(1, "mixed", "10.33.0.0/16");
@@ -99,6 +103,7 @@ final class ReleasedUpgradeTest {
     lab.untilAllPing(ENDPOINTS);
 
     restart(1, releasedLab);
+    assertThat(vxlanDevices(1)).as("kept by both handovers").containsAll(devices);
     assertThat(log(1)).doesNotContain("registry-copy-damaged");
     assertThat(networks(1)).containsExactly("blue", "mixed");
 
@@ -237,6 +242,17 @@ final class ReleasedUpgradeTest {
       lab.untilVoters(3);
       lab.untilAllPing(ENDPOINTS);
       assertThat(pings.end().lost()).as("lost while host %d restarted", host).isZero();
+    }
+  }
+
+  /** Their indexes, which change if an encryptor is replaced without a handover. */
+  private static List<Integer> vxlanDevices(int host) {
+    try (NetworkNamespace namespace = lab.hostNamespace(host);
+        Kernel kernel = LinuxKernel.open(namespace)) {
+      return kernel.links().stream()
+          .filter(link -> link.vxlan() != null)
+          .map(LinkState::index)
+          .toList();
     }
   }
 

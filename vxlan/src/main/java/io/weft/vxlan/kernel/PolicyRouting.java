@@ -18,10 +18,10 @@ public final class PolicyRouting implements AutoCloseable {
   /** A route to a device, by interface index. */
   public record Entry(int table, IpPrefix destination, int device) {}
 
-  private static final int RTM_NEWRULE = 32;
-  private static final int RTM_DELRULE = 33;
+  static final int RTM_NEWRULE = 32;
+  static final int RTM_DELRULE = 33;
   private static final int RTA_PREFSRC = 7;
-  private static final int RTA_TABLE = 15;
+  static final int RTA_TABLE = 15;
   private static final int FRA_SRC = 2;
   private static final int FRA_PRIORITY = 6;
   private static final int FRA_SUPPRESS_PREFIXLEN = 14;
@@ -100,8 +100,12 @@ public final class PolicyRouting implements AutoCloseable {
         .attributeU32(FRA_TABLE, table);
   }
 
-  /** Accepts that the change has already been made. */
   private void ensure(MessageWriter request) {
+    ensure(socket, request);
+  }
+
+  /** Accepts that the change has already been made. */
+  static void ensure(NetlinkSocket socket, MessageWriter request) {
     try {
       socket.execute(request);
     } catch (NetlinkException e) {

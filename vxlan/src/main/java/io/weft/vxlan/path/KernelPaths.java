@@ -6,6 +6,7 @@ import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
+import io.weft.vxlan.kernel.PathRoutes;
 import io.weft.vxlan.nftables.OwnTable;
 import io.weft.vxlan.relay.RelayTable;
 import io.weft.vxlan.relay.SidebandMessage;

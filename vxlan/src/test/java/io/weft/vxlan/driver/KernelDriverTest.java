@@ -24,6 +24,7 @@ class KernelDriverTest {
         EspKernel.Clock.REAL,
         List.of(
             KernelFirewallCases.class.getName() + "#espPassesWithoutOpeningTheVxlanPort()",
+            KernelRelayCases.class.getName() + "#aliasedPeersTalkThroughFirewallsAndARotation()",
             cases + "#endpointsReachEachOtherAndTheWireShowsOnlyProtocol50(boolean)",
             cases + "#aKernelHostAndAUserHostUnderstandEachOther(boolean)"));
   }

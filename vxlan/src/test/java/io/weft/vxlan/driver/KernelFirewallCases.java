@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class KernelFirewallCases {
 
   /** Stateful and default-deny, at the priority that firewalld uses. */
-  private static final String FIREWALL =
+  static final String FIREWALL =
 """
 nft 'table inet host { chain in { type filter hook input priority 10
   ct state established,related accept

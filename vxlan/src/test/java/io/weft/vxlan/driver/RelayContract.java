@@ -69,9 +69,12 @@ abstract class RelayContract {
   }
 
   @Test
-  void aliasedPeersExchangeFramesAndTunnelProbesThroughARotation() throws Exception {
+  void aliasedPeersTalkThroughFirewallsAndARotation() throws Exception {
     InetAddress alias = InetAddress.ofLiteral("240.0.0.7");
     try (RelayHosts hosts = new RelayHosts(driver(), false)) {
+      for (Host host : List.of(hosts.one, hosts.three)) {
+        Namespaces.sh(host.namespace, KernelFirewallCases.FIREWALL);
+      }
       hosts.relay(hosts.three, udp(hosts.one), udp(hosts.two));
       for (int generation : List.of(1, 2)) {
         for (Host end : List.of(hosts.one, hosts.two)) {

@@ -1,4 +1,4 @@
-package io.weft.vxlan.path;
+package io.weft.vxlan.kernel;
 
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.SocketAddresses;
@@ -26,22 +26,12 @@ import java.util.Set;
  * ip route add default dev UNDERLAY table 7943
  * </pre>
  */
-final class PathRoutes {
+public final class PathRoutes {
   private static final int TABLE = 7943;
   private static final int PRIORITY = 7943;
 
   // linux/rtnetlink.h and linux/fib_rules.h. Rules and routes share a header layout and attributes.
-  private static final int RTM_NEWROUTE = 24;
-  private static final int RTM_DELROUTE = 25;
-  private static final int RTM_NEWRULE = 32;
-  private static final int RTM_DELRULE = 33;
   private static final int RTM_GETRULE = 34;
-  private static final int HEADER_BYTES = 12;
-  private static final int RTN_UNICAST = 1;
-  private static final int RTA_DST = 1;
-  private static final int RTA_OIF = 4;
-  private static final int RTA_PRIORITY = 6;
-  private static final int RTA_TABLE = 15;
   private static final int FRA_IP_PROTO = 22;
   private static final int FRA_DPORT_RANGE = 24;
   private static final int UDP = 17;
@@ -51,7 +41,7 @@ final class PathRoutes {
   private final byte[] portRange;
   private boolean clean;
 
-  PathRoutes(InetAddress local, int vxlanPort) {
+  public PathRoutes(InetAddress local, int vxlanPort) {
     family = SocketAddresses.family(local);
     portRange =
         ByteBuffer.allocate(Integer.BYTES)
@@ -62,34 +52,34 @@ final class PathRoutes {
   }
 
   /** Routes these peers, and no others, to the underlay device with this index. */
-  void apply(Set<InetAddress> peers, int device) {
+  public void apply(Set<InetAddress> peers, int device) {
     if (peers.isEmpty() || device == LOOPBACK_INDEX) { // routes over loopback bypass IPsec
       remove();
       return;
     }
     clean = false;
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
-      execute(
+      PolicyRouting.ensure(
           socket,
-          message(RTM_NEWROUTE, Netlink.CREATE | Netlink.EXCLUSIVE, 0)
-              .attributeU32(RTA_OIF, device));
+          message(Rtnetlink.RTM_NEWROUTE, Netlink.CREATE | Netlink.EXCLUSIVE, 0)
+              .attributeU32(Rtnetlink.RTA_OIF, device));
       Set<InetAddress> missing = new HashSet<>(peers);
       prune(socket, missing);
       for (InetAddress peer : missing) {
-        execute(
+        PolicyRouting.ensure(
             socket,
-            rule(RTM_NEWRULE, peer.getAddress())
+            rule(PolicyRouting.RTM_NEWRULE, peer.getAddress())
                 .attributeU8(FRA_IP_PROTO, UDP)
                 .attribute(FRA_DPORT_RANGE, portRange));
       }
     }
   }
 
-  void remove() {
+  public void remove() {
     if (!clean) {
       try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
         prune(socket, new HashSet<>());
-        execute(socket, message(RTM_DELROUTE, 0, 0));
+        PolicyRouting.ensure(socket, message(Rtnetlink.RTM_DELROUTE, 0, 0));
       } catch (NetlinkException e) {
         if (e.errno() != Errno.EOPNOTSUPP && e.errno() != Errno.EAFNOSUPPORT) { // no policy routing
           throw e;
@@ -103,21 +93,23 @@ final class PathRoutes {
   private void prune(NetlinkSocket socket, Set<InetAddress> wanted) {
     for (NetlinkMessage message :
         socket.dump(
-            new MessageWriter(RTM_GETRULE, Netlink.DUMP).u8(family).zeros(HEADER_BYTES - 1))) {
-      Attributes rule = message.attributes(HEADER_BYTES);
-      byte[] peer = rule.octets(RTA_DST);
-      if (peer == null || rule.u32(RTA_TABLE, 0) != TABLE) {
+            new MessageWriter(RTM_GETRULE, Netlink.DUMP)
+                .u8(family)
+                .zeros(Rtnetlink.RTMSG_BYTES - 1))) {
+      Attributes rule = message.attributes(Rtnetlink.RTMSG_BYTES);
+      byte[] peer = rule.octets(Rtnetlink.RTA_DST);
+      if (peer == null || rule.u32(PolicyRouting.RTA_TABLE, 0) != TABLE) {
         continue;
       }
       if (!Arrays.equals(rule.octets(FRA_DPORT_RANGE), portRange)
           || !wanted.remove(IpAddress.ofBytes(peer).toInetAddress())) {
-        execute(socket, rule(RTM_DELRULE, peer));
+        PolicyRouting.ensure(socket, rule(PolicyRouting.RTM_DELRULE, peer));
       }
     }
   }
 
   private MessageWriter rule(int type, byte[] peer) {
-    return message(type, 0, peer.length * Byte.SIZE).attribute(RTA_DST, peer);
+    return message(type, 0, peer.length * Byte.SIZE).attribute(Rtnetlink.RTA_DST, peer);
   }
 
   private MessageWriter message(int type, int flags, int prefixLength) {
@@ -125,19 +117,9 @@ final class PathRoutes {
         .u8(family)
         .u8(prefixLength)
         .zeros(5)
-        .u8(RTN_UNICAST) // in a rule: FR_ACT_TO_TBL
+        .u8(Rtnetlink.RTN_UNICAST) // in a rule: FR_ACT_TO_TBL
         .u32(0)
-        .attributeU32(RTA_TABLE, TABLE)
-        .attributeU32(RTA_PRIORITY, PRIORITY);
-  }
-
-  private static void execute(NetlinkSocket socket, MessageWriter request) {
-    try {
-      socket.execute(request);
-    } catch (NetlinkException e) {
-      if (e.errno() != Errno.EEXIST && e.errno() != Errno.ESRCH && e.errno() != Errno.ENOENT) {
-        throw e;
-      }
-    }
+        .attributeU32(PolicyRouting.RTA_TABLE, TABLE)
+        .attributeU32(Rtnetlink.RTA_PRIORITY, PRIORITY);
   }
 }
