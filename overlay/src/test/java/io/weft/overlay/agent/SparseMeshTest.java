@@ -47,7 +47,8 @@ final class SparseMeshTest {
     leader = Objects.requireNonNull(world.leader());
     far =
         world.live().stream()
-            .filter(h -> h != leader && !linked(h).contains(leader)).filter(h -> linked(h).stream().anyMatch(n -> !world.voters().contains(n.number)))
+            .filter(h -> h != leader && !linked(h).contains(leader))
+            .filter(h -> linked(h).stream().anyMatch(n -> !world.voters().contains(n.number)))
             .findFirst()
             .orElseThrow();
   }
