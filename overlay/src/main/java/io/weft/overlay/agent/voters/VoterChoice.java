@@ -2,8 +2,11 @@ package io.weft.overlay.agent.voters;
 
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -170,11 +173,9 @@ final class VoterChoice {
   /** With one voter in another's place, if that is better. */
   private SortedSet<NodeId> improved(SortedSet<NodeId> present) {
     SortedSet<NodeId> best = present;
+    Collection<NodeId> newcomers = distinctNewcomers(present);
     for (NodeId out : present) {
-      for (NodeId in : hosts.keySet()) {
-        if (!fit(in) || present.contains(in)) {
-          continue;
-        }
+      for (NodeId in : newcomers) {
         SortedSet<NodeId> other = with(without(present, out), in);
         int order =
             Comparator.comparingLong(this::misplaced)
@@ -187,6 +188,25 @@ final class VoterChoice {
       }
     }
     return best;
+  }
+
+  /** Hosts that differ only in their ID are equally good, so the first stands for them all. */
+  private Collection<NodeId> distinctNewcomers(SortedSet<NodeId> present) {
+    record Traits(String region, String zone, int unreachableFrom, boolean pinned) {}
+    Map<Traits, NodeId> first = new LinkedHashMap<>();
+    hosts.forEach(
+        (id, host) -> {
+          if (fit(id) && !present.contains(id)) {
+            first.putIfAbsent(
+                new Traits(
+                    host.region(),
+                    host.zone(),
+                    host.unreachableFrom(),
+                    policy.pinned().contains(id)),
+                id);
+          }
+        });
+    return first.values();
   }
 
   /** How many vote although others are pinned. */
