@@ -1,4 +1,5 @@
 package io.weft.node.agent;
+import io.weft.node.services.BalancerWorker;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weft.overlay.registry.HostCommands;
@@ -115,6 +116,7 @@ final class AgentHost {
             engine,
             new RaftMetrics(new SimpleMeterRegistry()),
             worker,
+            new BalancerWorker(false, inbox::put),
             files,
             new RegistryWriter(files::saveRegistry, AgentHost::failed),
             new EventLog(),

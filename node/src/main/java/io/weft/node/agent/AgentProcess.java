@@ -72,6 +72,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
+import io.weft.vxlan.service.KernelBalancer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -228,7 +229,8 @@ final class AgentProcess implements AutoCloseable {
             access,
             new EndpointRoutes(Path.of(settings.socket() + ".routes")),
             inbox::put);
-    BalancerWorker balancer = opened(new BalancerWorker(kernel, inbox::put));
+    BalancerWorker balancer =
+        opened(new BalancerWorker(KernelBalancer.isInUse(kernel), inbox::put));
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft service create|rm|ls}. */
+/** {@code weft service}. */
 @Command(
     name = "service",
     aliases = "services",

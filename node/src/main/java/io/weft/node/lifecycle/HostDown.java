@@ -26,6 +26,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
+import io.weft.vxlan.service.KernelBalancer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +115,7 @@ public final class HostDown {
       List<String> endpoints = new PortWiring(kernel).attached();
       endpoints.forEach(id -> kernel.change(new KernelChange.SetUp(DeviceNames.port(id), false)));
       removeTunnels(config);
+      KernelBalancer.removeAll(kernel);
       WeftConfig settings = config.settings();
       try (HostAccess access =
           new HostAccess(

@@ -4,10 +4,10 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.input.InputText;
-import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.ServiceTraffic;
 import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.service.KernelBalancer;
 import java.util.List;
 import java.util.Objects;
@@ -41,10 +41,10 @@ public final class BalancerWorker implements AutoCloseable {
   private boolean sampleChanged;
   private long sampleNanos = System.nanoTime();
 
-  public BalancerWorker(Kernel host, Consumer<HostInput> inputs) {
+  /** {@code inherited} says whether a previous run left services in the kernel. */
+  public BalancerWorker(boolean inherited, Consumer<HostInput> inputs) {
     this.inputs = inputs;
-    inherited =
-        host.links().stream().anyMatch(link -> DeviceNames.vniOfServices(link.name()).isPresent());
+    this.inherited = inherited;
   }
 
   /** Sets the desired state. For the control thread. */
@@ -146,12 +146,10 @@ public final class BalancerWorker implements AutoCloseable {
   /** Stops, and removes the services from the kernel, as the host has left its cluster. */
   public void clear() {
     close();
-    if (inherited || thread.getState() != Thread.State.NEW) {
-      try (KernelBalancer kernel = new KernelBalancer()) {
-        kernel.apply(List.of());
-      } catch (RuntimeException e) {
-        failed(e);
-      }
+    try (Kernel kernel = LinuxKernel.open()) {
+      KernelBalancer.removeAll(kernel);
+    } catch (RuntimeException e) {
+      failed(e);
     }
   }
 

@@ -83,6 +83,14 @@ final class ServiceFaultsTest {
   }
 
   @Test
+  void metricsCountBackendsAndConnections() {
+    assertThat(lab.sh(1, "curl -sS --noproxy '*' http://127.0.0.1:7941/metrics"))
+        .contains("weft_service_backends{service=\"web\",state=\"healthy\"} 3")
+        .contains("weft_service_active_backends{service=\"web\"} 3")
+        .containsPattern("weft_service_connections_total.service=\"web\". [1-9]");
+  }
+
+  @Test
   void damageIsRepaired() throws Exception {
     for (String damage :
         List.of(

@@ -11,9 +11,9 @@ import io.weft.vxlan.desired.Frontend.CatchUp;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPort;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,13 +83,13 @@ public final class Rotation {
               ? hashed(active)
               : interleaved(active, Backend::weight);
       for (ServicePort port : spec.ports()) {
-        Function<Backend, InetSocketAddress> target =
-            b -> new InetSocketAddress(addressOf(b, virtual).orElseThrow(), port.target());
+        Function<Backend, IpPort> target =
+            b -> new IpPort(addressOf(b, virtual).orElseThrow(), port.target());
         frontends.add(
             new Frontend(
                 service.name(),
                 port.protocol(),
-                new InetSocketAddress(virtual.toInetAddress(), port.port()),
+                new IpPort(virtual.toInetAddress(), port.port()),
                 publish.test(port.published()) ? port.published() : 0,
                 sources(policies, active, port),
                 spec.algorithm(),
@@ -124,7 +124,7 @@ public final class Rotation {
    * new ones are short-lived and can all avoid the busiest backends.
    */
   private static CatchUp catchUp(
-      List<Backend> active, boolean steady, Function<Backend, InetSocketAddress> target) {
+      List<Backend> active, boolean steady, Function<Backend, IpPort> target) {
     double level =
         active.stream().mapToDouble(b -> (double) b.connections() / b.weight()).max().orElse(0);
     ToIntFunction<Backend> deficit = b -> (int) Math.round(level * b.weight()) - b.connections();
@@ -133,7 +133,7 @@ public final class Rotation {
       return CatchUp.NONE;
     }
     int total = behind.stream().mapToInt(deficit).sum();
-    List<InetSocketAddress> slots = interleaved(behind, deficit).stream().map(target).toList();
+    List<IpPort> slots = interleaved(behind, deficit).stream().map(target).toList();
     return steady
         ? new CatchUp(slots, Math.max(total, STEADY_BURST), STEADY_PER_SECOND)
         : new CatchUp(slots, total, 1);

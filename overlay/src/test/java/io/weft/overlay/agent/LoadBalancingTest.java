@@ -211,7 +211,7 @@ final class LoadBalancingTest {
     return services(host).planned().getFirst().frontends().stream()
         .filter(f -> f.service().equals(service))
         .flatMap(f -> f.slots().stream())
-        .map(slot -> addresses.indexOf(slot.getAddress()) + 1)
+        .map(slot -> addresses.indexOf(slot.ip()) + 1)
         .toList();
   }
 }

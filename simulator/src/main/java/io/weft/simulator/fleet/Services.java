@@ -61,7 +61,7 @@ final class Services {
         .flatMap(network -> network.frontends().stream())
         .filter(frontend -> frontend.service().equals(service.name()))
         .flatMap(frontend -> frontend.slots().stream())
-        .map(slot -> IpAddress.of(slot.getAddress()))
+        .map(slot -> IpAddress.of(slot.ip()))
         .sorted()
         .toList();
   }

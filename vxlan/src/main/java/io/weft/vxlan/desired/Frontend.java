@@ -1,7 +1,7 @@
 package io.weft.vxlan.desired;
 
+import io.weft.vxlan.ip.IpPort;
 import java.net.Inet6Address;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,11 +16,11 @@ import java.util.Locale;
 public record Frontend(
     String service,
     PortRange.Protocol protocol,
-    InetSocketAddress address,
+    IpPort address,
     int published,
     List<List<IpBlock>> sources,
     Algorithm algorithm,
-    List<InetSocketAddress> slots,
+    List<IpPort> slots,
     CatchUp catchUp,
     boolean reportRefusals) {
   /** The longest list of slots. */
@@ -39,11 +39,11 @@ public record Frontend(
   }
 
   /** Backends with too few connections, which get all new ones within a rate limit. */
-  public record CatchUp(List<InetSocketAddress> slots, int burst, int perSecond) {
+  public record CatchUp(List<IpPort> slots, int burst, int perSecond) {
     public static final CatchUp NONE = new CatchUp(List.of(), 0, 0);
   }
 
   public boolean isIpv6() {
-    return address.getAddress() instanceof Inet6Address;
+    return address.ip() instanceof Inet6Address;
   }
 }

@@ -1,6 +1,6 @@
 package io.weft.vxlan.desired;
 
-import java.net.InetSocketAddress;
+import io.weft.vxlan.ip.IpPort;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,8 +12,6 @@ import java.util.Set;
  * @param accepting the backends that have just accepted one
  */
 public record ServiceTraffic(
-    Map<InetSocketAddress, Integer> open,
-    Map<InetSocketAddress, Integer> refused,
-    Set<InetSocketAddress> accepting) {
+    Map<IpPort, Integer> open, Map<IpPort, Integer> refused, Set<IpPort> accepting) {
   public static final ServiceTraffic NONE = new ServiceTraffic(Map.of(), Map.of(), Set.of());
 }

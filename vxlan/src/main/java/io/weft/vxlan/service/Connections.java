@@ -3,12 +3,12 @@ package io.weft.vxlan.service;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPort;
 import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +41,11 @@ final class Connections implements AutoCloseable {
   private static final int MAX_DUMP_BYTES = 32 << 20;
 
   private record Entry(int family, Attributes attributes) {
-    InetSocketAddress frontend() {
+    IpPort frontend() {
       return end(ORIGINAL, 1);
     }
 
-    InetSocketAddress backend() {
+    IpPort backend() {
       return end(REPLY, 0);
     }
 
@@ -58,10 +58,10 @@ final class Connections implements AutoCloseable {
     }
 
     /** The source (0) or destination (1) of a tuple. */
-    private InetSocketAddress end(int direction, int side) {
+    private IpPort end(int direction, int side) {
       Attributes tuple = attributes.nested(direction);
       byte[] ip = tuple.nested(1).octets((family == Sockets.AF_INET ? 1 : 3) + side);
-      return new InetSocketAddress(
+      return new IpPort(
           IpAddress.ofBytes(Objects.requireNonNull(ip)).toInetAddress(),
           tuple.nested(2).be16(2 + side, 0));
     }
@@ -78,7 +78,7 @@ final class Connections implements AutoCloseable {
   private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER);
 
   /** The connections marked {@link ServiceRuleset#OPEN}, by backend. */
-  Map<InetSocketAddress, Integer> countOpen() {
+  Map<IpPort, Integer> countOpen() {
     return dump(request(0)
             .attributeBe32(MARK, ServiceRuleset.OPEN)
             .attributeBe32(MARK_MASK, ServiceRuleset.OPEN))
@@ -86,7 +86,7 @@ final class Connections implements AutoCloseable {
   }
 
   /** Deletes the UDP flows to these frontends that lead elsewhere than to their backends. */
-  void deleteStaleUdp(Map<InetSocketAddress, Set<InetSocketAddress>> backends) {
+  void deleteStaleUdp(Map<IpPort, Set<IpPort>> backends) {
     for (int family : List.of(Sockets.AF_INET, Sockets.AF_INET6)) {
       MessageWriter request = request(family);
       int tuple = request.begin(ORIGINAL | NESTED);
@@ -96,7 +96,7 @@ final class Connections implements AutoCloseable {
       delete(
           request,
           entry -> {
-            Set<InetSocketAddress> current = backends.get(entry.frontend());
+            Set<IpPort> current = backends.get(entry.frontend());
             return entry.isUdp() && current != null && !current.contains(entry.backend());
           });
     }
@@ -108,7 +108,7 @@ final class Connections implements AutoCloseable {
         request(0).attributeBe32(STATUS, DNAT).attributeBe32(STATUS_MASK, DNAT | SEEN_REPLY),
         entry ->
             (entry.status() & (DNAT | SEEN_REPLY)) == DNAT
-                && backends.contains(entry.backend().getAddress()));
+                && backends.contains(entry.backend().ip()));
   }
 
   /** Older kernels ignore a request's filter, so the predicate must repeat it. */

@@ -1,9 +1,11 @@
 package io.weft.vxlan.service;
 
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.ServiceTraffic;
+import io.weft.vxlan.ip.IpPort;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
@@ -11,7 +13,6 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.TableCounters;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class KernelBalancer implements AutoCloseable {
   private final ServiceTables tables = new ServiceTables();
   private final Connections connections = new Connections();
   private List<ServiceNetwork> applied = List.of();
-  private Map<InetSocketAddress, Set<InetSocketAddress>> udpBackends = Map.of();
+  private Map<IpPort, Set<IpPort>> udpBackends = Map.of();
   private Set<SetElement> observed = Set.of();
   private boolean complete;
   private boolean countsConnections;
@@ -47,6 +48,21 @@ public final class KernelBalancer implements AutoCloseable {
     TableCounters.read(ServiceRuleset.INET)
         .forEach((name, count) -> totals.put(name.replaceFirst(ServiceRuleset.COUNTER, ""), count));
     return totals;
+  }
+
+  /** Whether the kernel has services, perhaps of a previous run. */
+  public static boolean isInUse(Kernel kernel) {
+    return kernel.links().stream()
+        .anyMatch(link -> DeviceNames.vniOfServices(link.name()).isPresent());
+  }
+
+  /** Removes all services, once nothing maintains them. */
+  public static void removeAll(Kernel kernel) {
+    if (isInUse(kernel)) {
+      try (KernelBalancer balancer = new KernelBalancer()) {
+        balancer.apply(List.of());
+      }
+    }
   }
 
   /**
@@ -95,22 +111,20 @@ public final class KernelBalancer implements AutoCloseable {
 
   /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
   private void clearUdp(List<ServiceNetwork> networks) {
-    Map<InetSocketAddress, Set<InetSocketAddress>> now = new HashMap<>();
+    Map<IpPort, Set<IpPort>> now = new HashMap<>();
     for (Frontend frontend :
         frontends(networks).filter(f -> f.protocol() == PortRange.Protocol.UDP).toList()) {
-      Set<InetSocketAddress> backends = Set.copyOf(frontend.slots());
+      Set<IpPort> backends = Set.copyOf(frontend.slots());
       now.put(frontend.address(), backends);
       if (frontend.published() != 0) {
         host.addresses().stream()
             .map(InterfaceAddress::prefix)
             .filter(own -> own.isIpv6() == frontend.isIpv6())
-            .forEach(
-                own ->
-                    now.put(new InetSocketAddress(own.address(), frontend.published()), backends));
+            .forEach(own -> now.put(new IpPort(own.address(), frontend.published()), backends));
       }
     }
     if (!now.equals(udpBackends)) {
-      Map<InetSocketAddress, Set<InetSocketAddress>> withRemoved = new HashMap<>(now);
+      Map<IpPort, Set<IpPort>> withRemoved = new HashMap<>(now);
       udpBackends.keySet().forEach(frontend -> withRemoved.putIfAbsent(frontend, Set.of()));
       connections.deleteStaleUdp(withRemoved);
       udpBackends = now;
@@ -146,8 +160,8 @@ public final class KernelBalancer implements AutoCloseable {
                     set.startsWith(ServiceRuleset.REFUSED)
                         || set.startsWith(ServiceRuleset.ACCEPTED))
             : Set.of();
-    Map<InetSocketAddress, Integer> refused = new HashMap<>();
-    Set<InetSocketAddress> accepting = new HashSet<>();
+    Map<IpPort, Integer> refused = new HashMap<>();
+    Set<IpPort> accepting = new HashSet<>();
     for (SetElement element : observed) {
       if (element.set().startsWith(ServiceRuleset.ACCEPTED)) {
         accepting.add(ServiceRuleset.backendOf(element));

@@ -98,7 +98,7 @@ final class ServiceBridges implements AutoCloseable {
     MacAddress mac =
         host.link(DeviceNames.SERVICES + network.vni()).map(LinkState::mac).orElseThrow();
     Map<InetAddress, MacAddress> neighbours = new HashMap<>(network.neighbours());
-    network.frontends().forEach(frontend -> neighbours.put(frontend.address().getAddress(), mac));
+    network.frontends().forEach(frontend -> neighbours.put(frontend.address().ip(), mac));
     putNeighbours(bridge, neighbours, true);
     if (network.publishes()) {
       // For clients of localhost. The gateway's rules guard it, and it goes with the gateway.

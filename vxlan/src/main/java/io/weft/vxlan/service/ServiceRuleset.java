@@ -15,6 +15,7 @@ import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPort;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
 import io.weft.vxlan.nftables.RuleWriter;
@@ -25,7 +26,6 @@ import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.policy.PolicyEnforcer;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -167,11 +167,11 @@ final class ServiceRuleset {
   }
 
   /** The backend in an element of {@link #REFUSED} or {@link #ACCEPTED}. */
-  static InetSocketAddress backendOf(SetElement observed) {
+  static IpPort backendOf(SetElement observed) {
     ByteBuffer key = ByteBuffer.wrap(observed.bytes());
     byte[] address = new byte[Field.source(observed.set().endsWith("6")).bytes()];
     key.get(Integer.BYTES, address);
-    return new InetSocketAddress(IpAddress.ofBytes(address).toInetAddress(), key.getChar(0));
+    return new IpPort(IpAddress.ofBytes(address).toInetAddress(), key.getChar(0));
   }
 
   static List<SetElement> clients(ServiceNetwork network) {
@@ -195,9 +195,9 @@ final class ServiceRuleset {
   static Part frontend(int id, int vni, Frontend frontend) {
     Part part = new Part(id, new Ruleset(INET), new ArrayList<>());
     boolean ipv6 = frontend.isIpv6();
-    byte[] address = frontend.address().getAddress().getAddress();
+    byte[] address = frontend.address().ip().getAddress();
     byte[] protocol = {(byte) frontend.protocol().number()};
-    int port = frontend.address().getPort();
+    int port = frontend.address().port();
     String chain = name("svc-" + frontend.service() + "-" + frontend.protocol() + "-" + port, ipv6);
     for (String device : List.of(DeviceNames.bridge(vni), DeviceNames.exposed(vni))) {
       part.elements.add(
@@ -248,13 +248,13 @@ final class ServiceRuleset {
     int count = frontend.slots().size();
     Frontend.CatchUp catchUp = frontend.catchUp();
     int slot = first;
-    for (InetSocketAddress backend :
+    for (IpPort backend :
         Stream.concat(frontend.slots().stream(), catchUp.slots().stream()).toList()) {
       byte[] key =
           ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(slot++).array();
       part.elements.add(
           SetElement.of(slots.name(), key)
-              .mappedTo(backend.getAddress().getAddress(), port(backend.getPort())));
+              .mappedTo(backend.ip().getAddress(), port(backend.port())));
     }
     Supplier<RuleWriter> rule =
         () -> part.rules.rule(chain).family(ipv6).protocol(frontend.protocol().number());

@@ -10,7 +10,7 @@ import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.service.Selections.Selection;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceTraffic;
-import java.net.InetSocketAddress;
+import io.weft.vxlan.ip.IpPort;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -94,15 +94,14 @@ final class ClientTraffic {
     return service.balancing().algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS;
   }
 
-  private static int sum(
-      Map<InetSocketAddress, Integer> counts, Service service, EndpointRecord endpoint) {
+  private static int sum(Map<IpPort, Integer> counts, Service service, EndpointRecord endpoint) {
     return targets(service, endpoint).mapToInt(target -> counts.getOrDefault(target, 0)).sum();
   }
 
-  private static Stream<InetSocketAddress> targets(Service service, EndpointRecord endpoint) {
+  private static Stream<IpPort> targets(Service service, EndpointRecord endpoint) {
     return service.balancing().ports().stream()
         .map(ServicePort::target)
         .distinct()
-        .flatMap(port -> endpoint.ips().stream().map(ip -> new InetSocketAddress(ip, port)));
+        .flatMap(port -> endpoint.ips().stream().map(ip -> new IpPort(ip, port)));
   }
 }
