@@ -180,7 +180,7 @@ class ModuleRulesTest {
         "it sees only the image and the public interface",
         "chaos",
         "simulator",
-        "node.cli",
+        "node.cli", "node.table",
         "node.api",
         "node.lab",
         "vxlan.netns",
