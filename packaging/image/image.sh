@@ -98,8 +98,8 @@ add_docker_manifest() { # ARCHIVE NAME
 
 # containerd imports a short name as it is, but looks a pod's image up by its full name.
 add_containerd_name() { # ARCHIVE NAME
-  tar -xOf "$1" index.json |
-    sed "s|\"annotations\":{|&\"io.containerd.image.name\":\"docker.io/library/$2:$version\",|" >index.json
+  tar -xf "$1" index.json
+  sed -i "s|\"annotations\":{|&\"io.containerd.image.name\":\"docker.io/library/$2:$version\",|" index.json
   tar --delete -f "$1" index.json
   tar --owner=0 --group=0 --numeric-owner --mtime=@1 -rf "$1" index.json
 }

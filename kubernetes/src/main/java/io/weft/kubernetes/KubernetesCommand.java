@@ -78,9 +78,11 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
           ErrorKind.USAGE,
           "'weft kubernetes' runs only in a pod: install the Helm chart or the manifest");
     }
-    // Every caller retries by itself, with fresh state.
+    // Every caller retries by itself, with fresh state. With HTTP/2, requests would keep using
+    // the connection to a dead API server.
     ConfigBuilder config =
         new ConfigBuilder()
+            .withHttp2Disable(true)
             .withRequestRetryBackoffLimit(0)
             .withWatchReconnectInterval(RECONNECT_MILLIS);
     return new KubernetesClientBuilder().withConfig(config.build()).build();

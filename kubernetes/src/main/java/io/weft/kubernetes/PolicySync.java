@@ -11,6 +11,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyCommands;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.request.Reply;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,9 @@ import java.util.stream.Collectors;
 
 /** Copies NetworkPolicy objects to the registry, from which every host enforces them. */
 final class PolicySync {
+  /** A watch whose server has vanished without closing it looks idle for minutes. */
+  private static final Duration RELIST_INTERVAL = Duration.ofMinutes(1);
+
   private final KubernetesClient client;
   private final CoreClient calls;
   private final PolicyTranslation translation;
@@ -34,6 +38,7 @@ final class PolicySync {
   private final SortedMap<String, String> rejected = new ConcurrentSkipListMap<>();
 
   private String reconciledVersion = "";
+  private long relistedNanos = System.nanoTime();
 
   PolicySync(KubernetesClient client, CoreClient calls, String network) {
     this.client = client;
@@ -41,27 +46,18 @@ final class PolicySync {
     translation = new PolicyTranslation(network);
   }
 
-  /** Synchronizes each namespace in which the cache and the registry differ. */
+  /** Throws while some rules are rejected. */
   void reconcile(Watches watches) {
     String version =
         watches.policies.lastSyncResourceVersion()
             + "/"
             + calls.look(core -> core.registry().policyRevision());
     if (!version.equals(reconciledVersion)) {
-      Map<String, List<NetworkPolicy>> cached =
-          watches.policies.getStore().list().stream()
-              .collect(Collectors.groupingBy(policy -> policy.getMetadata().getNamespace()));
-      Map<String, Set<Policy>> stored = stored();
-      Set<String> namespaces = new TreeSet<>(cached.keySet());
-      namespaces.addAll(stored.keySet());
-      rejected.clear();
-      for (String namespace : namespaces) {
-        if (!translate(namespace, cached.getOrDefault(namespace, List.of()))
-            .equals(stored.getOrDefault(namespace, Set.of()))) {
-          write(namespace);
-        }
-      }
+      writeDiffering(watches.policies.getStore().list());
       reconciledVersion = version;
+    } else if (System.nanoTime() - relistedNanos > RELIST_INTERVAL.toNanos()) {
+      writeDiffering(client.resources(NetworkPolicy.class).inAnyNamespace().list().getItems());
+      relistedNanos = System.nanoTime();
     }
     Map.Entry<String, String> first = rejected.firstEntry();
     if (first != null) {
@@ -81,6 +77,21 @@ final class PolicySync {
               + rejected.getOrDefault(namespace, "the registry is full"));
     }
     catchUp();
+  }
+
+  private void writeDiffering(List<NetworkPolicy> all) {
+    Map<String, List<NetworkPolicy>> seen =
+        all.stream().collect(Collectors.groupingBy(policy -> policy.getMetadata().getNamespace()));
+    Map<String, Set<Policy>> stored = stored();
+    Set<String> namespaces = new TreeSet<>(seen.keySet());
+    namespaces.addAll(stored.keySet());
+    rejected.clear();
+    for (String namespace : namespaces) {
+      Set<Policy> desired = translate(namespace, seen.getOrDefault(namespace, List.of()));
+      if (!desired.equals(stored.getOrDefault(namespace, Set.of()))) {
+        write(namespace);
+      }
+    }
   }
 
   /** Returns whether every selected pod is at least isolated. */

@@ -12,6 +12,8 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 
 /**
  * This node's caches of API objects. They reconnect indefinitely, and relist when a watch expires.
@@ -35,7 +37,11 @@ final class Watches implements AutoCloseable {
 
   /** Whether every cache is filled and receives updates. */
   boolean current() {
-    return all.stream().allMatch(informer -> informer.hasSynced() && informer.isWatching());
+    try {
+      return all.stream().allMatch(informer -> informer.hasSynced() && informer.isWatching());
+    } catch (CancellationException | CompletionException _) {
+      return false; // isWatching rethrows the failure of the last attempt
+    }
   }
 
   String lastFailure() {

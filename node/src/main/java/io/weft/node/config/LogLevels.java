@@ -17,6 +17,9 @@ public final class LogLevels {
       }
       ((Logger) LoggerFactory.getLogger("io.atomix"))
           .setLevel(chosen.isGreaterOrEqual(Level.INFO) ? Level.ERROR : Level.WARN);
+      // It logs a stack trace for each reconnection; the agent reports an outage once.
+      ((Logger) LoggerFactory.getLogger("io.fabric8"))
+          .setLevel(chosen.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.WARN);
       root.setLevel(chosen.isGreaterOrEqual(Level.WARN) ? chosen : Level.WARN);
     }
   }

@@ -12,7 +12,13 @@ import io.weft.node.acceptance.DockerHosts.Host;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.StatusView;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.security.token.JoinToken;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,13 +48,26 @@ class KubernetesTest {
   private String web;
 
   @BeforeAll
-  void installTheChartAfterAFounderHasDied() throws Exception {
+  void installTheChartWithAFounderThatStalls() throws Exception {
     cluster = new KubernetesCluster("kubernetes");
     cluster.start("nftables");
     cluster.sh(HELM + " --set nodeSelector.held=back");
-    cluster.sh("kubectl -n weft patch secret weft-join -p 'stringData: {cluster: k8s-abandoned}'");
-    cluster.sh(HELM);
+    // h1 has claimed and founded a cluster, and returns only after h2 has taken over.
+    String uid = cluster.sh("kubectl -n weft get secret weft-join -o jsonpath={.metadata.uid}");
+    String claim =
+        "k8s-%016x"
+            .formatted(
+                UUID.nameUUIDFromBytes((uid + "h1").getBytes(StandardCharsets.UTF_8))
+                    .getMostSignificantBits());
+    cluster.sh("kubectl -n weft patch secret weft-join -p 'stringData: {cluster: " + claim + "}'");
+    cluster.host(1).sh("weft init --set cluster=" + claim);
+    cluster.sh(
+        "kubectl label node h2 held=back; kubectl wait node h2 --for condition=Ready --timeout 220s");
+    cluster.sh("kubectl label node h1 held=back");
     cluster.awaitWeft();
+    assertThat(cluster.host(1).client().status().cluster())
+        .isEqualTo(cluster.host(2).client().status().cluster())
+        .isNotEqualTo(claim);
     cluster.deployWorkload();
     web = cluster.ip("web");
   }
@@ -142,6 +161,31 @@ class KubernetesTest {
   }
 
   @Test
+  void aRevokedTokenAndAnEmptiedSecretAreReplaced() {
+    String read = "kubectl -n weft get secret weft-join -o jsonpath={.data.%s} | base64 -d";
+    String id = JoinToken.parse(cluster.sh(read.formatted("token"))).id();
+    cluster.host(2).client().revokeToken(id);
+    cluster.await(read.formatted("token") + " | grep -qv " + id);
+    cluster.sh("kubectl -n weft patch secret weft-join -p '{\"data\": null}'");
+    cluster.await(
+        read.formatted("cluster") + " | grep -x " + cluster.host(2).client().status().cluster());
+  }
+
+  @Test
+  void rulesBeyondTheNetworksLimitAllowNothingAndAreReported() {
+    String filler =
+        IntStream.rangeClosed(1, RegistryLimits.MAX_NETWORK_PORTS)
+            .mapToObj(i -> "{port: " + (1_000 + i) + "}")
+            .collect(Collectors.joining(","));
+    cluster.apply(policy("default", "web", WEB.formatted("{ports: [" + filler + ", {port: 80}]}")));
+    await(cluster.host(2), API + "status | grep kubernetes-policy");
+    cluster.sh(dropped("near", web));
+    cluster.apply(policy("default", "web", WEB.formatted("{ports: [{port: 80}]}")));
+    cluster.await(fetch("near", web));
+    await(cluster.host(2), API + "status | grep -v kubernetes-policy");
+  }
+
+  @Test
   void aRolloutLosesNoPacket() {
     cluster.apply(
         policy(
@@ -216,7 +260,7 @@ class KubernetesTest {
     cluster.sh("kubectl delete pod --all-namespaces --field-selector spec.nodeName=h1 --force");
     cluster.host(1).kill("kubelet");
     cluster.control("kubelet", "1");
-    cluster.await("kubectl get node h1");
+    cluster.await("kubectl label node h1 held=back");
     cluster.apply(pod("default", "again", 1, 0, "true"));
     cluster.awaitPods("default");
     assertThat(cluster.await(fetch("near", cluster.ip("again")))).isEqualTo("again");
