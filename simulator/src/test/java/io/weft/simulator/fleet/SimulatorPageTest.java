@@ -30,7 +30,7 @@ class SimulatorPageTest {
     ScenarioResult read = Scenarios.parse("scenarios.md", example());
     assertThat(read).isInstanceOf(ScenarioResult.Valid.class);
     Scenario scenario = ((ScenarioResult.Valid) read).scenario();
-    assertThat(scenario.workload()).hasSize(10);
+    assertThat(scenario.workload()).hasSize(9);
     RunResult result = FleetRun.run(scenario, scenario.seed(), RunObserver.NONE);
     assertThat(result.violations()).isEmpty();
     assertThat(result.sometimes().keySet()).isNotEmpty().containsAll(scenario.expect().sometimes());

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -85,14 +84,15 @@ public final class KernelBalancer implements AutoCloseable {
       throw new IllegalStateException("br_netfilter is not loaded; run 'modprobe br_netfilter'");
     }
     bridges.retain(networks);
-    eachBridge(networks, bridges::prepare);
+    Map<LinkState, ServiceNetwork> present = byBridge(networks);
+    present.forEach((bridge, network) -> bridges.prepare(network, bridge));
     if (changed) {
       countsConnections =
           frontends(networks).anyMatch(f -> f.algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS);
       countsRefusals = frontends(networks).anyMatch(Frontend::reportRefusals);
       tables.apply(networks, needsSamples());
     }
-    eachBridge(networks, bridges::announce);
+    present.forEach((bridge, network) -> bridges.announce(network, bridge));
     clearUdp(networks);
     clearUnanswered(networks);
     applied = networks;
@@ -100,13 +100,14 @@ public final class KernelBalancer implements AutoCloseable {
     return damaged;
   }
 
-  private void eachBridge(
-      List<ServiceNetwork> networks, BiConsumer<ServiceNetwork, LinkState> action) {
+  private Map<LinkState, ServiceNetwork> byBridge(List<ServiceNetwork> networks) {
+    Map<LinkState, ServiceNetwork> present = new HashMap<>();
     for (ServiceNetwork network : networks) {
       host.link(network.bridge())
           .filter(link -> link.up() && link.kind().equals(LinkState.BRIDGE))
-          .ifPresent(bridge -> action.accept(network, bridge));
+          .ifPresent(bridge -> present.put(bridge, network));
     }
+    return present;
   }
 
   /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
