@@ -1,5 +1,6 @@
 package io.weft.node.cni;
 
+import io.weft.node.api.ApiException;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.EndpointIds;
 import io.weft.node.control.Gateways;
@@ -57,18 +58,35 @@ record Containers(CoreClient calls, DnsService dns) {
   }
 
   Attached attach(Request request) {
-    Network network = request.network();
+
     Owner owner = request.owner();
     String ip = wanted(request.ips());
-    inside(request.netns(), kernel -> kernel.link(owner.slot()))
-        .ifPresent(
-            _ -> {
-              throw new PluginException(
-                  Code.INVALID_ENVIRONMENT,
-                  "the container already has an interface %s; remove it or choose another CNI_IFNAME"
-                      .formatted(owner.slot()));
-            });
-    release(owner, true); // a restarted container whose removal was lost
+    withNamespace(request.netns(), _ -> true);
+    if (find(owner).isPresent()) {
+      checkInterfaceIsFree(request);
+      release(owner, true); // a restarted container whose removal was lost
+    }
+    try {
+      return create(request, ip);
+    } catch (ApiException e) {
+      checkInterfaceIsFree(request); // to report the specific code
+      throw e;
+    }
+  }
+
+  private static void checkInterfaceIsFree(Request request) {
+    String name = request.owner().slot();
+    if (inside(request.netns(), kernel -> kernel.link(name)).isPresent()) {
+      throw new PluginException(
+          Code.INVALID_ENVIRONMENT,
+          "the container already has an interface %s; remove it or choose another CNI_IFNAME"
+              .formatted(name));
+    }
+  }
+
+  private Attached create(Request request, @Nullable String ip) {
+    Network network = request.network();
+    Owner owner = request.owner();
     boolean routed = request.defaultRoute() && network.kind() == NetworkKind.OVERLAY;
     List<InetAddress> routers =
         routed
@@ -127,14 +145,23 @@ record Containers(CoreClient calls, DnsService dns) {
   }
 
   static <T> T inside(String netns, Function<Kernel, T> read) {
+    return withNamespace(
+        netns,
+        target -> {
+          try (Kernel kernel = LinuxKernel.open(target)) {
+            return read.apply(kernel);
+          }
+        });
+  }
+
+  private static <T> T withNamespace(String netns, Function<NetworkNamespace, T> use) {
     try (NetworkNamespace host = NetworkNamespace.current();
-        NetworkNamespace target = NetworkNamespace.open(Path.of(netns));
-        Kernel kernel = LinuxKernel.open(target)) {
+        NetworkNamespace target = NetworkNamespace.open(Path.of(netns))) {
       if (host.sameAs(target)) {
         throw new PluginException(
             Code.INVALID_ENVIRONMENT, "CNI_NETNS is the host's namespace; pass the container's");
       }
-      return read.apply(kernel);
+      return use.apply(target);
     } catch (LibcException e) {
       throw new PluginException(
           e.errno() == Errno.ENOENT ? Code.UNKNOWN_CONTAINER : Code.INVALID_ENVIRONMENT,

@@ -102,8 +102,12 @@ public final class CoreClient {
 
   /** The network of this name; throws {@link ApiException} if the cluster has none. */
   public Network network(String name) {
-    catchUp(name);
     return look(core -> core.registry().network(name))
+        .or(
+            () -> {
+              var _ = confirm();
+              return look(core -> core.registry().network(name));
+            })
         .orElseThrow(
             () ->
                 new ApiException(

@@ -19,6 +19,7 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,31 +50,15 @@ final class Resolver implements AutoCloseable {
     responder =
         new Responder(new Forwarder(loop, channels, docker ? namespace : null), stats, scope);
     try {
-      runInside(() -> listen(docker));
+      redirect = namespace.visit(() -> listen(docker)).orElse(null);
     } catch (RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  /** Avoids a thread handoff, which on a busy host can take longer than a container's start. */
-  private void runInside(Runnable work) {
-    if (Thread.currentThread().isVirtual()) {
-      namespace.run(work);
-      return;
-    }
-    try (NetworkNamespace origin = NetworkNamespace.current()) {
-      namespace.enterForGood();
-      try {
-        work.run();
-      } finally {
-        origin.enterForGood();
-      }
-    }
-  }
-
   /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
-  private void listen(boolean docker) {
+  private Optional<TableOwner> listen(boolean docker) {
     // Like Docker, leave port 53 free for a DNS server in the container.
     InetSocketAddress local = docker ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
     NioDatagramChannel udp =
@@ -90,9 +75,9 @@ final class Resolver implements AutoCloseable {
         new ServerBootstrap()
             .childHandler(TcpHandler.initializer(responder, loop.connectionQuota(), channels)),
         tcp);
-    if (docker) {
-      redirect = DockerRedirect.install(ADDRESS, udp.localAddress(), tcp.localAddress());
-    }
+    return docker
+        ? Optional.of(DockerRedirect.install(ADDRESS, udp.localAddress(), tcp.localAddress()))
+        : Optional.empty();
   }
 
   private <C extends Channel> void register(AbstractBootstrap<?, C> bootstrap, C channel) {

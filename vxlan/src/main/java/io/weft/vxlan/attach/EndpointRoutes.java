@@ -145,7 +145,7 @@ public final class EndpointRoutes {
   /** Replies to routed clients must not follow a default route on another interface. */
   private static void setReturnRoutes(
       NetworkNamespace namespace, Kernel inside, LinkState link, List<IpPrefix> gateway) {
-    try (PolicyRouting routing = namespace.call(PolicyRouting::new)) {
+    try (PolicyRouting routing = namespace.visit(PolicyRouting::new)) {
       for (InterfaceAddress own : inside.addresses()) {
         if (own.device().equals(link.name())) {
           routing.defaultRouteFrom(

@@ -199,8 +199,7 @@ public final class PortWiring {
       throw noNamespace(netns, e);
     }
     try {
-      namespace.run(() -> {});
-      return namespace;
+      return namespace.visit(() -> namespace);
     } catch (LibcException e) {
       namespace.close();
       if (e.errno() == Errno.EINVAL) { // a file, but of another kind

@@ -46,7 +46,7 @@ public final class LinuxKernel implements Kernel {
    * @throws KernelException when there is no netlink
    */
   public static LinuxKernel open(NetworkNamespace namespace) {
-    return namespace.call(LinuxKernel::open);
+    return namespace.visit(LinuxKernel::open);
   }
 
   @Override

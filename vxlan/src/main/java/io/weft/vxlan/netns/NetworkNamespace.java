@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * A Linux network namespace, held by a file descriptor (network_namespaces(7)).
@@ -104,6 +105,29 @@ public final class NetworkNamespace implements AutoCloseable {
               work.run();
               return true;
             });
+  }
+
+  /**
+   * As {@link #call}, but borrows the calling thread where it can, since a handoff is slow on a
+   * busy host. For short work.
+   */
+  public <T> T visit(Supplier<T> work) {
+    if (Thread.currentThread().isVirtual()) {
+      return call(work::get);
+    }
+    try (NetworkNamespace origin = current()) {
+      try {
+        origin.enterForGood();
+      } catch (MissingCapabilityException _) {
+        return call(work::get); // there would be no way back
+      }
+      enterForGood();
+      try {
+        return work.get();
+      } finally {
+        origin.enterForGood();
+      }
+    }
   }
 
   /** Moves the calling thread into this namespace for good: only for threads that own it. */
