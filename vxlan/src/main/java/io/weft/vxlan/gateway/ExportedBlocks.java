@@ -30,7 +30,14 @@ final class ExportedBlocks {
     try (PolicyRouting routing = new PolicyRouting()) {
       Set<PolicyRouting.Entry> actual = routing.entries();
       wanted.stream().filter(entry -> !actual.contains(entry)).forEach(routing::put);
-      actual.stream().filter(entry -> !wanted.contains(entry)).forEach(routing::remove);
+      // The tunnels have routes of the same protocol on other devices.
+      Set<Integer> bridges = new HashSet<>(gateways.stream().map(GatewayRules::bridge).toList());
+      if (applied != null) {
+        applied.forEach(entry -> bridges.add(entry.device()));
+      }
+      actual.stream()
+          .filter(entry -> bridges.contains(entry.device()) && !wanted.contains(entry))
+          .forEach(routing::remove);
     }
     applied = wanted;
     checkedNanos = System.nanoTime();

@@ -75,7 +75,8 @@ public final class PublishedPorts {
         .toPorts(mapping.hostPort(), mapping.hostPort())
         .count(FORWARDED)
         .setMark(PUBLISHED, PUBLISHED)
-        .dnatTo(own.address(), mapping.port());
+        .nat()
+        .to(own.address(), mapping.port());
   }
 
   public static void remove(String endpointId) {

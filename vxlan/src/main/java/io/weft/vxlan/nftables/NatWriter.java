@@ -4,6 +4,9 @@ import static io.weft.vxlan.nftables.Expressions.REG;
 
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.netlink.MessageWriter;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The statements that load balancing needs. All but {@link #markConnection} end the rule. */
@@ -58,6 +61,15 @@ public final class NatWriter {
     expressions.load(List.of(source));
     expressions.numbers("hash", REG, REG, source.bytes(), count, HASH_SEED, first);
     lookup(slots, REG);
+    translate(DNAT, ipv6, true);
+  }
+
+  /** DNAT to one address and port. */
+  public void to(InetAddress address, int port) {
+    boolean ipv6 = address instanceof Inet6Address;
+    expressions.immediate(address.getAddress());
+    expressions.immediate(
+        portRegister(ipv6), ByteBuffer.allocate(Short.BYTES).putShort((short) port).array());
     translate(DNAT, ipv6, true);
   }
 

@@ -395,22 +395,6 @@ public final class RuleWriter {
     end();
   }
 
-  /** Ends the rule by translating the destination. */
-  public void dnatTo(InetAddress address, int port) {
-    boolean ipv6 = address instanceof Inet6Address;
-    expressions.immediate(address.getAddress());
-    int portRegister = REG + Field.destination(ipv6).registers();
-    expressions.immediate(portRegister, port(port));
-    expression(
-        "nat",
-        () ->
-            rule.attributeBe32(1, NAT_DNAT)
-                .attributeBe32(2, ipv6 ? NFPROTO_IPV6 : NFPROTO_IPV4)
-                .attributeBe32(3, REG)
-                .attributeBe32(5, portRegister));
-    end();
-  }
-
   /** Ends the rule by translating the source to an address of the output device. */
   public void masquerade() {
     numbers("masq");

@@ -45,7 +45,9 @@ final class DirtySet {
     before.networks().forEach(network -> removed.put(network.vni(), network));
     for (DesiredNetwork network : now.networks()) {
       DesiredNetwork old = removed.remove(network.vni());
-      if (old == null || old.mtu() != network.mtu()) {
+      if (old == null
+          || old.mtu() != network.mtu()
+          || old.routing().hairpin() != network.routing().hairpin()) {
         networks.add(network.vni());
       }
       if (old != null) {

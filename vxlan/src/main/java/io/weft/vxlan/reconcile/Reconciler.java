@@ -290,8 +290,14 @@ public final class Reconciler {
         changes.add(new KernelChange.SetMaster(link.name(), network.bridgeName()));
         port = null;
       }
-      if (network.routing().hairpin() && (port == null || !port.hairpin())) {
-        changes.add(new KernelChange.TunePort(link.name(), new PortSettings(true, true, true)));
+      boolean actualHairpin = port != null && port.hairpin();
+      // Services turn it on and off themselves.
+      boolean hairpin =
+          network.routing().hairpin()
+              || (actualHairpin
+                  && actual.links().containsKey(DeviceNames.SERVICES + network.vni()));
+      if (hairpin != actualHairpin) {
+        changes.add(new KernelChange.TunePort(link.name(), new PortSettings(true, true, hairpin)));
       }
       if (!link.up()) {
         changes.add(new KernelChange.SetUp(link.name(), true));

@@ -34,7 +34,9 @@ record Topology(
     List<Target> targets = new ArrayList<>();
     for (Member host : core.members()) {
       targets.add(new Target(host, null));
-      endpoints.getOrDefault(host.id(), List.of()).forEach(e -> targets.add(new Target(host, e)));
+      endpoints.getOrDefault(host.id(), List.of()).stream()
+          .filter(e -> e.gateway() == null)
+          .forEach(e -> targets.add(new Target(host, e)));
     }
     RegistryView registry = core.registry();
     return new Topology(

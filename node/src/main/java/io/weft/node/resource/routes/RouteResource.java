@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 public final class RouteResource {
   private static final int DEFAULT_METRIC = 100;
   private static final int MAX_METRIC = 65_535;
-  private static final Set<Integer> KERNEL_TABLES = Set.of(253, 254, 255);
+  private static final Set<Integer> RESERVED_TABLES = Set.of(253, 254, 255, 7940, 7941, 7942, 7943);
 
   private final CoreClient calls;
   private final Gateways gateways;
@@ -97,9 +97,9 @@ public final class RouteResource {
       description =
           "Keeps this host's blocks in a kernel routing table, and admits routed traffic to the network.")
   public RoutesView exportBlocks(ExportRequest request) {
-    if (request.table() < 1 || KERNEL_TABLES.contains(request.table())) {
+    if (request.table() < 1 || RESERVED_TABLES.contains(request.table())) {
       throw invalid(
-          "the table must be a positive number other than 253, 254 and 255, which are the kernel's own");
+          "the table must be a positive number other than the kernel's 253 to 255 and Weft's 7940 to 7943");
     }
     return change(calls.network(request.network()), role -> role.exportingTo(request.table()));
   }
