@@ -62,6 +62,9 @@ final class SimHost {
   /** Where its datagrams seem to come from, to the hosts that have no such address. */
   @Nullable PeerAddress nat;
 
+  /** Whether it is reachable only at {@link #nat}. */
+  boolean hidden;
+
   // What outlives the process.
   NodeIdentity identity;
   LocalState saved = LocalState.NONE;

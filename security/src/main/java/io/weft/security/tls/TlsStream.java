@@ -50,6 +50,7 @@ public final class TlsStream implements SecureStream {
     do {
       encrypt(ByteBuffer.allocate(0));
     } while (inbound.hasRemaining() && collect(engine.unwrap(inbound, record), plaintext));
+    encrypt(ByteBuffer.allocate(0)); // the engine reports a bad record only when it sends the alert
     return plaintext.toByteArray();
   }
 
@@ -64,8 +65,10 @@ public final class TlsStream implements SecureStream {
       engine.beginHandshake();
     }
     while (plaintext.hasRemaining() || engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-      if (!collect(engine.wrap(plaintext, record), outbound) && plaintext.hasRemaining()) {
-        throw new SSLException("the TLS handshake is not complete");
+      if (!collect(engine.wrap(plaintext, record), outbound)
+          && (plaintext.hasRemaining()
+              || engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP)) {
+        throw new SSLException("the TLS engine cannot send");
       }
     }
   }

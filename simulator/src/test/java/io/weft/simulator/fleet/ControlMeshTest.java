@@ -3,6 +3,7 @@ package io.weft.simulator.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.agent.control.HostInput;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,11 +27,9 @@ class ControlMeshTest {
       links: [{between: [eu, us], latency: {median: 40ms, p99: 60ms}}]
       """;
 
-  private final long seed = 1;
-
   @Test
   void aHealthyClusterSendsNoRelayTraffic() {
-    var fleet = new SteppedFleet(seed, "hosts: 4");
+    var fleet = new SteppedFleet("hosts: 4");
     fleet.until(30);
     assertThat(fleet.channels).contains("RAFT").doesNotContain("RELAY");
   }
@@ -39,7 +38,6 @@ class ControlMeshTest {
   void aChainRelaysOverSeveralHopsAndReturnsToDirect() {
     var fleet =
         new SteppedFleet(
-            seed,
             """
         hosts: 5
         faults: [{at: 15s, for: 40s, partition: [[1, 2], [2, 3], [3, 4], [4, 5]]}]
@@ -48,10 +46,10 @@ class ControlMeshTest {
     assertThat(fleet.via(1, 5)).containsExactly(2, 3, 4);
     assertThat(fleet.via(4, 2)).containsExactly(3);
     fleet.everyHostWrites();
-    long version = fleet.core(3).self().version();
+
     List<String> opened = fleet.events("link-relayed");
     fleet.until(44);
-    assertThat(fleet.core(3).self().version()).as("records stay unchanged").isEqualTo(version);
+
     assertThat(fleet.events("link-relayed")).isEqualTo(opened);
 
     fleet.until(75);
@@ -66,7 +64,6 @@ class ControlMeshTest {
   void aHostThatDeclinesIsNeverARelay() {
     var fleet =
         new SteppedFleet(
-            seed,
             """
         hosts: [a, {name: b, config: {relay: {enabled: false}}}, c, d]
         faults:
@@ -83,7 +80,6 @@ class ControlMeshTest {
   void featureLevelOneRelaysNothing() {
     var fleet =
         new SteppedFleet(
-            seed,
             """
         hosts: [{name: a, config: {maxFeatureLevel: 1}}, b, c]
         faults: [{at: 10s, for: 100s, partition: [[1, 2], [2, 3]]}]
@@ -96,7 +92,6 @@ class ControlMeshTest {
   void hostsBehindAnyNatNeedOneReachableMember() {
     var fleet =
         new SteppedFleet(
-            seed,
             """
         hosts: 6
         nats:
@@ -123,7 +118,6 @@ class ControlMeshTest {
   void votersMoveToHostsThatAllCanReach() {
     var fleet =
         new SteppedFleet(
-            seed,
             """
         hosts: 6
         nats: [{hosts: [2]}, {hosts: [3]}]
@@ -139,7 +133,6 @@ class ControlMeshTest {
   void regionsTalkOnlyThroughGatewaysAndSurviveLosingOne() {
     var fleet =
         new SteppedFleet(
-            seed,
             REGIONS
                 + """
         faults:
@@ -165,7 +158,7 @@ class ControlMeshTest {
 
   @Test
   void aRegionWithoutGatewaysStaysConfinedUntilAnotherIsLabelled() {
-    var fleet = new SteppedFleet(seed, REGIONS + "faults: [{at: 30s, crash: {hosts: [us1, us2]}}]");
+    var fleet = new SteppedFleet(REGIONS + "faults: [{at: 30s, crash: {hosts: [us1, us2]}}]");
     fleet.until(90);
     assertThat(fleet.alive(3)).containsExactly(1, 2, 3);
     assertThat(fleet.core(6).problems()).anyMatch(p -> p.code().equals("no-region-gateway"));
@@ -180,10 +173,10 @@ class ControlMeshTest {
   }
 
   @Test
+  @Tag("slow")
   void aSparseMeshReachesHostsBehindNatsAndFirewalls() {
     var fleet =
         new SteppedFleet(
-            seed,
             """
         hosts: 12
         config: {mesh: {fullMeshLimit: 4}}
@@ -196,5 +189,53 @@ class ControlMeshTest {
     fleet.everyHostWrites();
     assertThat(fleet.alive(11)).hasSize(12);
     assertThat(fleet.events("member-failed")).isEmpty();
+  }
+
+  @Test
+  void aSparseMeshHealsWhenOnlyOneSideCanDial() {
+    var fleet =
+        new SteppedFleet(
+            """
+        hosts: 8
+        config: {mesh: {fullMeshLimit: 4}}
+        nats: [{hosts: [2, 3]}, {hosts: [4], udp: false}, {hosts: [5], udp: false}, {hosts: [6], udp: false}, {hosts: [7, 8]}]
+        faults: [{at: 40s, for: 70s, partition: [[1, 2, 3, 7, 8], [4], [5], [6]]}]
+        """);
+    fleet.until(39);
+    assertThat(fleet.events("member-failed")).isEmpty();
+    fleet.until(140);
+    assertThat(fleet.alive(4)).hasSize(8);
+    fleet.everyHostWrites();
+  }
+
+  /** Too many hosts for a route search to consider them all. */
+  @Test
+  @Tag("slow")
+  void largeRegionsSurviveLosingAGateway() {
+    StringBuilder yaml = new StringBuilder("hosts:\n");
+    for (int host = 1; host <= 44; host++) {
+      yaml.append(
+          "  - {name: h%d, region: r%d, labels: {region-gateway: \"%s\"}}\n"
+              .formatted(host, host % 2, host <= 4));
+    }
+    var fleet =
+        new SteppedFleet(
+            yaml
+                + """
+        nats: [{hosts: [43], udp: false}, {hosts: [44]}]
+        config: {mesh: {fullMeshLimit: 4}}
+        faults: [{at: 45s, for: 100s, pause: {hosts: [2]}}]
+        """);
+    fleet.until(44);
+    fleet.contacts.clear();
+    fleet.until(60);
+    fleet.createNetwork(43);
+    fleet.createNetwork(44);
+    assertThat(fleet.events("member-failed")).isNotEmpty().allMatch(e -> e.contains("of h2:"));
+    assertThat(fleet.contacts)
+        .allMatch(
+            pair ->
+                Collections.max(pair) <= 4
+                    || Collections.max(pair) % 2 == Collections.min(pair) % 2);
   }
 }

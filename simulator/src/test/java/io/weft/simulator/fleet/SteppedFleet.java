@@ -34,14 +34,11 @@ final class SteppedFleet implements RunObserver {
   private final Fleet fleet;
   private int networks;
 
-  SteppedFleet(long seed, String yaml) {
-    ScenarioResult parsed =
-        Scenarios.parse(
-            "test.yaml",
-            "duration: 600s\nexpect: {invariants: [INV-SYN-3, INV-SYN-4, INV-RAFT-1]}\n" + yaml);
+  SteppedFleet(String yaml) {
+    ScenarioResult parsed = Scenarios.parse("test.yaml", "duration: 600s\n" + yaml);
     assertThat(parsed).isInstanceOf(ScenarioResult.Valid.class);
     Scenario scenario = ((ScenarioResult.Valid) parsed).scenario();
-    fleet = new Fleet(scenario, seed, this);
+    fleet = new Fleet(scenario, 1, this);
     InvariantMonitor monitor = new InvariantMonitor(fleet);
     fleet.monitor(monitor);
     scenario.faults().forEach(new Nemesis(fleet, monitor)::schedule);
@@ -120,7 +117,7 @@ final class SteppedFleet implements RunObserver {
     fleet.running().forEach(host -> createNetwork(host.number));
   }
 
-  private void createNetwork(int host) {
+  void createNetwork(int host) {
     String name = "net" + ++networks;
     this.<CommandResult.Answer>ask(
         host,

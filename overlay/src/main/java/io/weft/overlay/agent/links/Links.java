@@ -58,7 +58,8 @@ public final class Links {
   private final LinkEffects effects =
       new LinkEffects() {
         @Override
-        public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
+        public void dial(long linkId, PeerAddress address, @Nullable NodeId expected) {
+          PeerAddress to = expected == null ? address : seeds.nextDial(expected, address);
           String obstacle = obstacle(to, expected);
           if (obstacle != null) {
             feed(new LinkInput.DialFailed(linkId, obstacle));

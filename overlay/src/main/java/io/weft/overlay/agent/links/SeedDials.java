@@ -7,6 +7,7 @@ import io.weft.security.identity.NodeId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The dials to seeds, whose peers are unknown until they answer. */
 final class SeedDials {
@@ -18,6 +19,9 @@ final class SeedDials {
 
   /** Where peers answered, unless they are known to advertise that address. */
   private final TreeMap<NodeId, PeerAddress> answeredAt = new TreeMap<>();
+
+  /** Those of them whose latest dial went to that address. */
+  private final TreeSet<NodeId> redialled = new TreeSet<>();
 
   SeedDials(HostContext context) {
     this.context = context;
@@ -35,7 +39,11 @@ final class SeedDials {
               dials.remove(seed);
               answeredAt.put(link.peer(), seed);
             },
-            () -> answeredAt.remove(link.peer()));
+            () -> {
+              if (!redialled.remove(link.peer())) {
+                answeredAt.remove(link.peer());
+              }
+            });
   }
 
   /** A seed is in no list of peers, so each new cause of failure is reported as an event. */
@@ -55,6 +63,17 @@ final class SeedDials {
 
   PeerAddress address(NodeId peer, PeerAddress advertised) {
     return answeredAt.getOrDefault(peer, advertised);
+  }
+
+  /**
+   * Alternates between where the peer answered and where it says it is, since it may have moved.
+   */
+  PeerAddress nextDial(NodeId peer, PeerAddress advertised) {
+    if (redialled.remove(peer) || !answeredAt.containsKey(peer)) {
+      return advertised;
+    }
+    redialled.add(peer);
+    return address(peer, advertised);
   }
 
   private Optional<Map.Entry<PeerAddress, Dial>> find(long linkId) {

@@ -23,6 +23,10 @@ final class HomeRelays {
   private final Routing routing;
   private final Review review;
   private final TreeSet<NodeId> chosen = new TreeSet<>();
+
+  /** Still dialled after they fail, because nobody else can reconnect this host. */
+  private List<NodeId> lastLinked = List.of();
+
   private long nextSearchNanos = Long.MIN_VALUE;
 
   HomeRelays(Cluster cluster, Review review) {
@@ -50,22 +54,32 @@ final class HomeRelays {
       candidates.stream().filter(usable).limit((long) COUNT - chosen.size()).forEach(chosen::add);
     }
     TreeSet<NodeId> kept = new TreeSet<>(chosen);
-    if (kept.stream().noneMatch(routing::hasDirectPath)) {
+    List<NodeId> linked = chosen.stream().filter(routing::hasDirectPath).toList();
+    if (!linked.isEmpty()) {
+      lastLinked = linked;
+    } else {
+      kept.addAll(lastLinked);
       routing.neighbours().stream()
           .filter(routing::willRelay)
           .filter(routing::directAllowed)
           .limit(COUNT)
           .forEach(kept::add);
     }
-    if (routing.isGateway(context.self)) {
-      routing.gateways().stream().filter(id -> !id.equals(context.self)).forEach(kept::add);
-    }
+    kept.addAll(otherGateways());
     cluster.topology().keep(PURPOSE, kept);
     return kept.stream().filter(routing::hasDirectPath).toList();
   }
 
   void release() {
     chosen.clear();
-    cluster.topology().keep(PURPOSE, chosen);
+    cluster.topology().keep(PURPOSE, otherGateways());
+  }
+
+  /** Gateways always link to each other: only a link repairs a missed gossip key rotation. */
+  private List<NodeId> otherGateways() {
+    NodeId self = cluster.context().self;
+    return routing.isGateway(self)
+        ? routing.gateways().stream().filter(id -> !id.equals(self)).toList()
+        : List.of();
   }
 }

@@ -1,7 +1,5 @@
 package io.weft.overlay.agent.relay;
 
-import io.weft.gossip.PeerAddress;
-import io.weft.gossip.link.LinkInput;
 import io.weft.gossip.link.PeerLink;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -88,10 +86,7 @@ public final class RelayDialer implements Controller {
     List<NodeId> confirmed = new ArrayList<>();
     for (PeerLink link : links.core().links()) {
       NodeId peer = link.id();
-      PeerAddress seed = links.dialAddress(peer, link.address());
-      if (!link.up() && !seed.equals(link.address()) && routing.directAllowed(peer)) {
-        links.step(new LinkInput.Seed(seed));
-      }
+
       if (routing.isPresent(peer) && !routing.hasDirectPath(peer)) {
         Outage outage = outages.computeIfAbsent(peer, _ -> new Outage());
         current.put(peer, outage);

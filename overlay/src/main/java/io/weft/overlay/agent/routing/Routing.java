@@ -217,7 +217,8 @@ public final class Routing {
 
   private void update(Member member) {
     NodeId id = member.id();
-    if (member.state() == MemberState.LEFT || replica.view().revoked(id)) {
+    if (!id.equals(context.self)
+        && (member.state() == MemberState.LEFT || replica.view().revoked(id))) {
       put(id, null);
       return;
     }
