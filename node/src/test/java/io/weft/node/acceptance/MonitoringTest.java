@@ -176,6 +176,11 @@ class MonitoringTest {
         .containsPattern("hosts-unreachable +warn +.*host3")
         .contains("although gossip works: allow");
     assertThat(doctor.code()).isEqualTo(1);
+
+    lab.nftOnWire("add rule inet esp_block c udp dport 7942 drop");
+    browser.await("[data-zone=indirect]", "over TLS.*host2");
+    awaitSeries("weft_tunnel_paths{path='tls'} == 1");
+    browser.screenshot("indirect");
     lab.nftOnWire("delete table inet esp_block");
   }
 
