@@ -15,7 +15,7 @@ const ZONES = {
   down: { tone: 'bad', title: 'Tunnel down', note: 'gossip works, but traffic does not pass' },
   degraded: { tone: 'warn', title: 'Degraded', note: 'suspected, or losing packets' },
   connecting: { tone: 'idle', title: 'Connecting', note: 'waiting for keys or the first probe' },
-  indirect: { tone: 'good', title: 'Indirect', note: 'through a relay or the TLS link, encrypted end to end' },
+  indirect: { tone: 'good', title: 'Indirect', note: 'through a relay or over TLS' },
   up: { tone: 'good', title: 'Connected', note: '' },
   idle: { tone: 'idle', title: 'No tunnel', note: 'alive' },
 };
