@@ -186,6 +186,11 @@ final class PacketWalk {
     String where = "host " + packet.to().number + " from host " + packet.from().number + ": ";
     SaSpec inbound = kernel.xfrm().association(kernel.local(), sa.keys().spi());
     if (inbound == null
+        && !packet.home()
+        && kernel.xfrm().association(kernel.local(), sa.keys().spi() & Integer.MAX_VALUE) != null) {
+      return new Lost(where + "the receiver has the keys, but has not left protocol 50 yet", true);
+    }
+    if (inbound == null
         || !inbound.keys().equals(sa.keys())
         || (packet.home() && (inbound.encapsulation() == null) != (sa.encapsulation() == null))) {
       return new Lost(where + "no association for " + sa.keys());

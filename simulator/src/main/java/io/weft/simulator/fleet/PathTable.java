@@ -3,6 +3,7 @@ package io.weft.simulator.fleet;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.RelayEntry;
+import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
@@ -81,7 +82,8 @@ final class PathTable {
 
   Optional<RelayEntry> relay(TunnelPath.Hop from, int spi) {
     return relays.stream()
-        .filter(entry -> entry.spi() == spi && sameNeighbour(entry.from(), from))
+        .filter(entry -> entry.spi() == spi || SecurityAssociation.udpSpi(entry.spi()) == spi)
+        .filter(entry -> sameNeighbour(entry.from(), from))
         .findFirst();
   }
 

@@ -140,7 +140,7 @@ class MutantsTest {
                 "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
                     + " up",
                 new StoreIsLost(
-                    overlay + "agent.tunnels.TunnelController", "useOutbound", "installed"),
+                    overlay + "agent.tunnels.TunnelController", "releaseOutbound", "installed"),
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
             "during tunnel key rotation",
             60,

@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
@@ -36,6 +37,7 @@ public final class NatDetector implements Controller {
 
   private final HostContext context;
   private final Directory directory;
+  private final Routing routing;
   private final TreeMap<NodeId, Doubt> doubts = new TreeMap<>();
 
   /** The peers beyond a NAT, and their homes. */
@@ -49,6 +51,7 @@ public final class NatDetector implements Controller {
   public NatDetector(Cluster cluster) {
     this.context = cluster.context();
     this.directory = cluster.directory();
+    this.routing = cluster.routing();
   }
 
   @Override
@@ -91,6 +94,9 @@ public final class NatDetector implements Controller {
     InetAddress home = home(peer);
     if (home == null || home.equals(from) || beyond.containsKey(peer)) {
       return; // one from home proves nothing: a NAT leaves answers alone
+    }
+    if (routing.enabled() && (routing.behindNat(peer) || routing.behindNat(context.self))) {
+      return; // path selection crosses that NAT without replacing the keys
     }
     if (!directory.isAt(peer, home)) {
       return; // it has moved, and its record has yet to come

@@ -92,9 +92,18 @@ final class ProbeHistory {
     return !settled.isEmpty() && misses(now) == 0 && loss() == 0;
   }
 
-  /** How many of this path's probes were answered since the other's last answered one. */
+  /**
+   * How many of this path's probes were answered since the other's last answered one. A backlog
+   * that arrives at once, as on TCP after an outage, counts as one.
+   */
   long answersSince(ProbeHistory other) {
     long since = other.settled.isEmpty() ? Long.MIN_VALUE : other.settled.getLast().sentNanos;
-    return settled.stream().filter(s -> s.answered() && s.sentNanos > since).count();
+    List<Sample> answers =
+        settled.stream().filter(s -> s.answered() && s.sentNanos > since).toList();
+    if (answers.isEmpty()) {
+      return 0;
+    }
+    long firstArrival = answers.getFirst().sentNanos + answers.getFirst().rttNanos;
+    return 1 + answers.stream().filter(s -> s.sentNanos > firstArrival).count();
   }
 }

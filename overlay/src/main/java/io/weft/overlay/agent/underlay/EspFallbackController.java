@@ -6,9 +6,11 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
+import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.security.identity.NodeId;
@@ -32,12 +34,14 @@ public final class EspFallbackController implements Controller {
 
   private final HostContext context;
   private final NatDetector nats;
+  private final Routing routing;
   private final RegistryReplica replica;
   private SortedMap<NodeId, Outage> outages = new TreeMap<>();
 
   public EspFallbackController(Cluster cluster, NatDetector nats) {
     context = cluster.context();
     this.nats = nats;
+    routing = cluster.routing();
     replica = cluster.replica();
   }
 
@@ -55,6 +59,10 @@ public final class EspFallbackController implements Controller {
       WatchedPeer peer = path.peer();
       if (path.state() != PathState.DOWN || peer.member() != MemberState.ALIVE) {
         continue;
+      }
+      if (!routing.hasDirectPath(peer.id())
+          || !peer.path().equals(SelectedPath.direct(peer.address()))) {
+        continue; // the encapsulation is not the cause
       }
       boolean udp = peer.encapsulation() == Encapsulation.ESP_IN_UDP;
       Outage outage = outages.get(peer.id());
