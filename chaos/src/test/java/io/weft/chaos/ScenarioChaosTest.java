@@ -87,6 +87,22 @@ final class ScenarioChaosTest {
     assertThat(result.convergence().real()).isNotNull();
   }
 
+  @Test
+  @Tag("slow")
+  void aLastingCutBehindANatIsRoutedAround() throws IOException {
+    Comparison result =
+        run(
+            WORKLOAD
+                + """
+        duration: 50s
+        hosts: 3
+        nats: [{hosts: [1]}]
+        faults: [{at: 15s, for: 35s, partition: [[1, 2], [2, 3]]}]
+        """);
+
+    assertThat(result.routesChecked()).isEqualTo(4);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

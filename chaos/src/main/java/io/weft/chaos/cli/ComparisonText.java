@@ -20,6 +20,8 @@ final class ComparisonText {
         new Comparison.Seconds(null, null),
         result.convergence());
     StringBuilder text = new StringBuilder(table.format());
+    text.append(
+        "flows checked across lasting cuts and NATs in the lab: " + result.routesChecked() + "\n");
     if (result.lagSeconds() >= 1) {
       text.append("the lab ran up to " + seconds(result.lagSeconds()) + " behind the schedule\n");
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The result of running one scenario in the simulator and in a lab.
  *
  * @param convergence from the end of the last fault until the whole cluster agrees
+ * @param routesChecked how many real flows had to pass a cut or a NAT before the faults ended
  * @param lagSeconds how far the lab fell behind the schedule, since a restart delays later faults
  */
 public record Comparison(
@@ -24,6 +25,7 @@ public record Comparison(
     List<FaultTimes> faults,
     Seconds convergence,
     double lagSeconds,
+    int routesChecked,
     List<Omission> notReproduced,
     List<Violation> violations) {
   private static final String FILE = "comparison.json";

@@ -5,6 +5,7 @@ import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.FaultText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -15,14 +16,14 @@ import java.util.TreeMap;
 
 /** Injects and removes a scenario's faults in real time, one action after another. */
 final class FaultSchedule {
-  private record Action(FaultSpec fault, Runnable work) {}
+  private record Action(String name, Runnable work) {}
 
   private final ScenarioLab lab;
   private final HostFaults hosts;
   private final NetworkFaults network;
   private final MembershipTimeline timeline;
   private final TreeMap<Long, List<Action>> actions = new TreeMap<>();
-  private final Map<FaultSpec, String> failures = new LinkedHashMap<>();
+  private final Map<String, String> failures = new LinkedHashMap<>();
   private long actionNanos;
 
   FaultSchedule(ScenarioLab lab, HostFaults hosts, MembershipTimeline timeline) {
@@ -48,20 +49,24 @@ final class FaultSchedule {
         try {
           action.work().run();
         } catch (ApiException | ClusterException | StuckException e) {
-          failures.putIfAbsent(action.fault(), String.valueOf(e.getMessage()));
+          failures.putIfAbsent(action.name(), String.valueOf(e.getMessage()));
         }
       }
     }
     return actionNanos;
   }
 
-  /** The faults that could not be injected or removed, with the errors. */
-  Map<FaultSpec, String> failures() {
+  /** The actions that failed, by name, with the errors. */
+  Map<String, String> failures() {
     return failures;
   }
 
   private void at(long millis, FaultSpec fault, Runnable work) {
-    actions.computeIfAbsent(millis, _ -> new ArrayList<>()).add(new Action(fault, work));
+    at(millis, FaultText.of(fault), work);
+  }
+
+  void at(long millis, String name, Runnable work) {
+    actions.computeIfAbsent(millis, _ -> new ArrayList<>()).add(new Action(name, work));
   }
 
   private void begin(FaultSpec fault) {
@@ -95,7 +100,7 @@ final class FaultSchedule {
     // Before any fault that begins at the same time.
     actions
         .computeIfAbsent(untilMillis, _ -> new ArrayList<>())
-        .addFirst(new Action(fault, remove));
+        .addFirst(new Action(FaultText.of(fault), remove));
   }
 
   private int leader() {

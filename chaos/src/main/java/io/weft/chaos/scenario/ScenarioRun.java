@@ -31,6 +31,7 @@ public final class ScenarioRun {
   private final Scenario scenario;
   private final MembershipTimeline simulated;
   private final MembershipTimeline real;
+  private final RouteChecks routes = new RouteChecks();
   private final List<Comparison.Omission> omissions;
   private final List<Comparison.Violation> violations = new ArrayList<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
@@ -44,11 +45,12 @@ public final class ScenarioRun {
 
   /** Writes the reduced scenario, the agents' logs and the result to a new directory. */
   public Comparison run(String labName, Path directory) throws IOException {
+    Files.createDirectories(directory);
+    Files.writeString(directory.resolve("scenario.yaml"), Scenarios.write(scenario));
     Double simulatedSeconds = simulate();
     Double realSeconds;
     try (ScenarioLab lab = ScenarioLab.up(labName, scenario)) {
-      Files.createDirectories(directory);
-      Files.writeString(directory.resolve("scenario.yaml"), Scenarios.write(scenario));
+
       try {
         realSeconds = play(lab);
       } finally {
@@ -65,6 +67,7 @@ public final class ScenarioRun {
             scenario.faults().stream().map(this::times).toList(),
             new Comparison.Seconds(simulatedSeconds, realSeconds),
             real.lagSeconds(),
+            routes.checked(),
             omissions,
             violations);
     result.write(directory);
@@ -101,6 +104,11 @@ public final class ScenarioRun {
               }
 
               @Override
+              public void routed(long atNanos, int from, int to) {
+                routes.routed(atNanos / 1_000_000, from, to);
+              }
+
+              @Override
               public void event(long atNanos, String kind, int host, String detail) {
                 if (kind.equals("stopped")) {
                   simulated.down(atNanos, host);
@@ -130,8 +138,10 @@ public final class ScenarioRun {
             .map(host -> Thread.ofPlatform().daemon().start(() -> observe(lab, host, clock)))
             .toList();
     try (Clients clients = new Clients(lab, clock)) {
+      routes.addTo(schedule, lab, clients, clock);
       long healedNanos = schedule.run(clock);
-      schedule.failures().forEach((fault, why) -> failures.put(FaultText.of(fault), why));
+      failures.putAll(schedule.failures());
+      violations.addAll(routes.violations());
       LabConvergence convergence = new LabConvergence(lab, hosts.expected(), clients, clock);
       Long convergedNanos =
           convergence.await(scenario.workEndMillis() <= scenario.lastFaultEndMillis());

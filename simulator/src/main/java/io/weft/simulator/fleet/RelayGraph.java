@@ -2,6 +2,7 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.simulator.network.Addressing;
+import io.weft.simulator.scenario.NetworkSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,8 +14,10 @@ final class RelayGraph {
   /** The documented limit of a route. */
   private static final int MAX_RELAYS = 6;
 
-  /** Links over a lossier path break too often to promise anything. */
+  /** Links over a lossier or slower path break too often to promise anything. */
   private static final double MAX_LOSS = 0.05;
+
+  private static final long MAX_LATENCY_MICROS = 500_000;
 
   private final Fleet fleet;
   private final Set<Integer> confined = new TreeSet<>();
@@ -58,8 +61,12 @@ final class RelayGraph {
     return allowed(a, b)
         && fleet.fabric().tcpPasses(a.number, b.number)
         && (addressing.canDial(a.number, b.number) || addressing.canDial(b.number, a.number))
-        && fleet.scenario().path(a.spec, b.spec).loss() <= MAX_LOSS
-        && fleet.scenario().path(b.spec, a.spec).loss() <= MAX_LOSS;
+        && isUsable(fleet.scenario().path(a.spec, b.spec))
+        && isUsable(fleet.scenario().path(b.spec, a.spec));
+  }
+
+  private static boolean isUsable(NetworkSpec path) {
+    return path.loss() <= MAX_LOSS && path.latencyP99Micros() <= MAX_LATENCY_MICROS;
   }
 
   private boolean allowed(FleetHost a, FleetHost b) {

@@ -5,10 +5,13 @@ import io.weft.simulator.network.Addressing;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.vxlan.desired.RelayEntry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /**
  * INV-NET-6: while the topology stays the same, hosts connected through willing relays exchange
@@ -23,7 +26,7 @@ final class RelayMonitor {
   /** A new endpoint or an on-demand tunnel may fail a few checks in a row. */
   private static final int MAX_FAILURES = 10;
 
-  private static final int MAX_SAMPLED_HOSTS = 12;
+  private static final int MAX_PAIRS = 128;
 
   private record Pair(FleetHost from, FleetHost to) {}
 
@@ -33,11 +36,15 @@ final class RelayMonitor {
   private final PacketWalk frames;
   private final UnderlayWalk packets;
   private Map<Pair, Integer> failures = Map.of();
+  private final RandomGenerator random;
+  private List<FleetHost> sampledMembers = List.of();
+  private List<Pair> sample = List.of();
   private long dueMillis = SETTLE_MILLIS;
 
   RelayMonitor(Fleet fleet, FrameWays ways) {
     this.fleet = fleet;
     this.ways = ways;
+    random = fleet.world().random().stream("relay-pairs", 0);
     graph = new RelayGraph(fleet);
     frames = new PacketWalk(fleet);
     packets = new UnderlayWalk(fleet, false);
@@ -60,6 +67,9 @@ final class RelayMonitor {
     failures = new LinkedHashMap<>();
     if (fleet.scenario().faults().stream().allMatch(fault -> isSettled(fault, nowMillis))) {
       connectedPairs().forEach(pair -> check(pair, before.getOrDefault(pair, 0)));
+    } else {
+      sampledMembers = List.of();
+      sample = List.of();
     }
   }
 
@@ -84,19 +94,30 @@ final class RelayMonitor {
                     Objects.requireNonNull(host.core()).registry().featureLevel()
                         > FeatureLevel.BASE)
             .toList();
-    int stride = Math.ceilDiv(fleet.hosts().size(), MAX_SAMPLED_HOSTS);
-    List<FleetHost> sample = members.stream().filter(host -> host.number % stride == 0).toList();
-    List<Pair> pairs = new ArrayList<>();
-    for (FleetHost from : sample) {
-      List<FleetHost> obstructed =
-          sample.stream().filter(to -> graph.obstructed(from, to)).toList();
-      if (!obstructed.isEmpty()) {
-        obstructed.stream()
-            .filter(graph.reachable(from, members)::contains)
-            .forEach(to -> pairs.add(new Pair(from, to)));
-      }
+    if (!members.equals(sampledMembers)) {
+      sampledMembers = members;
+      sample = sample(members);
     }
-    return pairs;
+    return sample;
+  }
+
+  private List<Pair> sample(List<FleetHost> members) {
+    List<Pair> pairs = new ArrayList<>();
+    for (FleetHost from : members) {
+      members.stream()
+          .filter(to -> graph.obstructed(from, to))
+          .forEach(to -> pairs.add(new Pair(from, to)));
+    }
+    Collections.shuffle(pairs, random);
+    Map<FleetHost, Set<FleetHost>> reachable = new LinkedHashMap<>();
+    return pairs.stream()
+        .filter(
+            pair ->
+                reachable
+                    .computeIfAbsent(pair.from(), from -> graph.reachable(from, members))
+                    .contains(pair.to()))
+        .limit(MAX_PAIRS)
+        .toList();
   }
 
   private void check(Pair pair, int failed) {
@@ -121,6 +142,7 @@ final class RelayMonitor {
   }
 
   private void mark(Pair pair, UnderlayWalk.Arrived route) {
+    fleet.observer().routed(fleet.world().nowNanos(), pair.from().number, pair.to().number);
     Addressing addressing = fleet.fabric().addressing();
     if (route.overLink()) {
       fleet.findings().mark("frame-over-link");

@@ -42,6 +42,9 @@ public interface RunObserver {
   /** Connectivity changed. During the call, {@code cut} tests whether a path is fully blocked. */
   default void partitioned(long atNanos, BiPredicate<Integer, Integer> cut) {}
 
+  /** A frame that INV-NET-6 requires has passed a cut, a NAT or a region boundary. */
+  default void routed(long atNanos, int from, int to) {}
+
   /** A datagram or a message on a link, when it is sent. */
   default void message(long atNanos, int from, int to, String channel, int bytes) {}
 

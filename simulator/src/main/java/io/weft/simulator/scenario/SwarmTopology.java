@@ -40,12 +40,17 @@ final class SwarmTopology {
 
   private Scenario vary(Scenario flat) {
     Scenario scenario = flat;
-    if (draw.chance(0.25)) {
-      scenario = withNats(pinned(scenario, PUBLIC_HOSTS));
-    } else if (flat.hosts().getFirst().region() != null && draw.chance(0.4)) {
+    boolean nats = draw.chance(0.25);
+    if (flat.hosts().getFirst().region() != null && draw.chance(0.4)) {
       scenario =
           pinned(scenario, GATEWAYS)
               .withHosts(flat.hosts().stream().map(SwarmTopology::asGateway).toList());
+      if (nats) {
+        List<Integer> secondRegion = numbers(flat).stream().filter(host -> host % 2 == 0).toList();
+        scenario = scenario.withNats(List.of(nat(secondRegion)));
+      }
+    } else if (nats) {
+      scenario = withNats(pinned(scenario, PUBLIC_HOSTS));
     }
     if (draw.chance(0.2)) {
       scenario = withChain(scenario);
@@ -77,13 +82,7 @@ final class SwarmTopology {
     while (next < hosts.size()) {
       List<Integer> lan = hosts.subList(next, Math.min(hosts.size(), next + draw.whole(1, 2)));
       next += lan.size();
-      nats.add(
-          new NatProfile(
-              lan,
-              draw.chance(0.3),
-              draw.chance(0.2),
-              draw.chance(0.85),
-              draw.one(List.of(10_000L, 30_000L, 120_000L))));
+      nats.add(nat(lan));
       if (draw.chance(0.3)) {
         rebinds.add(
             new FaultSpec.Rebind(
@@ -91,6 +90,15 @@ final class SwarmTopology {
       }
     }
     return plus(scenario.withNats(nats), rebinds);
+  }
+
+  private NatProfile nat(List<Integer> lan) {
+    return new NatProfile(
+        lan,
+        draw.chance(0.3),
+        draw.chance(0.2),
+        draw.chance(0.85),
+        draw.one(List.of(10_000L, 30_000L, 120_000L)));
   }
 
   private Scenario withChain(Scenario scenario) {
