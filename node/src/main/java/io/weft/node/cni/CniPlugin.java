@@ -90,7 +90,7 @@ record CniPlugin(
           "unsupported ipam %s: Weft assigns the addresses; remove the key"
               .formatted(InputText.excerpt(config.path("ipam").toString())));
     }
-    Containers.refuseMac(config.at("/runtimeConfig/mac").asText(call.arg("MAC")));
+
     CniResult result = new CniResult(config);
     Network network = containers.calls().network(name);
     if (network.kind() == NetworkKind.POOL) {
@@ -105,6 +105,7 @@ record CniPlugin(
             call.netns(),
             metadata(name),
             ips(),
+            config.at("/runtimeConfig/mac").asText(call.arg("MAC")),
             enabled("resolver"),
             enabled("defaultRoute"));
     return result.with(request, containers.attach(request));

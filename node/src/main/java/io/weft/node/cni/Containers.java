@@ -15,6 +15,7 @@ import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -27,10 +28,10 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Attaches and releases the containers of both plugins. */
 record Containers(CoreClient calls, DnsService dns) {
@@ -43,6 +44,7 @@ record Containers(CoreClient calls, DnsService dns) {
       String netns,
       Metadata metadata,
       List<String> ips,
+      String mac,
       boolean resolver,
       boolean defaultRoute) {}
 
@@ -60,14 +62,15 @@ record Containers(CoreClient calls, DnsService dns) {
   Attached attach(Request request) {
 
     Owner owner = request.owner();
-    String ip = wanted(request.ips());
+    List<IpAddress> ips = wanted(request.ips());
+    checkMac(request, ips);
     withNamespace(request.netns(), _ -> true);
     if (find(owner).isPresent()) {
       checkInterfaceIsFree(request);
       release(owner, true); // a restarted container whose removal was lost
     }
     try {
-      return create(request, ip);
+      return create(request, ips);
     } catch (ApiException e) {
       checkInterfaceIsFree(request); // to report the specific code
       throw e;
@@ -84,7 +87,7 @@ record Containers(CoreClient calls, DnsService dns) {
     }
   }
 
-  private Attached create(Request request, @Nullable String ip) {
+  private Attached create(Request request, List<IpAddress> ips) {
     Network network = request.network();
     Owner owner = request.owner();
     boolean routed = request.defaultRoute() && network.kind() == NetworkKind.OVERLAY;
@@ -102,12 +105,13 @@ record Containers(CoreClient calls, DnsService dns) {
             network.name(),
             request.netns(),
             owner.slot(),
-            ip,
+            ips.isEmpty() ? null : ips.getFirst().toString(),
             fitted.name(),
             given.labels(),
             fitted.aliases(),
             owner,
-            new EndpointOptions(request.resolver(), routed));
+            new EndpointOptions(request.resolver(), routed),
+            ips.size() > 1 ? ips.getLast() : null);
     EndpointRecord record =
         calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();
     if (request.resolver()) {
@@ -116,22 +120,37 @@ record Containers(CoreClient calls, DnsService dns) {
     return new Attached(record, network.interfaceAddresses(record.ips()), routers);
   }
 
-  private static @Nullable String wanted(List<String> ips) {
-    if (ips.size() > 1) {
+  /** IPv4 first. podman may list an address twice. */
+  private static List<IpAddress> wanted(List<String> texts) {
+    List<IpAddress> ips;
+    try {
+      ips =
+          texts.stream()
+              .map(text -> IpAddress.parse(text.split("/", -1)[0]))
+              .distinct()
+              .sorted(Comparator.comparing(IpAddress::isIpv6))
+              .toList();
+    } catch (IllegalArgumentException e) {
+      throw new PluginException(Code.INVALID_CONFIG, "ips: " + e.getMessage());
+    }
+    if (ips.stream().map(IpAddress::isIpv6).distinct().count() < ips.size()) {
       throw new PluginException(
           Code.UNSUPPORTED_FIELD,
-          "unsupported ips %s: request at most one address"
-              .formatted(InputText.excerpt(ips.toString())));
+          "unsupported ips %s: request at most one address of each family"
+              .formatted(InputText.excerpt(texts.toString())));
     }
-    return ips.isEmpty() ? null : ips.getFirst().split("/", -1)[0];
+    return ips;
   }
 
-  static void refuseMac(String mac) {
-    if (!mac.isEmpty()) {
+  /** On a reload or restore, podman requests the MAC and the addresses that the container had. */
+  private static void checkMac(Request request, List<IpAddress> ips) {
+    String derived =
+        ips.isEmpty() ? "" : EndpointMac.of(request.network().id(), ips.getFirst()).toString();
+    if (!request.mac().isEmpty() && !request.mac().equalsIgnoreCase(derived)) {
       throw new PluginException(
           Code.UNSUPPORTED_FIELD,
           "unsupported mac %s: Weft derives the MAC from the IP address; omit it"
-              .formatted(InputText.excerpt(mac)));
+              .formatted(InputText.excerpt(request.mac())));
     }
   }
 

@@ -88,7 +88,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
 
   private JsonNode setup(String netns) {
     JsonNode options = input.path("network_options");
-    Containers.refuseMac(options.path("static_mac").asText(""));
+
     Network network = network(input.path("network"));
     TreeMap<String, String> labels = new TreeMap<>();
     for (JsonNode source : List.of(input.at("/network/options"), options.path("options"))) {
@@ -115,6 +115,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 netns,
                 metadata,
                 PluginCall.texts(options.path("static_ips")),
+                options.path("static_mac").asText(""),
                 true,
                 !input.at("/network/internal").asBoolean()));
     publish(attached, ports);

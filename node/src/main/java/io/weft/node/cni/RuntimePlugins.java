@@ -64,7 +64,11 @@ public final class RuntimePlugins {
     try (var files = Files.newDirectoryStream(queue, "*.call")) {
       for (Path file : files) {
         try {
-          var _ = dispatch(PluginCall.parse(Files.readAllBytes(file)));
+          String response = dispatch(PluginCall.parse(Files.readAllBytes(file)));
+          // The core retries a removal itself, and a later replay could hit a restarted container.
+          if (!response.equals(PluginCall.success(null))) {
+            LOG.warn("event=queued-removal-failed cause={}", response.substring(1));
+          }
         } finally {
           Files.delete(file);
         }

@@ -52,7 +52,8 @@ public final class Gateways {
         .record();
   }
 
-  private static void checkHost(Network network) {
+  /** Throws if this host cannot have a gateway on the network. */
+  public static void checkHost(Network network) {
     if (network.subnet6() != null && !HostAccess.canRouteIpv6()) {
       throw new ApiException(
           ErrorKind.REFUSED,

@@ -47,12 +47,18 @@ final class PodmanTest {
     configure(three, podman5, "netavark", root);
     assertThat(three.run(podman5 + " network create -d weft nowhere").err())
         .contains("no network 'nowhere'");
-    three.sh(podman5 + " network create -d weft -o label.app=shop blue");
+    three.sh(podman5 + " network create -d weft -o label.app=shop --label socket=x blue");
     three.sh(
         podman5
             + RUN
             + "--name five --network blue:alias=new --ip 10.76.200.5 -p 8076:80"
             + SERVER);
+
+    String addresses = " ip -o address show eth0 scope global | awk '{print $4}'";
+    String before = three.sh(podman5 + " exec five" + addresses);
+    two.sh("podman network reload --all");
+    three.sh(podman5 + " network reload --all");
+    assertThat(three.sh(podman5 + " exec five" + addresses)).hasLineCount(2).isEqualTo(before);
 
     awaitNames(one, "docker exec moby", "four five");
     awaitNames(two, "podman exec four", "five new moby plain 192.0.2.254");
@@ -65,13 +71,19 @@ final class PodmanTest {
         .anyMatch(e -> e.ip().equals("10.76.200.5") && e.labels().equals(Map.of("app", "shop")));
 
     two.sh("podman rm -f four");
-    three.sh(podman5 + " rm -f five");
+    three.killAgent();
+    try {
+      three.sh(podman5 + " network disconnect blue five");
+      assertThat(three.sh(podman5 + " exec five ip link; nft list tables"))
+          .doesNotContain("eth0", "weft-ports");
+    } finally {
+      three.startAgent();
+    }
     until(
         "both are released",
         () ->
             one.client().endpoints().endpoints().stream()
                 .noneMatch(e -> e.name().matches("four|five")));
-    assertThat(three.sh("nft list tables")).doesNotContain("weft-ports");
   }
 
   private static void configure(Host host, String podman, String backend, String root)

@@ -40,22 +40,23 @@ final class AddressRing {
    * An address of each of these subnets.
    *
    * @param taken all addresses of the network that are in use here
-   * @param wanted the one that is asked for in its family, or null
+   * @param wanted specific addresses, at most one of each family
    */
   List<InetAddress> give(
       Network network,
       List<IpPrefix> subnets,
       List<IpPrefix> leases,
       SortedSet<IpAddress> taken,
-      @Nullable IpAddress wanted)
+      List<IpAddress> wanted)
       throws LocalAddresses.UnavailableException {
     List<IpAddress> chosen = new ArrayList<>();
     for (IpPrefix subnet : subnets) {
-      boolean ofFamily = wanted != null && wanted.isIpv6() == subnet.isIpv6();
-      chosen.add(pick(network, subnet, leases, taken, ofFamily ? wanted : null));
+      IpAddress ofFamily =
+          wanted.stream().filter(ip -> ip.isIpv6() == subnet.isIpv6()).findFirst().orElse(null);
+      chosen.add(pick(network, subnet, leases, taken, ofFamily));
     }
     for (IpAddress address : chosen) {
-      if (!address.equals(wanted)) {
+      if (!wanted.contains(address)) {
         lastGiven.put(new Ring(network.id(), address.isIpv6()), address);
       }
     }

@@ -15,6 +15,7 @@ import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -141,7 +142,9 @@ final class Allocator {
     }
     IpAddress wanted = request.wanted();
     if (network.subnet6() == null
-        && (request.families() == Families.IPV6 || (wanted != null && wanted.isIpv6()))) {
+        && (request.families() == Families.IPV6
+            || request.wanted6() != null
+            || (wanted != null && wanted.isIpv6()))) {
       return new Refusal(Refusal.Kind.INVALID, "network " + network.name() + " has no IPv6 subnet");
     }
     for (LocalEndpoint other : table.rivals(request.id(), request.metadata().name())) {
@@ -200,7 +203,7 @@ final class Allocator {
               subnets(network, request.families()),
               returns.usable(network),
               unavailable(network),
-              request.wanted());
+              Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList());
     } catch (LocalAddresses.UnavailableException e) {
       if (mayLease && e.exhausted()) {
         leaseBlock(request, network, reply);
@@ -217,7 +220,7 @@ final class Allocator {
             network.id(),
             network.vni(),
             ips,
-            EndpointMac.of(network.id() + " " + IpAddress.of(ips.getFirst())),
+            EndpointMac.of(network.id(), IpAddress.of(ips.getFirst())),
             metadata.labels(),
             fence(network, ips),
             metadata.aliases(),

@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.vxlan.ip.IpAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ifName name of its interface there
  * @param ip a specific address, or null for the next free one
  * @param name null for the first digits of its ID
+ * @param ip6 a specific IPv6 address of this host's blocks, beside an IPv4 {@code ip}
  */
 public record AttachOrder(
     String id,
@@ -26,11 +28,27 @@ public record AttachOrder(
     SortedMap<String, String> labels,
     List<String> aliases,
     Owner owner,
-    EndpointOptions options) {
+    EndpointOptions options,
+    @Nullable IpAddress ip6) {
   /** Copies the collections. */
   public AttachOrder {
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     aliases = List.copyOf(aliases);
+  }
+
+  /** With at most one specific address. */
+  public AttachOrder(
+      String id,
+      String network,
+      String netns,
+      String ifName,
+      @Nullable String ip,
+      @Nullable String name,
+      SortedMap<String, String> labels,
+      List<String> aliases,
+      Owner owner,
+      EndpointOptions options) {
+    this(id, network, netns, ifName, ip, name, labels, aliases, owner, options, null);
   }
 
   /** A plain {@code weft attach}. */

@@ -62,6 +62,7 @@ final class Attachments {
             order.network(),
             EndpointRequest.Families.ALL,
             OrderCheck.wanted(order),
+            order.ip6(),
             order.metadata(),
             Reply.of(
                 _ ->

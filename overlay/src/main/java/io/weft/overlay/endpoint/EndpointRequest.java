@@ -25,6 +25,7 @@ public sealed interface EndpointRequest {
    * @param id the endpoint's ID: random lowercase hexadecimal digits
    * @param network name of the network
    * @param wanted a specific address, or null for the next free one
+   * @param wanted6 an IPv6 address of this host's blocks, beside an IPv4 {@code wanted}
    */
   record Allocate(
       Owner owner,
@@ -32,9 +33,22 @@ public sealed interface EndpointRequest {
       String network,
       Families families,
       @Nullable IpAddress wanted,
+      @Nullable IpAddress wanted6,
       Metadata metadata,
       Reply<LocalEndpoint> reply)
-      implements EndpointRequest {}
+      implements EndpointRequest {
+    /** With at most one specific address. */
+    public Allocate(
+        Owner owner,
+        String id,
+        String network,
+        Families families,
+        @Nullable IpAddress wanted,
+        Metadata metadata,
+        Reply<LocalEndpoint> reply) {
+      this(owner, id, network, families, wanted, null, metadata, reply);
+    }
+  }
 
   /**
    * Creates the veth pair.

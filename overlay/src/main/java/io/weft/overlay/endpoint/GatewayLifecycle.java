@@ -82,6 +82,13 @@ final class GatewayLifecycle {
                   .formatted(GatewayRole.MAX_ROUTES)));
       return;
     }
+    if (role.mixesMasquerade()) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.INVALID,
+              "overlapping subnets must agree on --no-masquerade; withdraw or change the other one"));
+      return;
+    }
     LocalEndpoint after = store(before, role);
     sweepLater();
     if (after.equals(before) || !after.stage().isPublished()) {
@@ -142,9 +149,31 @@ final class GatewayLifecycle {
         networkIds.remove(id);
       } else if (table.all().stream()
           .noneMatch(e -> e.owner().isPlugin() && e.record().networkId().equals(id))) {
-        store(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));
+        retire(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));
       }
     }
+  }
+
+  /** Removing a gateway changes the conntrack zone, which would reset connections to services. */
+  private void retire(LocalEndpoint gateway, GatewayRole rest) {
+    if (!rest.equals(GatewayRole.UNUSED) || !hasServiceClients(gateway)) {
+      store(gateway, rest);
+      return;
+    }
+    if (!rest.equals(gateway.record().gateway())) {
+      lifecycle.update(gateway.with(gateway.record().withRole(rest)));
+    }
+    sweepLater();
+  }
+
+  private boolean hasServiceClients(LocalEndpoint gateway) {
+    return host.registry().services().stream()
+            .anyMatch(s -> s.isBalanced() && s.network().equals(gateway.networkName()))
+        && table.all().stream()
+            .anyMatch(
+                e ->
+                    !e.equals(gateway)
+                        && e.record().networkId().equals(gateway.record().networkId()));
   }
 
   long nextDeadlineNanos() {

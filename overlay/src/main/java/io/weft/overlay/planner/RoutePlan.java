@@ -5,6 +5,7 @@ import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.records.GatewayRole.Advertisement;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.ip.IpAddress;
@@ -53,8 +54,7 @@ final class RoutePlan {
               continue;
             }
             for (Advertisement route : role.routes()) {
-              if (route.subnet().isIpv6() == IpAddress.of(via).isIpv6()
-                  && !network.overlaps(route.subnet())) {
+              if (route.subnet().isIpv6() == IpAddress.of(via).isIpv6()) {
                 best.merge(
                     route.subnet(),
                     new Candidate(route, via, host.present(), local),
@@ -63,6 +63,12 @@ final class RoutePlan {
             }
           }
         });
+    // A network may have been created after the advertisement; its traffic must stay encrypted.
+    best.keySet()
+        .removeIf(
+            subnet ->
+                hosts.input().registry().networks().stream()
+                    .anyMatch(other -> other.kind() != NetworkKind.POOL && other.overlaps(subnet)));
     Map<IpPrefix, InetAddress> nextHops = new TreeMap<>();
     best.forEach((subnet, winner) -> nextHops.put(subnet, winner.via()));
     return new DesiredRouting(own == null ? null : gateway(own, network, hosts.input()), nextHops);

@@ -1,5 +1,6 @@
 package io.weft.overlay.records;
 
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.MacAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -15,6 +16,11 @@ public final class EndpointMac {
   private static final int GROUP = 0x01;
 
   private EndpointMac() {}
+
+  /** The MAC of the endpoint whose first address is this. */
+  public static MacAddress of(String networkId, IpAddress ip) {
+    return of(networkId + " " + ip);
+  }
 
   /** A locally administered unicast address (IEEE 802, section 8.2). */
   public static MacAddress of(String key) {

@@ -72,6 +72,16 @@ public record GatewayRole(
             .toList());
   }
 
+  /** Whether a masqueraded subnet overlaps one that is not. */
+  public boolean mixesMasquerade() {
+    return routes.stream()
+        .anyMatch(
+            a ->
+                routes.stream()
+                    .anyMatch(
+                        b -> a.masquerade() != b.masquerade() && a.subnet().overlaps(b.subnet())));
+  }
+
   public GatewayRole exportingTo(int table) {
     return new GatewayRole(defaultRoute, pinned, publishes, routes, table);
   }

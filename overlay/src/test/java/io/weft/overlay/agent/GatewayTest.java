@@ -59,6 +59,16 @@ final class GatewayTest {
   }
 
   @Test
+  void aLaterNetworkOverridesAnAdvertisement() {
+    world.attached(3, "blue");
+    awaitNextHop(advertise(1, 100));
+    world.submit(
+        1,
+        new NetworkCommands.CreateNetwork("red", IpPrefix.parse("192.168.10.0/25"), null, 0, 0, 0));
+    world.until("the route is gone", () -> routing(3).nextHops().isEmpty());
+  }
+
+  @Test
   void anExportFollowsTheLeases() {
     set(1, role -> role.exportingTo(100));
     IpPrefix block = IpPrefix.around(network().subnet().last(), network().hostBlockLength());

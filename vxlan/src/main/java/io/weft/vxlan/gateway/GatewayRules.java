@@ -43,6 +43,13 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     gateway
         .subnets()
         .forEach(subnet -> table.rule(SOURCES).notInBy(bridge).from(subnet).jump(foreign));
+    for (IpPrefix subnet : gateway.subnets()) {
+      lans(false, subnet)
+          .forEach(
+              lan ->
+                  drop(
+                      table.rule(SOURCES).notInBy(bridge).from(lan).to(subnet).failsReversePath()));
+    }
     // Publishing a port on localhost needs route_localnet.
     drop(table.rule(SOURCES).inBy(bridge).to(LOOPBACK_RANGE));
   }
