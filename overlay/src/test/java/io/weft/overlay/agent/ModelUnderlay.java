@@ -14,6 +14,7 @@ import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,10 @@ final class ModelUnderlay {
 
   private final HostWorld world;
   private final Map<Set<Integer>, Fault> faults = new HashMap<>();
+
+  /** Who has reached whom, which lets the responses through a NAT. */
+  private final Set<List<Integer>> opened = new HashSet<>();
+
   long probes;
 
   /** Whether IP protocol 50 is exempt from the faults. */
@@ -60,11 +65,20 @@ final class ModelUnderlay {
     var input = new HostInput.PathProbe(new PeerAddress(from.address.ip(), ESP_PORT), bytes);
     for (SimHost host : world.live()) {
       if (host != from
-          && host.address.ip().equals(to.ip())
+          && (receives(host, to)
+              || (host.nat == null
+                  && host.address.ip().equals(to.ip())
+                  && opened.contains(List.of(host.number, from.number))))
           && world.clock.random().nextInt(100) >= fault(from, host).lossPercent()) {
+        opened.add(List.of(from.number, host.number));
         world.clock.afterMillis(fault(from, host).delayMillis(), () -> host.put(input));
       }
     }
+  }
+
+  private static boolean receives(SimHost host, PeerAddress to) {
+    return (!host.hidden && host.address.ip().equals(to.ip()))
+        || (host.nat != null && host.nat.ip().equals(to.ip()));
   }
 
   /** The hosts that a frame visits after its origin; empty if it is lost. */

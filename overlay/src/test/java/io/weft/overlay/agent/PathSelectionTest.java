@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.agent.paths.PathController;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.TunnelPath;
 import java.nio.file.Path;
@@ -167,6 +169,25 @@ class PathSelectionTest {
     world.run(30_000);
     assertThat(atHome()).isTrue();
     assertThat(switches()).isZero();
+  }
+
+  @Test
+  void anOnDemandTunnelReopensOnAWorkingPath(@TempDir Path directory) {
+    world.close();
+    world = new HostWorld(62, directory);
+    world.topology = new TopologyConfig(2, 10_000);
+    world.grown(3).run(60_000);
+    underlay = world.underlay;
+    underlay.monitor();
+    var demand = new TrafficInput.Demand(world.get(3).address.ip());
+    world.get(1).put(demand);
+    relay();
+    world.run(90_000);
+    assertThat(tunnel(1, 3).outbound()).isNull();
+
+    world.get(1).put(demand);
+    world.until("the held frame is released", () -> tunnel(1, 3).outbound() != null);
+    assertThat(walk(1, 3)).containsExactly(2, 3);
   }
 
   @Test

@@ -29,6 +29,8 @@ final class TranslatedSeedTest {
     assertThat(client.core().links()).singleElement().matches(PeerLink::up);
     assertThat(client.peers).contains(new KnownPeer(outside, world.get(1).id));
     assertThat(client.events).noneMatch(event -> event.type().equals("member-failed"));
+    assertThat(client.core().watchedPeers().getFirst().path().describe())
+        .isEqualTo("direct to 198.51.100.1:7942");
     world.close();
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 
 /** The candidates for one peer. Each keeps its history for as long as it stays in the set. */
 final class CandidateSet {
@@ -68,6 +69,10 @@ final class CandidateSet {
   void refresh(List<Candidate> inUse, boolean fallbacks, boolean relays) {
     List<Candidate> wanted = new ArrayList<>(inUse);
     wanted.add(home);
+    wanted.add(
+        Candidate.udp(
+            Candidate.Kind.REFLEXIVE,
+            dialled(cluster, peer, Objects.requireNonNull(home.address))));
     wanted.addAll(offered);
     wanted.addAll(learned);
     if (fallbacks) {
@@ -86,6 +91,18 @@ final class CandidateSet {
       }
     }
     all = next;
+  }
+
+  /** The peer's ESP port where its links are dialled, such as a cloud host's public address. */
+  static PeerAddress dialled(Cluster cluster, NodeId peer, PeerAddress home) {
+    return cluster
+        .directory()
+        .member(peer)
+        .map(
+            member ->
+                new PeerAddress(
+                    cluster.links().dialAddress(peer, member.address()).ip(), home.port()))
+        .orElse(home);
   }
 
   private boolean isPermitted(Candidate candidate) {

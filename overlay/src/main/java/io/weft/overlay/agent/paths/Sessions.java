@@ -11,6 +11,7 @@ import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.TunnelPath;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,6 +35,10 @@ final class Sessions implements PathSession.Environment {
   private final TreeMap<NodeId, PathSession> sessions = new TreeMap<>();
   private final TreeMap<NodeId, Published> published = new TreeMap<>();
   private final TreeSet<NodeId> changed = new TreeSet<>();
+
+  /** Peers whose last tunnel was off its default path, so the next one probably will be too. */
+  private final TreeSet<NodeId> detoured = new TreeSet<>();
+
   private long dueNanos = Long.MAX_VALUE;
   private long discoveryNanos = Long.MIN_VALUE;
   private long sequence;
@@ -78,6 +83,7 @@ final class Sessions implements PathSession.Environment {
 
   /** Ends the sessions of peers that have moved or left. */
   void prune() {
+    detoured.removeIf(peer -> home(peer) == null);
     List.copyOf(sessions.keySet())
         .forEach(
             peer ->
@@ -105,6 +111,9 @@ final class Sessions implements PathSession.Environment {
               if (session.schedule().dueNanos() > context.now()) {
                 dueNanos = Math.min(dueNanos, session.schedule().dueNanos());
               } else if (session.isExpired()) {
+                if (published.containsKey(peer)) {
+                  detoured.add(peer);
+                }
                 close(peer);
               } else {
                 session.round();
@@ -132,6 +141,9 @@ final class Sessions implements PathSession.Environment {
       return;
     }
     var now = new Published(session.tunnelPath(), session.selected());
+    if (tunnels.keys(peer).outbound() != null) {
+      detoured.remove(peer);
+    }
     if (now.equals(standard)) {
       published.remove(peer);
     } else {
@@ -183,6 +195,14 @@ final class Sessions implements PathSession.Environment {
   @Override
   public boolean isDoubtful(NodeId peer) {
     return !cluster.routing().dialable(peer)
+        || cluster
+            .directory()
+            .member(peer)
+            .filter(m -> cluster.links().isTranslated(peer, m.address()))
+            .isPresent()
+        || detoured.contains(peer)
+        || cluster.routing().reachability(peer).udpBlocked()
+        || cluster.routing().reachability(context.self).udpBlocked()
         || cluster.directory().isAliased(peer)
         || (cluster.links().isUp(peer) && cluster.links().directLink(peer) < 0)
         || (cluster.routing().behindNat(context.self) && !cluster.routing().behindNat(peer));
@@ -206,15 +226,29 @@ final class Sessions implements PathSession.Environment {
     }
     discoveryNanos = context.inMillis(DISCOVERY_MILLIS);
     routing.neighbours().stream()
-        .filter(
-            host -> !routing.behindNat(host) && routing.directAllowed(host) && home(host) != null)
+        .filter(routing::directAllowed)
+        .flatMap(host -> observer(host).stream())
+        .sorted(Comparator.comparing(observer -> routing.behindNat(observer.id())))
         .limit(MAX_OBSERVERS)
         .forEach(
-            host ->
+            to ->
                 transport.request(
-                    new Neighbour(host, home(host)),
-                    transport.requestTo(List.of(), host).setDetour(detours(host)),
+                    to,
+                    transport.requestTo(List.of(), to.id()).setDetour(detours(to.id())),
                     _ -> {}));
+  }
+
+  /** Empty for a host on this side of the NAT, which sees only the private address. */
+  private Optional<Neighbour> observer(NodeId host) {
+    PeerAddress home = home(host);
+    Routing routing = cluster.routing();
+    return home == null
+            || routing
+                .reachability(host)
+                .natAddress()
+                .equals(routing.reachability(context.self).natAddress())
+        ? Optional.empty()
+        : Optional.of(new Neighbour(host, CandidateSet.dialled(cluster, host, home)));
   }
 
   boolean detours(NodeId peer) {
