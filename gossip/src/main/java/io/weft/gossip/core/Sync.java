@@ -208,6 +208,7 @@ final class Sync {
   }
 
   private void addDeltas(Draft draft, List<OwnerDigest> lacking) {
+    int records = 0;
     for (OwnerDigest other : lacking) {
       OwnerRecords mine = store.get(other.owner());
       if (mine == null || other.generation() > mine.generation()) {
@@ -221,7 +222,9 @@ final class Sync {
                 ? mine.delta(from, other.gcVersion(), other.content(), draft.leftBytes())
                 : mine.delta(from, Long.MAX_VALUE, 0, draft.leftBytes());
         if (delta != null) {
-          draft.add(delta);
+          // The receiver verifies no more at once. The head alone makes it ask for the rest.
+          draft.add(records >= Notary.AT_ONCE && delta.sweep() == null ? delta.first(0) : delta);
+          records += delta.records().size();
         }
       }
     }

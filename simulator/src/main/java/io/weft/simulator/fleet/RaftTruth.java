@@ -10,7 +10,9 @@ import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -187,7 +189,11 @@ final class RaftTruth {
     if (before.equals(after)) {
       return;
     }
+    Set<Lease> unchanged = new LinkedHashSet<>(before);
     for (Lease lease : after) {
+      if (unchanged.contains(lease)) {
+        continue;
+      }
       String key = lease.networkId() + " " + lease.block();
       if (lease.state() != LeaseState.LEASED) {
         boolean givenBack = lease.state() == LeaseState.QUARANTINED;

@@ -78,7 +78,7 @@ public final class RegistryFeed implements Controller {
   }
 
   private boolean originates() {
-    return cluster.topology().isSparse() && cluster.voters().leads();
+    return cluster.voters().leads() && !cluster.topology().neighbours().isEmpty();
   }
 
   @Override

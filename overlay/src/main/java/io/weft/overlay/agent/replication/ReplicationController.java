@@ -69,6 +69,11 @@ public final class ReplicationController implements Controller {
 
   private static final int SAVED_BYTES_A_MILLI = 1_000;
 
+  /** A large cluster's registry changes all the time, mostly for other hosts. */
+  private static final long SAVE_SPARSE_AFTER_MILLIS = 10_000;
+
+  private static final int SPARSE_SAVED_BYTES_A_MILLI = 20;
+
   private final SnapshotParts.Sender outgoing = new SnapshotParts.Sender();
   private final SnapshotParts.Receiver incoming = new SnapshotParts.Receiver();
   private @Nullable NodeId source;
@@ -177,7 +182,7 @@ public final class ReplicationController implements Controller {
   }
 
   private void changed(RegistryUpdate news) {
-    saveNanos = Math.min(saveNanos, context.inMillis(saveAfterMillis(savedBytes)));
+    saveNanos = Math.min(saveNanos, context.inMillis(saveAfterMillis()));
     if (policyRevision != replica.view().policyRevision()) {
       policyRevision = replica.view().policyRevision();
       // In this step, or a start after a crash would attach open what a policy closes.
@@ -214,8 +219,10 @@ public final class ReplicationController implements Controller {
   }
 
   /** How long after a change the copy is written, by the size of the one before. */
-  static long saveAfterMillis(int bytes) {
-    return Math.clamp(bytes / SAVED_BYTES_A_MILLI, SAVE_AFTER_MILLIS, SAVE_LARGE_AFTER_MILLIS);
+  private long saveAfterMillis() {
+    int bytesPerMilli = topology.isSparse() ? SPARSE_SAVED_BYTES_A_MILLI : SAVED_BYTES_A_MILLI;
+    long most = topology.isSparse() ? SAVE_SPARSE_AFTER_MILLIS : SAVE_LARGE_AFTER_MILLIS;
+    return Math.clamp(savedBytes / bytesPerMilli, SAVE_AFTER_MILLIS, most);
   }
 
   /** Sends a watcher what it lacks and says up to where it then is. */

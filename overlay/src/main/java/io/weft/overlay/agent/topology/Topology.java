@@ -13,6 +13,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
@@ -87,7 +88,7 @@ public final class Topology implements Controller {
     return sparse;
   }
 
-  /** Empty in a full mesh. */
+  /** Empty in a small cluster. */
   public Set<NodeId> neighbours() {
     return Collections.unmodifiableSet(kept.getOrDefault(NEIGHBOURS, Collections.emptySortedSet()));
   }
@@ -154,7 +155,10 @@ public final class Topology implements Controller {
   }
 
   private boolean exceedsLimit() {
-    int limit = context.options.topology().fullMeshLimit();
+    return exceeds(context.options.topology().fullMeshLimit());
+  }
+
+  private boolean exceeds(int limit) {
     return replica.view().created()
         ? replica.view().featureLevel() > FeatureLevel.BASE && Math.max(members, registered) > limit
         : context.options.maxFeatureLevel() > FeatureLevel.BASE && members > limit;
@@ -167,7 +171,9 @@ public final class Topology implements Controller {
     sparse = exceedsLimit();
     int rings =
         Math.clamp(context.options.topology().fullMeshLimit() / HOSTS_PER_RING, 1, MAX_RINGS);
-    keep(NEIGHBOURS, sparse ? Rings.neighbours(directory.self(), others, rings) : Set.of());
+    // A host with a raised limit still takes its place on the rings, for the registry feed.
+    boolean onRings = sparse || exceeds(TopologyConfig.DEFAULTS.fullMeshLimit());
+    keep(NEIGHBOURS, onRings ? Rings.neighbours(directory.self(), others, rings) : Set.of());
     if (switched) {
       links.up().forEach(this::demand);
       context.planIsStale();
