@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * @param <T> a frame, or a reference to one
  */
 public final class HoldQueue<T> {
-  static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(10);
   static final int MAX_PEER_BYTES = 256 << 10;
   private static final int MAX_BYTES = 4 << 20;
 
