@@ -51,4 +51,6 @@ def wrk(enter: list[str], address: str, seconds: int, connections: int, keep_ali
     p99 = re.search(r"99%\s+([\d.]+)(us|ms|s)", report)
     if not rate or not p99 or not float(rate[1]):
         sys.exit(f"wrk completed no request to {address}:\n{report}")
+    for errors in re.findall(r"Socket errors.*|Non-2xx.*", report):
+        print(f"{address}, {connections} connections: {errors}; these requests are not in the figures")
     return Load(float(rate[1]), float(p99[1]) * MILLIS[p99[2]])

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** Builds the JVM's AOT caches from training runs (docs/internals/runtime.md). */
 public final class StartupCaches {
   private static final long TIMEOUT_MINUTES = 10;
+  private static final long PARALLEL_HEAP_BYTES = 512L << 20;
 
   private StartupCaches() {}
 
@@ -23,6 +24,10 @@ public final class StartupCaches {
     String classPath = System.getProperty("java.class.path");
     List<String> isolate = isolation();
     Process agent = train(isolate, directory, "agent", classPath, AgentTraining.class);
+    // The default heap limit is a quarter of the memory.
+    if (Runtime.getRuntime().maxMemory() < PARALLEL_HEAP_BYTES) {
+      await(agent);
+    }
     await(train(List.of(), directory, "cli", classPath, CliTraining.class));
     await(
         train(

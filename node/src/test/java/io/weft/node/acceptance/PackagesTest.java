@@ -103,6 +103,17 @@ class PackagesTest {
     assertThat(one.run(WEFT + "sim list").err()).contains("install the package weft-tools");
     one.sh("tar -C /var/lib/opt --strip-components 1 -xf " + packages + "/weft-tools-*.tar.gz");
     assertThat(one.sh(WEFT + "sim list")).contains("power-cut");
+    assertThat(one.sh("WEFT_JAVA_FLAGS=-Xlog:class+load " + WEFT + "version | grep 'WeftMain '"))
+        .as("the tools leave the caches valid")
+        .contains("shared objects file");
+  }
+
+  @Test
+  void theAgentAndTheEncryptorStartFromFullyTrainedCaches() {
+    assertThat(one.sh("cat /var/lib/opt/lib/weft/cache/training.log")).doesNotContain("incomplete");
+    assertThat(
+            one.sh("for p in $(pgrep -f '/var/lib/[o]pt.*/java'); do grep aot /proc/$p/maps; done"))
+        .contains("cache/agent.aot", "cache/encryptor.aot");
   }
 
   @Test

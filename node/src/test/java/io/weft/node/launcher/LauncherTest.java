@@ -126,8 +126,12 @@ final class LauncherTest {
   @Test
   void aCacheIsIgnoredOnceAJarIsReplacedEvenByAnOlderOne() throws Exception {
     addJars("a.jar");
-    weft(jdk, "prepare");
-    String flag = "-XX:AOTCache=" + Files.createFile(home.toRealPath().resolve("cache/cli.aot"));
+    Path java = jdk.resolve("bin/java");
+    String train =
+        "case $3 in *StartupCaches) cd \"$4\"; touch agent.aot cli.aot encryptor.aot; esac\n";
+    Files.writeString(java, Files.readString(java).replace("exit", train + "exit"));
+    assertThat(weft(jdk, "prepare").code()).isZero();
+    String flag = "-XX:AOTCache=" + home.toRealPath().resolve("cache/cli.aot");
     assertThat(weft(jdk, "members").lines()).contains(flag).containsAll(JvmFlags.COMMON);
 
     Files.setLastModifiedTime(home.resolve("lib/a.jar"), FileTime.fromMillis(1_000_000));
