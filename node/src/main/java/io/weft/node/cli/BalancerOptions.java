@@ -44,7 +44,8 @@ final class BalancerOptions {
   @Option(
       names = "--health",
       paramLabel = "CHECK",
-      description = "tcp[:PORT], http:[PORT]/PATH or none (default: tcp, on the first TCP port).")
+      description =
+          "tcp[:PORT], udp[:PORT], http:[PORT]/PATH or none (default: tcp, or udp without a TCP port).")
   private @Nullable String health;
 
   @Option(

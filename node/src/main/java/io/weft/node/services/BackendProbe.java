@@ -11,26 +11,19 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a health check inside an endpoint's network namespace. */
 public final class BackendProbe {
   private static final int STATUS_LINE_BYTES = "HTTP/1.1 200".length();
   private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
-
-  /** TCP_TIME_WAIT, TCP_CLOSE and TCP_LISTEN, as /proc/net/tcp shows them. */
-  private static final Set<String> IDLE_STATES = Set.of("06", "07", "0A");
 
   private BackendProbe() {}
 
@@ -62,8 +55,17 @@ public final class BackendProbe {
           connect(socket, order, port);
         }
       }
+      case Probe.Udp(int port) -> {
+        if (!SocketTable.hasUdpListener(port)) {
+          throw new IOException("no socket is bound to the port");
+        }
+      }
       case Probe.Http http -> get(order, http);
-      case Probe.Idle(List<Integer> ports) -> requireIdle(ports);
+      case Probe.Idle(List<Integer> ports) -> {
+        if (SocketTable.hasTcpClients(ports, order.check().intervalMillis())) {
+          throw new IOException("connections are open");
+        }
+      }
     }
   }
 
@@ -113,26 +115,5 @@ public final class BackendProbe {
       }
     }
     return new String(response, 0, STATUS_LINE_BYTES, StandardCharsets.US_ASCII);
-  }
-
-  private static void requireIdle(List<Integer> ports) throws IOException {
-    for (String table : List.of("tcp", "tcp6")) {
-      try (Stream<String> sockets = Files.lines(Path.of("/proc/thread-self/net", table))) {
-        if (sockets.skip(1).anyMatch(line -> isConnection(line, ports))) {
-          throw new IOException("connections are open");
-        }
-      } catch (NoSuchFileException _) {
-        // IPv6 is disabled.
-      }
-    }
-  }
-
-  /** A connection from the endpoint's own address is a health check, or a sidecar's. */
-  private static boolean isConnection(String line, List<Integer> ports) {
-    // slot: address:port address:port state
-    String[] fields = line.strip().split("[ :]+", 7);
-    return !IDLE_STATES.contains(fields[5])
-        && !fields[1].equals(fields[3])
-        && ports.contains(Integer.parseInt(fields[2], 16));
   }
 }

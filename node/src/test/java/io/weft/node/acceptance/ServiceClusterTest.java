@@ -7,15 +7,22 @@ import static io.weft.node.acceptance.ServiceRig.connect;
 import static io.weft.node.acceptance.ServiceRig.flow;
 import static io.weft.node.acceptance.ServiceRig.untilRound;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.testing.Dig;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -164,9 +171,93 @@ final class ServiceClusterTest {
     untilRound(one, "127.0.0.1", 9080, "b1", "b2", "b3");
 
     var hosts = lab.lab().status().hosts();
-    rig.applyPolicy(new PolicyRuleView(null, hosts.get(0).address() + "/32", List.of("tcp/8080")));
-    untilRound(Path.of(hosts.get(2).netns()), hosts.get(1).address(), 9080, ServiceRig.TIMEOUT);
-    untilRound(one, hosts.get(1).address(), 9080, "b1", "b2", "b3");
+    Path three = Path.of(hosts.get(2).netns());
+    String two = hosts.get(1).address();
+    try (Socket allowed = connect(one, two, 9080);
+        Socket revoked = connect(three, two, 9080)) {
+      assertThat(ask(revoked)).startsWith("b");
+      lab.client(1)
+          .applyPolicy(
+              new PolicyView(
+                  ServiceRig.NETWORK,
+                  ServiceRig.NETWORK,
+                  new TreeMap<>(),
+                  List.of(
+                      new PolicyRuleView(
+                          null, hosts.get(0).address() + "/32", List.of("tcp/8080")))));
+      untilRound(three, two, 9080, ServiceRig.TIMEOUT);
+      untilRound(one, two, 9080, "b1", "b2", "b3");
+      assertThat(ask(allowed)).startsWith("b");
+      revoked.setSoTimeout(1_000);
+      assertThatIOException().isThrownBy(() -> ask(revoked));
+    }
+    // A gateway reaches the target port of backends only.
+    untilRound(three, rig.endpoints.getFirst().view().ip(), TestBackend.PORT, "b1");
+    assertThat(ask(three, rig.client.view().ip(), TestBackend.PORT)).isEqualTo(ServiceRig.TIMEOUT);
+  }
+
+  @Test
+  void aPublishedPortWithoutBackendsRefusesAheadOfALocalProgram() throws Exception {
+    var hosts = lab.lab().status().hosts();
+    Path one = Path.of(hosts.get(0).netns());
+    Path two = Path.of(hosts.get(1).netns());
+    try (var _ = new TestBackend(new AcceptanceLab.Attached(1, rig.client.view(), one))) {
+      untilRound(two, hosts.get(0).address(), TestBackend.PORT, "client");
+      rig.weft(
+          "service create lb-empty --network balanced --select app=none --port 80 --publish 8080");
+      untilRound(two, hosts.get(0).address(), TestBackend.PORT, "ConnectException");
+      untilRound(one, "127.0.0.1", TestBackend.PORT, "ConnectException");
+    }
+  }
+
+  @Test
+  void aUdpFlowLeavesABackendThatClosedItsPort() throws Exception {
+    rig.weft("service create lb-udp --network balanced --select app=web --port 53:8080/udp");
+    until("all backends pass", () -> backends("lb-udp").allMatch(BackendView::active));
+    try (DatagramSocket flow = flow(client, lab.client(1).service("lb-udp").ip(), 53)) {
+      until("the service responds", () -> ask(flow).startsWith("b"));
+      int chosen = ask(flow).charAt(1) - '1';
+      rig.servers.get(chosen).close();
+      try {
+        until("the flow moves", () -> ask(flow).startsWith("b"));
+        assertThat(backends("lb-udp").toList().get(chosen).state()).isEqualTo("unhealthy");
+      } finally {
+        rig.servers.set(chosen, new TestBackend(rig.endpoints.get(chosen)));
+      }
+    }
+  }
+
+  @Test
+  void aPendingConnectionMovesAndShortRequestsProlongADrain() throws Exception {
+    ServiceView web = rig.create("lb-pending", "--algorithm source-hash");
+    String chosen = backend(ask(client, web.ip(), 80));
+    var endpoint = rig.endpoints.get(chosen.charAt(1) - '1');
+    String route = "nsenter --net=" + endpoint.netns() + " ip route ";
+    lab.sh(1, route + "add blackhole " + rig.client.view().ip());
+    try (SocketChannel pending = ServiceRig.inside(client, SocketChannel::open)) {
+      pending.configureBlocking(false);
+      assertThat(pending.connect(new InetSocketAddress(InetAddress.ofLiteral(web.ip()), 80)))
+          .isFalse();
+      lab.client(1).setBackend("lb-pending", new BackendRequest(chosen, true, null));
+      pending.configureBlocking(true);
+      pending.finishConnect();
+      assertThat(ask(pending.socket())).startsWith("b").doesNotStartWith(chosen);
+    } finally {
+      lab.sh(1, route + "del blackhole " + rig.client.view().ip());
+    }
+
+    until("it drains", () -> backends("lb-pending").anyMatch(b -> b.state().equals("drained")));
+    until(
+        "a short request is noticed",
+        () -> {
+          try (Socket request = connect(client, endpoint.view().ip(), TestBackend.PORT)) {
+            request.getOutputStream().write("GET /healthz \n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(request.getInputStream().readAllBytes()).isNotEmpty();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return backends("lb-pending").anyMatch(b -> b.state().equals("draining"));
+        });
   }
 
   private Stream<BackendView> backends(String service) {

@@ -164,7 +164,7 @@ final class ServiceRig implements AutoCloseable {
     return socket;
   }
 
-  private static <T> T inside(Path netns, Callable<T> work) {
+  static <T> T inside(Path netns, Callable<T> work) {
     try (NetworkNamespace namespace = NetworkNamespace.open(netns)) {
       return namespace.call(work);
     }

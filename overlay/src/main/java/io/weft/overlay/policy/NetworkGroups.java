@@ -15,7 +15,6 @@ import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
@@ -43,7 +42,8 @@ final class NetworkGroups {
 
   private String name = "";
   private long revision = UNKNOWN;
-  private List<PortRange> published = List.of();
+  private List<PublishedAccess.Target> published = List.of();
+  private List<Policy> definitions = List.of();
   private List<FilterPolicy> policies = List.of();
   private SortedMap<String, LabelSelector> selectors = new TreeMap<>();
   private PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
@@ -91,15 +91,17 @@ final class NetworkGroups {
         || (!policies.isEmpty() && !published.equals(PublishedAccess.targets(registry, network)));
   }
 
-  /** Returns whether the selectors have changed. */
+  /** Returns whether the endpoints' identities may have changed. */
   private boolean compile(RegistryView registry, Network network) {
     name = network.name();
     revision = registry.policyRevision();
+    boolean wasPublished = !published.isEmpty();
     published = PublishedAccess.targets(registry, network);
+    definitions = registry.policiesOf(network);
     SortedMap<String, LabelSelector> before = selectors;
     selectors = new TreeMap<>();
     List<FilterPolicy> compiled = new ArrayList<>();
-    for (Policy policy : registry.policiesOf(network)) {
+    for (Policy policy : definitions) {
       policy
           .directions()
           .forEach(
@@ -112,7 +114,7 @@ final class NetworkGroups {
                           rules(direction, rules))));
     }
     policies = List.copyOf(compiled);
-    return !selectors.equals(before);
+    return !selectors.equals(before) || wasPublished || !published.isEmpty();
   }
 
   private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {
@@ -160,12 +162,15 @@ final class NetworkGroups {
   }
 
   private FilterNetwork.Identity identity(EndpointRecord endpoint) {
+    boolean isLocal = endpoint.equals(local.get(endpoint.id()));
     return new FilterNetwork.Identity(
-        endpoint.equals(local.get(endpoint.id())) ? endpoint.id() : null,
+        isLocal ? endpoint.id() : null,
         endpoint.mac(),
         endpoint.allowedAddresses(),
         groupsOf(endpoint),
-        PolicyLabels.namedPorts(endpoint.labels()));
+        isLocal
+            ? PublishedAccess.namedPorts(definitions, endpoint, published)
+            : PolicyLabels.namedPorts(endpoint.labels()));
   }
 
   /** No selector matches a gateway, whose address stands for masqueraded clients. */

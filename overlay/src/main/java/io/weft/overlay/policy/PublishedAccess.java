@@ -1,17 +1,22 @@
 package io.weft.overlay.policy;
 
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +26,15 @@ import java.util.stream.Stream;
 public final class PublishedAccess {
   /** The group of the gateways that publish ports. */
   static final String GATEWAYS = "publishers";
+
+  /** A published port, and the backends that it leads to. */
+  record Target(LabelSelector backends, ServicePort port) {
+    /** Only backends define this name, so a rule for it opens no other endpoint. */
+    NamedPort name() {
+      return new NamedPort(
+          port.protocol(), "weft-" + port.protocol().number() + "-" + port.target());
+    }
+  }
 
   private PublishedAccess() {}
 
@@ -46,32 +60,43 @@ public final class PublishedAccess {
   }
 
   /** The backend ports that a network's published ports lead to. */
-  static List<PortRange> targets(RegistryView registry, Network network) {
+  static List<Target> targets(RegistryView registry, Network network) {
     return registry.services().stream()
         .filter(service -> service.isBalanced() && service.network().equals(network.name()))
-        .flatMap(service -> service.balancing().ports().stream())
-        .filter(port -> port.published() != 0)
-        .map(PublishedAccess::target)
+        .map(Service::balancing)
+        .flatMap(
+            spec ->
+                spec.ports().stream()
+                    .filter(port -> port.published() != 0)
+                    .map(port -> new Target(spec.selector(), port)))
         .distinct()
         .toList();
   }
 
-  /**
-   * The rules that admit gateways to the targets that these ingress rules open to an address block.
-   */
-  static Stream<FilterPolicy.Rule> gatewayRules(List<Policy.Rule> rules, List<PortRange> targets) {
-    return rules.stream()
-        .filter(rule -> !targets.isEmpty() && rule.blocks().findAny().isPresent())
-        .map(
-            rule ->
-                new FilterPolicy.Rule(
-                    List.of(GATEWAYS),
-                    List.of(),
-                    targets.stream()
-                        .filter(port -> PolicyEvaluator.covers(rule, Map.of(), port))
-                        .toList(),
-                    rule.namedPorts()))
-        .filter(rule -> !rule.allPorts());
+  /** The rule that admits gateways to the targets, if an ingress rule has an address block. */
+  static Stream<FilterPolicy.Rule> gatewayRules(List<Policy.Rule> rules, List<Target> targets) {
+    if (targets.isEmpty() || rules.stream().flatMap(Policy.Rule::blocks).findAny().isEmpty()) {
+      return Stream.of();
+    }
+    return Stream.of(
+        new FilterPolicy.Rule(
+            List.of(GATEWAYS),
+            List.of(),
+            List.of(),
+            targets.stream().map(Target::name).distinct().toList()));
+  }
+
+  /** An endpoint's named ports, with the targets on which it accepts outside clients. */
+  static SortedMap<String, PortRange> namedPorts(
+      List<Policy> policies, EndpointRecord endpoint, List<Target> targets) {
+    SortedMap<String, PortRange> named = new TreeMap<>(PolicyLabels.namedPorts(endpoint.labels()));
+    for (Target target : targets) {
+      if (target.backends().matches(endpoint.labels())
+          && !sources(policies, endpoint, target.port()).isEmpty()) {
+        named.put(target.name().name(), target(target.port()));
+      }
+    }
+    return named;
   }
 
   private static PortRange target(ServicePort port) {

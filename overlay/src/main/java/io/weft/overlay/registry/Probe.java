@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -23,6 +24,14 @@ public sealed interface Probe {
     }
   }
 
+  /** Passes if a socket is bound to the port. */
+  record Udp(int port) implements Probe {
+    @Override
+    public String toString() {
+      return "udp:" + port;
+    }
+  }
+
   /** Passes if a GET returns a status from 200 to 399. */
   record Http(int port, String path) implements Probe {
     @Override
@@ -40,29 +49,37 @@ public sealed interface Probe {
   }
 
   /**
-   * Reads {@code none}, {@code tcp[:PORT]} or {@code http[:PORT][/PATH]}.
+   * Reads {@code none}, {@code tcp[:PORT]}, {@code udp[:PORT]} or {@code http[:PORT][/PATH]}.
    *
-   * @param tcpPorts the first is the default
+   * @param ports the first target of the check's protocol is the default
    */
-  static Probe parse(String text, List<Integer> tcpPorts) {
+  static Probe parse(String text, List<ServicePort> ports) {
     if (text.equals("none")) {
       return new None();
     }
     Matcher parts =
-        Pattern.compile("(tcp(?!.*/)|http)(?::([0-9]{1,9})?)?(/[!-~]{0,254})?").matcher(text);
+        Pattern.compile("((?:tcp|udp)(?!.*/)|http)(?::([0-9]{1,9})?)?(/[!-~]{0,254})?")
+            .matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "'%s' is not a health check: use none, tcp, tcp:8080, http:/healthz or http:8080/healthz"
+          "'%s' is not a health check: use none, tcp, tcp:8080, udp, http:/healthz or http:8080/healthz"
               .formatted(text));
     }
-    if (parts.group(2) == null && tcpPorts.isEmpty()) {
+    String kind = parts.group(1);
+    PortRange.Protocol protocol =
+        kind.equals("udp") ? PortRange.Protocol.UDP : PortRange.Protocol.TCP;
+    List<Integer> targets = ServiceSpec.targets(ports, protocol);
+    if (parts.group(2) == null && targets.isEmpty()) {
       throw new IllegalArgumentException(
-          "the service has no TCP port to check: name one, as in --health tcp:8080");
+          "the service has no %s port to check: name one, as in --health %s:8080"
+              .formatted(protocol.name(), kind));
     }
-    int port = parts.group(2) == null ? tcpPorts.getFirst() : Integer.parseInt(parts.group(2));
+    int port = parts.group(2) == null ? targets.getFirst() : Integer.parseInt(parts.group(2));
     ServiceSpec.checkRange("the health check's port", port, 1, ServicePort.MAX_PORT);
-    return parts.group(1).equals("tcp")
-        ? new Tcp(port)
-        : new Http(port, Objects.requireNonNullElse(parts.group(3), "/"));
+    return switch (kind) {
+      case "tcp" -> new Tcp(port);
+      case "udp" -> new Udp(port);
+      default -> new Http(port, Objects.requireNonNullElse(parts.group(3), "/"));
+    };
   }
 }

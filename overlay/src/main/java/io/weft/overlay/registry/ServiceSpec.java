@@ -49,17 +49,14 @@ public record ServiceSpec(
                         .formatted(label)));
   }
 
-  /** The backends' TCP ports. */
-  public static List<Integer> tcpTargets(List<ServicePort> ports) {
-    return ports.stream()
-        .filter(p -> p.protocol() == PortRange.Protocol.TCP)
-        .map(ServicePort::target)
-        .toList();
+  /** The backends' ports of one protocol. */
+  public static List<Integer> targets(List<ServicePort> ports, PortRange.Protocol protocol) {
+    return ports.stream().filter(p -> p.protocol() == protocol).map(ServicePort::target).toList();
   }
 
   /** The check that tells when a backend has drained. */
   public HealthCheck drainCheck() {
-    return HealthCheck.of(new Probe.Idle(tcpTargets(ports)));
+    return HealthCheck.of(new Probe.Idle(targets(ports, PortRange.Protocol.TCP)));
   }
 
   public boolean publishes() {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ServiceSpecTest {
   @ParameterizedTest
   @CsvSource({
+    "80 53:5353/udp, 53:53/udp, udp, 53:53/udp, udp:5353",
     "80:8080, 9000, tcp, 9000:80/tcp, tcp:8080",
     "53:5353/UDP 53, 53, http, 53:53/udp 53:53/tcp, http:53/",
     "80 443:8443, 443, http:/up?a=%20, 443:443/tcp, http:80/up?a=%20",
@@ -40,6 +41,7 @@ final class ServiceSpecTest {
     "80 81, 1:80 1:81, tcp, the same port",
     "80 81, 9000, tcp, HOSTPORT:PORT",
     "80, 1 2, tcp, published twice",
+    "80, 1, udp, no UDP port",
     "53/udp, 53, tcp, no TCP port",
     "80, 1, http:/a b, not a health check"
   })
@@ -64,6 +66,6 @@ final class ServiceSpecTest {
         new LabelSelector(new TreeMap<>(Map.of("app", "web"))),
         parsed,
         Frontend.Algorithm.SOURCE_HASH,
-        HealthCheck.of(Probe.parse(check, ServiceSpec.tcpTargets(parsed))));
+        HealthCheck.of(Probe.parse(check, parsed)));
   }
 }

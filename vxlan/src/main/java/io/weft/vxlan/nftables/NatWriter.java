@@ -82,6 +82,13 @@ public final class NatWriter {
     translate(DNAT, ipv6, portZero);
   }
 
+  /** DNAT to port 0 of the same address. */
+  public void toPortZero(boolean ipv6) {
+    expressions.load(List.of(Field.destination(ipv6)));
+    expressions.immediate(portRegister(ipv6), new byte[Short.BYTES]);
+    translate(DNAT, ipv6, true);
+  }
+
   /** SNAT to the destination that the connection had before DNAT. */
   public void fromOriginalDestination(boolean ipv6) {
     expressions.add(

@@ -1,5 +1,6 @@
 package io.weft.vxlan.service;
 
+import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.ip.IpAddress;
@@ -49,8 +50,12 @@ final class Connections implements AutoCloseable {
       return end(REPLY, 0);
     }
 
-    boolean isUdp() {
-      return attributes.nested(ORIGINAL).nested(2).u8(1, 0) == UDP;
+    IpAddress client() {
+      return IpAddress.of(end(ORIGINAL, 0).ip());
+    }
+
+    int protocol() {
+      return attributes.nested(ORIGINAL).nested(2).u8(1, 0);
     }
 
     int status() {
@@ -75,13 +80,23 @@ final class Connections implements AutoCloseable {
     }
   }
 
+  /** Who may use a published port; see {@link Frontend#sources}. */
+  record Admission(boolean ipv6, int protocol, int port, List<List<IpBlock>> sources) {
+    private boolean denies(Entry entry) {
+      IpAddress client = entry.client();
+      return client.isIpv6() == ipv6
+          && entry.protocol() == protocol
+          && entry.frontend().port() == port
+          && sources.stream()
+              .anyMatch(blocks -> blocks.stream().noneMatch(b -> b.contains(client)));
+    }
+  }
+
   private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER);
 
   /** The connections marked {@link ServiceRuleset#OPEN}, by backend. */
   Map<IpPort, Integer> countOpen() {
-    return dump(request(0)
-            .attributeBe32(MARK, ServiceRuleset.OPEN)
-            .attributeBe32(MARK_MASK, ServiceRuleset.OPEN))
+    return dump(marked(ServiceRuleset.OPEN))
         .collect(Collectors.toMap(Entry::backend, _ -> 1, Integer::sum));
   }
 
@@ -97,7 +112,7 @@ final class Connections implements AutoCloseable {
           request,
           entry -> {
             Set<IpPort> current = backends.get(entry.frontend());
-            return entry.isUdp() && current != null && !current.contains(entry.backend());
+            return entry.protocol() == UDP && current != null && !current.contains(entry.backend());
           });
     }
   }
@@ -111,7 +126,18 @@ final class Connections implements AutoCloseable {
                 && backends.contains(entry.backend().ip()));
   }
 
-  /** Older kernels ignore a request's filter, so the predicate must repeat it. */
+  /** Deletes the connections to these published ports from clients that are not allowed. */
+  void deleteDenied(Set<Admission> ports) {
+    delete(
+        marked(ServiceRuleset.MASQUERADE),
+        entry -> ports.stream().anyMatch(port -> port.denies(entry)));
+  }
+
+  private static MessageWriter marked(int bit) {
+    return request(0).attributeBe32(MARK, bit).attributeBe32(MARK_MASK, bit);
+  }
+
+  /** Older kernels filter only by mark, so the predicate must repeat any other filter. */
   private void delete(MessageWriter request, Predicate<Entry> stale) {
     var _ = socket.execute(dump(request).filter(stale).map(Entry::deletion).toList());
   }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -95,6 +96,7 @@ public final class KernelBalancer implements AutoCloseable {
     present.forEach((bridge, network) -> bridges.announce(network, bridge));
     clearUdp(networks);
     clearUnanswered(networks);
+    clearDenied(networks);
     applied = networks;
     complete = true;
     return damaged;
@@ -134,11 +136,29 @@ public final class KernelBalancer implements AutoCloseable {
 
   private void clearUnanswered(List<ServiceNetwork> networks) {
     Set<InetAddress> gone = new HashSet<>();
-    applied.forEach(network -> gone.addAll(network.neighbours().keySet()));
-    networks.forEach(network -> gone.removeAll(network.neighbours().keySet()));
+    frontends(applied).forEach(f -> f.slots().forEach(slot -> gone.add(slot.ip())));
+    frontends(networks).forEach(f -> f.slots().forEach(slot -> gone.remove(slot.ip())));
     if (!gone.isEmpty()) {
       connections.deleteUnanswered(gone);
     }
+  }
+
+  /** A NAT chain checks only a connection's first packet. */
+  private void clearDenied(List<ServiceNetwork> networks) {
+    Set<Connections.Admission> now = admissions(networks);
+    if (!admissions(applied).containsAll(now)) {
+      connections.deleteDenied(now);
+    }
+  }
+
+  private static Set<Connections.Admission> admissions(List<ServiceNetwork> networks) {
+    return frontends(networks)
+        .filter(f -> f.published() != 0 && !f.sources().isEmpty())
+        .map(
+            f ->
+                new Connections.Admission(
+                    f.isIpv6(), f.protocol().number(), f.published(), f.sources()))
+        .collect(Collectors.toSet());
   }
 
   private static Stream<Frontend> frontends(List<ServiceNetwork> networks) {

@@ -57,7 +57,8 @@ final class ServiceRuleset {
   /** Connection mark of an open connection that counts for least connections. */
   static final int OPEN = 0x0010_0000;
 
-  private static final int MASQUERADE = 0x0020_0000;
+  /** Connection mark of a connection to a published port. */
+  static final int MASQUERADE = 0x0020_0000;
 
   /** After policy, whose choice of a zone comes first, and before defragmentation. */
   private static final int EARLY = -440;
@@ -206,14 +207,23 @@ final class ServiceRuleset {
     part.elements.add(
         SetElement.of(frontends(ipv6).name(), address, protocol, port(port)).jumpingTo(chain));
     part.rules.rule(chain).count(part.rules.counter(COUNTER + frontend.service())).end();
-    if (frontend.slots().isEmpty()) {
-      return part;
+    if (!frontend.slots().isEmpty()) {
+      balance(part, chain, frontend);
     }
-    balance(part, chain, frontend);
     if (frontend.published() != 0) {
       String entry = "pub-" + chain;
       checkSources(part.rules, entry, frontend);
-      part.rules.rule(entry).nat().markConnection(MASQUERADE, MASQUERADE).jump(chain);
+      if (frontend.slots().isEmpty()) {
+        // Nothing listens on port 0, so the host refuses, even if a program has the published port.
+        part.rules
+            .rule(entry)
+            .family(ipv6)
+            .protocol(frontend.protocol().number())
+            .nat()
+            .toPortZero(ipv6);
+      } else {
+        part.rules.rule(entry).nat().markConnection(MASQUERADE, MASQUERADE).jump(chain);
+      }
       part.elements.add(
           SetElement.of(published(ipv6).name(), protocol, port(frontend.published()))
               .jumpingTo(entry));

@@ -20,6 +20,7 @@ import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.Rotation;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -101,10 +102,10 @@ public final class ServiceViews {
     try {
       List<ServicePort> ports =
           ServicePort.parse(view.ports(), requireNonNullElse(view.publish(), List.of()));
-      List<Integer> tcp = ServiceSpec.tcpTargets(ports);
+      boolean udpOnly = ServiceSpec.targets(ports, PortRange.Protocol.TCP).isEmpty();
+      String check = ports.isEmpty() ? "none" : udpOnly ? "udp" : "tcp";
       HealthCheck defaults =
-          HealthCheck.of(
-              Probe.parse(requireNonNullElse(view.health(), tcp.isEmpty() ? "none" : "tcp"), tcp));
+          HealthCheck.of(Probe.parse(requireNonNullElse(view.health(), check), ports));
       return new ServiceSpec(
           new LabelSelector(view.selector()),
           ports,

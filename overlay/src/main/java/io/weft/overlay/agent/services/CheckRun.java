@@ -34,7 +34,7 @@ final class CheckRun {
         switch (check.probe()) {
           case Probe.None _ -> BackendState.HEALTHY;
           case Probe.Idle _ -> BackendState.DRAINING;
-          case Probe.Tcp _, Probe.Http _ ->
+          case Probe.Tcp _, Probe.Udp _, Probe.Http _ ->
               inherited ? BackendState.HEALTHY : BackendState.STARTING;
         };
   }
