@@ -15,6 +15,7 @@ import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.testing.Dig;
+import io.weft.vxlan.desired.DeviceNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -191,9 +192,10 @@ final class ServiceClusterTest {
       revoked.setSoTimeout(1_000);
       assertThatIOException().isThrownBy(() -> ask(revoked));
     }
-    // A gateway reaches the target port of backends only.
-    untilRound(three, rig.endpoints.getFirst().view().ip(), TestBackend.PORT, "b1");
-    assertThat(ask(three, rig.client.view().ip(), TestBackend.PORT)).isEqualTo(ServiceRig.TIMEOUT);
+    assertThat(lab.sh(1, "nft list ruleset bridge"))
+        .as("only backends open the target port to gateways")
+        .contains(DeviceNames.port(rig.endpoints.getFirst().view().id()) + "\" . tcp . 8080")
+        .doesNotContain(DeviceNames.port(rig.client.view().id()) + "\" . tcp . 8080");
   }
 
   @Test

@@ -86,6 +86,14 @@ final class ServiceRig implements AutoCloseable {
         () ->
             Objects.requireNonNull(lab.client(1).service(name).backends()).stream()
                 .allMatch(BackendView::active));
+    // The kernel lags the API, and a backend that arrives late takes over source-hash clients.
+    until(
+        "nftables has all backends",
+        () -> {
+          String rules = lab.sh(1, "nft list ruleset inet");
+          return endpoints.stream()
+              .allMatch(e -> rules.contains(" " + e.view().ip() + " . " + TestBackend.PORT));
+        });
     ServiceView service = lab.client(1).service(name);
     until(name + " responds", () -> ask(client.netns(), service.ip(), 80).startsWith("b"));
     return service;
