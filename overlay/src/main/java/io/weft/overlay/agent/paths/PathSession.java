@@ -59,6 +59,7 @@ final class PathSession {
   private InUse inUse;
   private long confirmedSequence;
   private boolean peerDetours;
+  private boolean peerHasDetoured;
   private boolean poor;
   private long neededUntilNanos = Long.MIN_VALUE;
   private long requestedUntilNanos = Long.MIN_VALUE;
@@ -123,7 +124,15 @@ final class PathSession {
   boolean detours() {
     return inUse.candidate() != home
         || cluster.directory().isAliased(peer)
-        || !cluster.routing().directAllowed(peer);
+        || !cluster.routing().directAllowed(peer)
+        || needsNatMapping();
+  }
+
+  /** A restarted peer forgets its detour, but this host's NAT still calls for it (INV-NET-4). */
+  private boolean needsNatMapping() {
+    return peerHasDetoured
+        && cluster.routing().behindNat(context.self)
+        && !cluster.routing().behindNat(peer);
   }
 
   boolean isDefault() {
@@ -131,6 +140,7 @@ final class PathSession {
   }
 
   void peerDetours(boolean detour) {
+    peerHasDetoured |= detour;
     if (detour != peerDetours) {
       peerDetours = detour;
       schedule.burst();
