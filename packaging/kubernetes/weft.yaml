@@ -142,9 +142,15 @@ spec:
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
           securityContext: {privileged: true}
           resources: {"requests":{"cpu":"50m","memory":"256Mi"}}
-          readinessProbe:
-            httpGet: {host: 127.0.0.1, port: 7941, path: /readyz}
+          # A rollout waits for this: the node can start pods, and has reached a quorum.
+          startupProbe:
+            exec: {command: [test, -e, /tmp/weft-started]}
             periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 100000
+          # Not /readyz: without a quorum it fails everywhere, and a rollout replaces all unready pods at once.
+          readinessProbe:
+            httpGet: {host: 127.0.0.1, port: 7941, path: /healthz}
             timeoutSeconds: 3
           volumeMounts:
             - {name: config, mountPath: /etc/weft, readOnly: true}

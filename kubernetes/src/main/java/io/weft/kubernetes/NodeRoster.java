@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeRoster {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration REGISTER_INTERVAL = Duration.ofMinutes(5);
 
   private final KubernetesClient client;
   private final CoreClient calls;
   private final ApiClient api;
   private final Resource<ConfigMap> roster;
   private @Nullable Host registered;
+  private long registeredNanos;
   private List<Host> checkedHosts = List.of();
   private long checkedNanos;
 
@@ -40,11 +42,16 @@ final class NodeRoster {
     roster = client.configMaps().withName("weft-nodes");
   }
 
-  /** Writes again after the host was removed and has returned. */
+  /**
+   * Writes again after the host was removed and has returned, and in case the ConfigMap was
+   * recreated.
+   */
   void register(Host self, String node) {
-    if (!self.equals(registered)) {
+    if (!self.equals(registered)
+        || System.nanoTime() - registeredNanos > REGISTER_INTERVAL.toNanos()) {
       put(self.id().hex(), node);
       registered = self;
+      registeredNanos = System.nanoTime();
     }
   }
 

@@ -10,6 +10,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyCommands;
 import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.request.Reply;
 import java.time.Duration;
 import java.util.Comparator;
@@ -29,6 +30,9 @@ import java.util.stream.Collectors;
 final class PolicySync {
   /** A watch whose server has vanished without closing it looks idle for minutes. */
   private static final Duration RELIST_INTERVAL = Duration.ofMinutes(1);
+
+  /** Split policies must leave room for other namespaces' default denies. */
+  private static final int PART_LIMIT = RegistryLimits.MAX_POLICIES * 3 / 4;
 
   private final KubernetesClient client;
   private final CoreClient calls;
@@ -109,7 +113,11 @@ final class PolicySync {
     boolean isolated = true;
     for (Policy policy : missing) {
       Policy closed = PolicyTranslation.withoutRules(policy);
-      isolated &= apply(namespace, policy) || stored.contains(closed) || apply(namespace, closed);
+      isolated &=
+          apply(namespace, policy)
+              || PolicyTranslation.isPart(policy)
+              || stored.contains(closed)
+              || apply(namespace, closed);
     }
     Set<String> kept = desired.stream().map(Policy::id).collect(Collectors.toSet());
     stored.stream()
@@ -121,9 +129,19 @@ final class PolicySync {
 
   private boolean apply(String namespace, Policy policy) {
     Optional<String> refusal =
-        policy.defect().or(() -> submit(new PolicyCommands.ApplyPolicy(policy)));
+        policy
+            .defect()
+            .or(() -> noRoomForPart(policy))
+            .or(() -> submit(new PolicyCommands.ApplyPolicy(policy)));
     refusal.ifPresent(cause -> rejected.put(namespace, policy.name() + ": " + cause));
     return refusal.isEmpty();
+  }
+
+  private Optional<String> noRoomForPart(Policy policy) {
+    return PolicyTranslation.isPart(policy)
+            && calls.look(core -> core.registry().policies().size()) >= PART_LIMIT
+        ? Optional.of("a large policy needs one entry per rule, and the registry is nearly full")
+        : Optional.empty();
   }
 
   /** Returns the registry's refusal, if any. Throws if the registry did not decide. */

@@ -29,8 +29,8 @@ record PolicyTranslation(String network) {
   /** Kubernetes names contain no underscore. */
   private static final String PREFIX = "k8s_";
 
-  /** Leaves room for a part's number. */
-  private static final int MAX_NAME = 240;
+  /** Leaves room for a part's digest. */
+  private static final int MAX_NAME = 230;
 
   private static final int PEERS_PER_PART = 16;
 
@@ -53,6 +53,11 @@ record PolicyTranslation(String network) {
       unsupported.accept(closed.name() + ": " + e.getMessage());
       return List.of(closed);
     }
+  }
+
+  /** Whether it is one rule of a split policy, which isolates the pods without it. */
+  static boolean isPart(Policy policy) {
+    return policy.name().chars().filter(c -> c == '_').count() > 2;
   }
 
   /** Isolates the same pods, and allows nothing. */
@@ -126,9 +131,10 @@ record PolicyTranslation(String network) {
     for (PolicyDirection direction : whole.directions().keySet()) {
       for (Policy.Rule rule :
           whole.rules(direction).stream().flatMap(PolicyTranslation::split).toList()) {
+        // Named by content, so that an edit leaves the other parts in force.
         parts.add(
             new Policy(
-                whole.name() + "_" + parts.size(),
+                whole.name() + "_" + Names.digest(direction + " " + rule),
                 network,
                 whole.select(),
                 Map.of(direction, List.of(rule)),

@@ -72,6 +72,15 @@ class PolicyTranslationTest {
   }
 
   @Test
+  void insertingARuleKeepsTheOtherParts() {
+    String rules = repeat("{ports: [{port: %d}]}", 40);
+    List<Policy> before = translate("p", "{ingress: [" + rules + "]}");
+    assertThat(before).filteredOn(PolicyTranslation::isPart).hasSize(40);
+    assertThat(translate("p", "{ingress: [{ports: [{port: 99}]}, " + rules + "]}"))
+        .containsAll(before);
+  }
+
+  @Test
   void anUnsupportedPolicyStillIsolates() {
     List<Policy> closed =
         translate(

@@ -80,6 +80,7 @@ final class KubernetesCluster implements AutoCloseable {
 
   void awaitWeft() {
     sh("kubectl wait node --all --for condition=Ready --timeout 220s");
+    sh("kubectl wait pod -A -l app.kubernetes.io/name=weft --for condition=Ready --timeout 120s");
   }
 
   void apply(String yaml) {
