@@ -34,6 +34,7 @@ import io.weft.overlay.agent.relay.Forwarder;
 import io.weft.overlay.agent.relay.GossipRouter;
 import io.weft.overlay.agent.relay.ReachabilityController;
 import io.weft.overlay.agent.relay.RelayDialer;
+import io.weft.overlay.agent.relay.RelayDiscovery;
 import io.weft.overlay.agent.relay.RelayedLinks;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.RegistryController;
@@ -99,6 +100,7 @@ final class Controllers {
         forwarder,
         relayedLinks,
         dialer,
+        new RelayDiscovery(cluster, forwarder),
         new ReachabilityController(cluster, dialer, router),
         nats,
         mtu,

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -206,6 +207,26 @@ class ControlMeshTest {
     fleet.until(140);
     assertThat(fleet.alive(4)).hasSize(8);
     fleet.everyHostWrites();
+  }
+
+  @Test
+  @Tag("slow")
+  void aLargeClusterFindsItsOnlyBridge() {
+    var fleet =
+        new SteppedFleet(
+            """
+        hosts: 44
+        config: {mesh: {fullMeshLimit: 4}}
+        faults: [{at: 40s, for: 200s, partition: [%s, %s]}]
+        """
+                .formatted(
+                    IntStream.rangeClosed(1, 22).boxed().toList(),
+                    IntStream.rangeClosed(22, 44).boxed().toList()));
+    fleet.until(85);
+    for (int host : List.of(2, 11, 33, 44)) {
+      assertThat(fleet.alive(host)).hasSize(44);
+      fleet.createNetwork(host);
+    }
   }
 
   /** Too many hosts for a route search to consider them all. */

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -283,8 +284,12 @@ public final class Links {
 
   /** Whether the direct link shows the peer at another address than it advertises. */
   public boolean isTranslated(NodeId peer, PeerAddress advertised) {
-    InetAddress source = sources.get(directLink(peer));
-    return !advertised.ip().equals(source != null ? source : dialAddress(peer, advertised).ip());
+    return !advertised.ip().equals(source(peer).orElse(dialAddress(peer, advertised).ip()));
+  }
+
+  /** The source address of the direct link, if the peer dialled it. */
+  public Optional<InetAddress> source(NodeId peer) {
+    return Optional.ofNullable(sources.get(directLink(peer)));
   }
 
   /** Closes a link; what still arrives on it is ignored. */

@@ -49,7 +49,7 @@ public final class Forwarder implements Controller {
     bus.onChannel(Channel.RELAY, (peer, bytes) -> receive(peer, ByteString.copyFrom(bytes), true));
   }
 
-  /** Any member can seal a datagram in another's name, so only links may carry more than gossip. */
+  /** Any member can seal a datagram in another's name, so only links may carry streams. */
   void receive(NodeId peer, ByteString bytes, boolean byLink) {
     RelayPacket packet;
     try {
@@ -65,7 +65,7 @@ public final class Forwarder implements Controller {
     } else if (at < 1
         || packet.getPath(at - 1) != peer.prefix()
         || !route.isValid()
-        || (!byLink && packet.getType() != PacketType.GOSSIP)) {
+        || (!byLink && !isDatagram(packet))) {
       context.reject("MALFORMED_RELAY_PACKET");
     } else if (at < packet.getPathCount() - 1) {
       forward(packet, route);
@@ -105,7 +105,7 @@ public final class Forwarder implements Controller {
       return false;
     }
     boolean linked = links.directLink(next) >= 0;
-    if (packet.getType() == PacketType.GOSSIP) {
+    if (isDatagram(packet)) {
       if (!linked) {
         return sendDatagram(next, packet);
       }
@@ -129,6 +129,13 @@ public final class Forwarder implements Controller {
                     to.address(),
                     keyring.seal(DATAGRAM_MAGIC.concat(packet.toByteString()).toByteArray())));
     return member.isPresent();
+  }
+
+  private static boolean isDatagram(RelayPacket packet) {
+    PacketType type = packet.getType();
+    return type == PacketType.GOSSIP
+        || type == PacketType.DISCOVERY_REQUEST
+        || type == PacketType.DISCOVERY_REPLY;
   }
 
   private int position(RelayPacket packet) {

@@ -155,6 +155,9 @@ public final class GossipRouter {
   }
 
   private boolean expectsUdp(NodeId peer) {
+    if (!routing.isPresent(peer) && !routing.discovered().isEmpty()) {
+      return false;
+    }
     Reachability own = routing.reachability(context.self);
     return routing.hasDirectPath(peer)
         || (routing.dialable(peer)

@@ -11,6 +11,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.records.DriverKind;
 import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -99,6 +100,9 @@ public final class ReachabilityController implements Controller {
     if (!review.begin() || !routing.enabled()) {
       return;
     }
+    if (!observed.isEmpty() && routing.neighbours().stream().anyMatch(this::dialledFromOutside)) {
+      observed.clear();
+    }
     Reachability now =
         new Reachability(
             context.options.relay().enabled(),
@@ -115,6 +119,19 @@ public final class ReachabilityController implements Controller {
               ? new GossipInput.RemoveRecord(Reachability.KEY)
               : new GossipInput.PutRecord(Reachability.KEY, now.encode()));
     }
+  }
+
+  /**
+   * A link from behind another NAT proves this host reachable, whatever translates its own dials.
+   */
+  private boolean dialledFromOutside(NodeId peer) {
+    ByteString nat = routing.reachability(peer).natAddress();
+    return !observed.containsValue(nat)
+        && cluster
+            .links()
+            .source(peer)
+            .filter(ip -> nat.equals(ByteString.copyFrom(ip.getAddress())))
+            .isPresent();
   }
 
   /** Keeps the published address while a linked peer confirms it, since a NAT may have several. */
@@ -164,6 +181,13 @@ public final class ReachabilityController implements Controller {
               "gateway-inactive",
               "this host has the label region-gateway, but does not act as a gateway",
               "a gateway needs region-gateway=true, a region label, relay.enabled and feature level 2"));
+    }
+    if (context.options.driver() == DriverKind.CLEAR && !routing.gateways().isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "frames-not-confined",
+              "the clear driver sends frames directly, bypassing region gateways",
+              "use the kernel or user driver"));
     }
     String region = routing.region(context.self);
     List<NodeId> gateways =

@@ -36,6 +36,7 @@ public final class Routing {
   private static final int MAX_CANDIDATES = 40;
 
   private static final int MAX_CACHED = 256;
+  private static final int MAX_DISCOVERED = 2;
 
   /** Round-trip times change without an event. */
   private static final long CACHE_MILLIS = 30_000;
@@ -53,6 +54,7 @@ public final class Routing {
   private final HostGraph graph = new HostGraph();
   private final TreeSet<NodeId> neighbours = new TreeSet<>();
   private final TreeMap<NodeId, List<RelayRoute>> cache = new TreeMap<>();
+  private final LinkedHashSet<NodeId> discovered = new LinkedHashSet<>();
   private Reachability own;
   private long cacheExpiresNanos = Long.MIN_VALUE;
   private long revision;
@@ -194,6 +196,24 @@ public final class Routing {
     return Collections.unmodifiableSet(neighbours);
   }
 
+  /** Whether the cluster is small enough for a route search to consider every relay. */
+  public boolean searchesAll() {
+    return graph.vertices().size() <= MAX_CANDIDATES;
+  }
+
+  /** Prefers a relay that reached a peer which the computed routes did not. */
+  public void addDiscovered(NodeId relay) {
+    discovered.addLast(relay);
+    if (discovered.size() > MAX_DISCOVERED) {
+      discovered.removeFirst();
+    }
+    changed();
+  }
+
+  public List<NodeId> discovered() {
+    return List.copyOf(discovered);
+  }
+
   /** Sets this host's own record, which applies here before it is published. */
   public void setOwn(Reachability reachability) {
     if (!own.equals(reachability)) {
@@ -250,9 +270,10 @@ public final class Routing {
   /** Everybody in a small cluster; otherwise the gateways and neighbours of the two ends. */
   private List<Vertex> candidates(Vertex destination) {
     Set<NodeId> ids = new LinkedHashSet<>();
-    if (graph.vertices().size() <= MAX_CANDIDATES) {
+    if (searchesAll()) {
       ids.addAll(present());
     } else {
+      ids.addAll(discovered);
       ids.add(destination.id());
       ids.addAll(graph.gateways(region(context.self)));
       ids.addAll(graph.gateways(destination.region()));
@@ -281,6 +302,9 @@ public final class Routing {
     Edge edge = linked && graph.allowed(from, to) ? Edge.CONFIRMED : graph.edge(from, to);
     if (edge == Edge.NONE) {
       return Double.POSITIVE_INFINITY;
+    }
+    if (discovered.contains(from.id()) || discovered.contains(to.id())) {
+      return HOP_COST / 2;
     }
     double unconfirmed = to.reach().linked().isEmpty() ? UNCONFIRMED_COST : UNLISTED_COST;
     return HOP_COST
