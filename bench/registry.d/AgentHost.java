@@ -97,6 +97,7 @@ final class AgentHost {
             false,
             List.of(PeerAddress.parse(args[2])),
             List.of(),
+            List.of(),
             files.loadRegistry(),
             LocalState.NONE,
             WeftConfig.Relay.DEFAULT,

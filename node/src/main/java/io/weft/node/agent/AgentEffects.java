@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.api.Json;
+import io.weft.node.datadir.AliasFile;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.RegistryWriter;
@@ -283,6 +284,17 @@ final class AgentEffects implements HostEffects {
       return true;
     } catch (IOException e) {
       LOG.warn("event=peers-not-saved cause=\"{}\"", e.getMessage());
+      return false;
+    }
+  }
+
+  @Override
+  public boolean saveAliased(List<NodeId> peers) {
+    try {
+      new AliasFile(files.directory()).save(peers);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("event=aliases-not-saved cause=\"{}\"", e.getMessage());
       return false;
     }
   }

@@ -7,6 +7,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Underlay;
+import io.weft.node.datadir.AliasFile;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostOptions;
@@ -144,6 +145,7 @@ public final class AgentStart {
         ranBefore,
         seeds.configured(),
         seeds.former(),
+        new AliasFile(files.directory()).load(),
         copy == null ? null : copy.saved(),
         local,
         settings.relay(),

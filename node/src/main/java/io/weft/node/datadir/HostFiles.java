@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * generation      the number of the last start
  * instance        where this directory was last used (docs/internals/identity.md)
  * peers.json      where the other members were, under a checksum
+ * aliased-peers   the peers that have a tunnel alias (docs/internals/paths.md)
  * endpoints.json  the endpoints attached here, under a checksum
  * registry        the registry as this host last knew it
  * raft/           the registry's log, vote and snapshot (docs/internals/registry.md); raft-N/ and raft.era
@@ -69,6 +70,7 @@ public final class HostFiles {
           "ca-key.wrapped",
           "generation",
           InstanceFile.NAME,
+          AliasFile.NAME,
           "peers.json",
           "endpoints.json",
           "docker.json",

@@ -121,6 +121,7 @@ final class AgentWarmUp {
             false,
             List.of(),
             List.of(),
+            List.of(),
             null,
             LocalState.NONE,
             WeftConfig.Relay.DEFAULT,

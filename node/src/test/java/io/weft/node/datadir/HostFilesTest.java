@@ -217,6 +217,20 @@ class HostFilesTest {
   }
 
   @Test
+  void aliasedPeersAreRestoredUnlessDamagedAndArePurged() throws IOException {
+    HostFiles files = initialised();
+    AliasFile file = new AliasFile(data());
+    assertThat(file.load()).isEmpty();
+    List<NodeId> peers = List.of(NodeId.ofBytes(new byte[32]), files.loadIdentity().id());
+    file.save(peers);
+    assertThat(file.load()).isEqualTo(peers);
+    Files.writeString(data().resolve(AliasFile.NAME), "not an ID");
+    assertThat(file.load()).isEmpty();
+    files.purge();
+    assertThat(data()).doesNotExist();
+  }
+
+  @Test
   void aDamagedFileIsNamed() throws IOException {
     HostFiles files = initialised();
     files.saveRegistry(3, new byte[] {1, 2, 3});

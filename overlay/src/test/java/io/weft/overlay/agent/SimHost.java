@@ -203,6 +203,7 @@ final class SimHost {
         starts > 1,
         List.of(),
         peers,
+        List.of(),
         savedRegistry,
         saved,
         WeftConfig.Relay.DEFAULT,

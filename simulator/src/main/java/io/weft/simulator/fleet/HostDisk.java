@@ -7,6 +7,7 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
 import io.weft.raft.LogClock;
 import io.weft.raft.store.testing.MemoryDisk;
+import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,8 @@ final class HostDisk {
 
   /** The file of the other members; null where none was ever written, as on a new founder. */
   @Nullable List<KnownPeer> peers;
+
+  List<NodeId> aliased = List.of();
 
   /** What the cluster is founded with, until something else is saved. */
   GossipKeys gossipKeys = Identities.gossipKeys();
@@ -89,6 +92,7 @@ final class HostDisk {
     local = other.local;
     registry = other.registry;
     peers = other.peers;
+    aliased = other.aliased;
     gossipKeys = other.gossipKeys;
     wrappedCaKey = other.wrappedCaKey;
   }
@@ -106,6 +110,7 @@ final class HostDisk {
     local = LocalState.NONE;
     registry = null;
     peers = null;
+    aliased = List.of();
     gossipKeys = Identities.gossipKeys();
     wrappedCaKey = null;
   }

@@ -154,6 +154,7 @@ final class HostStart {
         disk.ranBefore,
         List.of(),
         disk.peersAtStart,
+        disk.aliased,
         disk.registry,
         disk.local,
         host.config().relay(),

@@ -329,6 +329,16 @@ final class SimulatedEffects implements HostEffects {
   }
 
   @Override
+  public boolean saveAliased(List<NodeId> peers) {
+    host.strike();
+    boolean written = host.disk().written(false);
+    if (written) {
+      host.disk().aliased = List.copyOf(peers);
+    }
+    return written;
+  }
+
+  @Override
   public void emit(HostEvent event) {
     host.environment().monitor().emitted(host.number(), event);
   }

@@ -152,6 +152,8 @@ class RegressionsTest {
    *       frozen was wanted again before it had looked; it took itself for a voter for ever after,
    *       and the others had two (INV-MEM-5).
    *   <li>restart-alone: the same where all other agents are down (INV-NET-4).
+   *   <li>restart-beyond-a-nat: a host behind a NAT fell back to raw ESP when its public peer
+   *       restarted, and that peer forgot a reinstalled host's alias (INV-NET-4).
    *   <li>late-beyond-all-bounds: what the chaos matrix met on a starved machine: two voters with
    *       damaged logs, and all too late for any join. It must end with the lateness
    *       (docs/internals/chaos.md).
@@ -198,6 +200,7 @@ class RegressionsTest {
         "seed-630982457232",
         "restart-beside-a-silent-host",
         "restart-alone",
+        "restart-beyond-a-nat",
         "late-beyond-all-bounds",
         "removed-and-wanted-again",
         "disk-lost-in-a-long-partition",

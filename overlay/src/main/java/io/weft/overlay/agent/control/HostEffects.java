@@ -109,6 +109,11 @@ public interface HostEffects {
    */
   boolean savePeers(List<KnownPeer> peers);
 
+  /** Saves which peers have a tunnel alias, and returns whether that is durable. */
+  default boolean saveAliased(List<NodeId> peers) {
+    return false;
+  }
+
   /**
    * This peer's identity is revoked: no handshake with it is to succeed any more. Said once for
    * each in a run. Where it is this host itself, the process should end.

@@ -7,6 +7,7 @@ import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.registry.Blob;
+import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import java.util.Collections;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param ranBefore whether an agent was started on this disk before
  * @param seeds where the configuration says to look for other members
  * @param former what {@link HostEffects#savePeers} was given last, or the command that joined
+ * @param aliased what {@link HostEffects#saveAliased} was given last
  * @param registry the registry as it was last kept here, or null
  * @param local what {@link HostEffects#saveLocal} was given last
  * @param relay this host's part in relaying
@@ -59,6 +61,7 @@ public record HostOptions(
     boolean ranBefore,
     List<PeerAddress> seeds,
     List<KnownPeer> former,
+    List<NodeId> aliased,
     @Nullable SavedRegistry registry,
     LocalState local,
     WeftConfig.Relay relay,
@@ -86,6 +89,7 @@ public record HostOptions(
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     seeds = List.copyOf(seeds);
     former = List.copyOf(former);
+    aliased = List.copyOf(aliased);
   }
 
   /** Where to look for other members: the seeds, then where members were; not here. */

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -20,24 +21,29 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Gives a local alias to a peer that shares its address with another host, since VXLAN identifies
  * tunnels by address. Without a NAT or distinct ports, a shared address means a reinstalled host,
  * which the planner resolves instead.
  *
- * <p>An alias derives from the node ID and the oldest host keeps the real address, so neither a
- * restart nor a join disturbs existing tunnels.
+ * <p>The oldest host keeps the real address, so a join disturbs no tunnel. An alias derives from
+ * the node ID, and the aliased IDs are saved: the next agent inherits tunnels by handle, and may
+ * learn of the other claimant late or never (INV-NET-4).
  */
 public final class AliasController implements Controller {
   private final Cluster cluster;
   private final HostContext context;
   private final Directory directory;
+  private final Set<NodeId> aliased;
+  private boolean unsaved;
 
   public AliasController(Cluster cluster) {
     this.cluster = cluster;
     context = cluster.context();
     directory = cluster.directory();
+    aliased = new TreeSet<>(context.options.aliased());
   }
 
   @Override
@@ -54,6 +60,11 @@ public final class AliasController implements Controller {
     directory
         .hosts()
         .forEach((id, host) -> claims.computeIfAbsent(host.vtep(), _ -> new ArrayList<>()).add(id));
+    for (NodeId id : List.copyOf(aliased)) {
+      if (directory.host(id) != null && !directory.isAliased(id)) {
+        alias(id, claims.keySet());
+      }
+    }
     for (List<NodeId> hosts : claims.values()) {
       if (hosts.size() > 1 && areDistinctMachines(hosts)) {
         hosts.stream()
@@ -64,6 +75,15 @@ public final class AliasController implements Controller {
             .forEach(id -> alias(id, claims.keySet()));
       }
     }
+    if (unsaved) {
+      aliased.removeIf(this::isGone);
+      unsaved = !context.out().saveAliased(List.copyOf(aliased));
+    }
+  }
+
+  private boolean isGone(NodeId id) {
+    return directory.host(id) == null
+        && cluster.replica().view().host(id).filter(h -> h.state() == HostState.ACTIVE).isEmpty();
   }
 
   private boolean areDistinctMachines(List<NodeId> hosts) {
@@ -87,6 +107,7 @@ public final class AliasController implements Controller {
     while (advertised.contains(address(bits)) || !directory.alias(id, address(bits))) {
       bits++;
     }
+    unsaved |= aliased.add(id);
     context.planIsStale();
   }
 
