@@ -6,6 +6,7 @@ import io.weft.simulator.network.Addressing;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.RelayEntry;
+import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
@@ -57,6 +58,9 @@ final class UnderlayWalk {
     while (outcome instanceof Arrived at) {
       overLink |= at.overLink();
       RelayEntry entry = at.host().kernel().paths().relay(at.from(), spi).orElse(null);
+      if (entry == null && expectsRetiredAddress(at.host(), spi)) {
+        return new Dropped("the NAT before relay " + at.host().number + " has a new address");
+      }
       if (entry == null) {
         return new Arrived(
             at.host(), at.from(), passed.stream().map(Forwarded::relay).toList(), overLink);
@@ -71,6 +75,15 @@ final class UnderlayWalk {
       outcome = hop(at.host(), entry.to(), bytes);
     }
     return outcome;
+  }
+
+  private boolean expectsRetiredAddress(FleetHost relay, int spi) {
+    return relay.kernel().paths().relays().stream()
+        .filter(entry -> entry.spi() == spi || SecurityAssociation.udpSpi(entry.spi()) == spi)
+        .anyMatch(
+            entry ->
+                entry.from() instanceof TunnelPath.Udp(var from)
+                    && fleet.fabric().addressing().isRetired(from.getAddress()));
   }
 
   private Outcome hop(FleetHost from, TunnelPath.Hop hop, int bytes) {

@@ -45,6 +45,7 @@ faults:
   - {at: 62163ms, for: 13200ms, delay: {hosts: [2, 3, 4], by: 1310ms}}
   - {at: 66915ms, for: 3100ms, partition: [[2, 3, 4, 5, 6], [1]], oneWay: true}
   - {at: 71908ms, for: 2300ms, isolate: {hosts: [3]}}
+  - {at: 74500ms, rebind: {hosts: [6]}}
   - {at: 74530ms, for: 540ms, isolate: {hosts: [5]}}
   - {at: 74620ms, for: 540ms, isolate: {hosts: [3]}}
   - {at: 74710ms, for: 270ms, isolate: {hosts: [4]}}
