@@ -10,6 +10,7 @@ import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.NetworkCommands;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,13 @@ class InstanceTest {
     world.until("it yields", () -> clone.problems().contains("identity-conflict"));
     assertThat(world.await(world.attaching(9, world.order("blue"))).refusal().message())
         .contains("weft join");
+
+    clone.crash();
+    world.run(60_000);
+    var tunnel = Objects.requireNonNull(world.get(1).applied).tunnels().getFirst();
+    assertThat(tunnel.peer()).isEqualTo(world.get(2).address.ip());
+    assertThat(Objects.requireNonNull(world.get(2).applied).tunnels().getFirst().inbound())
+        .contains(tunnel.outbound());
   }
 
   @Test
