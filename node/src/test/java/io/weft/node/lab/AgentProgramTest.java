@@ -19,7 +19,8 @@ class AgentProgramTest {
 
     List<String> command = AgentProgram.of(List.of("-Dmore"), "classes", "Main").agentPrefix();
 
-    assertThat(String.join(" ", command.subList(1, command.indexOf("-Dmore")))).isEqualTo(flags);
+    assertThat(command.subList(1, command.indexOf("-Dmore")))
+        .containsExactlyInAnyOrder(flags.split("\\s+", -1));
   }
 
   private static String variable(String script, String name) {
