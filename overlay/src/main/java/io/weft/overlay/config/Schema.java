@@ -267,7 +267,7 @@ final class Schema {
               new Choice(List.of("all", "udp", "none")),
               "all",
               "Segmentation and receive offloads for the `user` driver: everywhere, on its socket"
-                  + " and for received TCP, or off. Reduce this to work around a faulty kernel or NIC."),
+                  + " only, or off. Reduce this to work around a faulty kernel or NIC."),
           number(
               "esp.queues",
               "0",

@@ -27,7 +27,7 @@ final class Coalescer {
   private static final int BUFFER_BYTES = AT + 2 * 65_536 + MAX_HEADER_BYTES;
 
   private final TapWriter tap;
-  private final Offloads offloads;
+  private final boolean superFrames;
   private final int vxlanPort;
   private final Drops drops;
   private final NativeBuffer aside;
@@ -38,9 +38,10 @@ final class Coalescer {
   private int length;
   private int packets;
 
-  Coalescer(TapWriter tap, Offloads offloads, int vxlanPort, Drops drops) {
+  /** Without {@code superFrames} each packet goes up by itself. */
+  Coalescer(TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
     this.tap = tap;
-    this.offloads = offloads;
+    this.superFrames = superFrames;
     this.vxlanPort = vxlanPort;
     this.drops = drops;
     aside = new NativeBuffer(MAX_HEADER_BYTES);
@@ -89,9 +90,8 @@ final class Coalescer {
 
   private void begin(TunnelTable.Entrance entrance, int bytes) {
     // A header longer than the payload would be overwritten by the next one's.
-    if (offloads != Offloads.NONE
+    if (superFrames
         && flow.begin(buffer, AT, bytes)
-        && (offloads == Offloads.ALL || flow.isTcp())
         && flow.headerBytes() <= MAX_HEADER_BYTES
         && bytes >= 2 * flow.headerBytes()
         && !flow.isLast(bytes - flow.headerBytes())) {
@@ -113,10 +113,7 @@ final class Coalescer {
     if (packets == 1) {
       tap.plain(entrance, buffer, AT, length);
     } else {
-      // Any kernel carries a plain TCP segmentation header through VXLAN decapsulation. One for UDP
-      // would apply to the outer datagram, so UDP needs the tunnel bit.
-      int tunnelBit = offloads == Offloads.ALL ? tap.tunnelBit() : 0;
-      flow.finish(buffer, tap.frameOf(AT), AT, length, tunnelBit);
+      flow.finish(buffer, tap.frameOf(AT), AT, length, tap.tunnelBit());
       tap.write(entrance, buffer, AT, length);
     }
     length = 0;

@@ -36,8 +36,8 @@ import java.util.concurrent.locks.LockSupport;
  * {@link Receiver} takes trains of datagrams as one (UDP_GRO), {@link Coalescer} opens each to
  * where its payload belongs and writes them to the TAP as one frame. Each packet on the wire stays
  * an ESP packet of its own, so that a lost one is one lost packet, and any other ESP can read it.
- * Where the kernel knows no segmentation inside of tunnels (before Linux 6.17) outbound frames are
- * smaller, and everything else is the same.
+ * Where the kernel knows no segmentation inside of tunnels (before Linux 6.17) frames are smaller,
+ * and everything else is the same.
  */
 final class EncryptorLoop {
   /** How many frames one direction may take before the other gets its turn. */
@@ -116,7 +116,7 @@ final class EncryptorLoop {
     segmenter = new Segmenter(batch);
     receiver = new Receiver(socket);
     TapWriter writer = new TapWriter(tap, local, drops);
-    coalescer = new Coalescer(writer, offloads, vxlanPort, drops);
+    coalescer = new Coalescer(writer, offloads == Offloads.ALL, vxlanPort, drops);
   }
 
   void publish(TunnelTable next) {

@@ -176,10 +176,6 @@ final class InnerFlow {
     return pushed || payload < segmentBytes;
   }
 
-  boolean isTcp() {
-    return tcp;
-  }
-
   /** Bytes up to the payload. */
   int headerBytes() {
     return headerBytes;

@@ -4,7 +4,7 @@ package io.weft.vxlan.user;
 public enum Offloads {
   /** On the socket (UDP_SEGMENT, UDP_GRO), and as super-frames on the TAP. */
   ALL,
-  /** On the socket, and for received TCP on the TAP, as on kernels before 6.17. */
+  /** On the socket only, as on kernels before 6.17. */
   UDP,
   /** Nowhere. */
   NONE

@@ -134,8 +134,7 @@ class SuperFrameTest {
     List<byte[]> expected = whole.cut(1000).stream().map(p -> tagged(p.bytes(), 0, tags)).toList();
     try (Wire wire = new Wire()) {
       assertThat(split(wire, taggedSuperFrame(whole, tags))).isTrue();
-      assertThat(delivered(take(wire, Offloads.ALL, wire.drain())))
-          .containsExactlyElementsOf(expected);
+      assertThat(delivered(take(wire, true, wire.drain()))).containsExactlyElementsOf(expected);
     }
   }
 
@@ -232,9 +231,9 @@ class SuperFrameTest {
     return to.toArray(0, length);
   }
 
-  private static List<byte[]> take(Wire wire, Offloads offloads, List<byte[]> packets) {
+  private static List<byte[]> take(Wire wire, boolean superFrames, List<byte[]> packets) {
     TapWriter tap = new TapWriter(wire.sender, Wire.LOCAL, wire.drops);
-    Coalescer coalescer = new Coalescer(tap, offloads, Inner.VXLAN_PORT, wire.drops);
+    Coalescer coalescer = new Coalescer(tap, superFrames, Inner.VXLAN_PORT, wire.drops);
     List<byte[]> frames = new ArrayList<>();
     for (byte[] packet : packets) {
       NativeBuffer in = NativeBuffer.of(packet);
@@ -280,13 +279,13 @@ class SuperFrameTest {
   void allPacketsComeOutAsTheyWentInAndInTheirOrder(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     List<byte[]> sent = bytes(mixture(new Random(seed)));
-    for (Offloads offloads : Offloads.values()) {
+    for (boolean superFrames : new boolean[] {true, false}) {
       try (Wire wire = new Wire()) {
         List<byte[]> packets = sent.stream().map(p -> sealed(wire, p)).toList();
-        List<byte[]> frames = take(wire, offloads, packets);
+        List<byte[]> frames = take(wire, superFrames, packets);
         assertThat(delivered(frames)).containsExactlyElementsOf(sent);
         assertThat(wire.counters.rxPackets.get()).isEqualTo(sent.size());
-        if (offloads == Offloads.NONE) {
+        if (!superFrames) {
           assertThat(frames).hasSameSizeAs(sent);
         }
       }
@@ -309,7 +308,7 @@ class SuperFrameTest {
         bad[Esp.HEADER_BYTES + random.nextInt(bad.length - Esp.HEADER_BYTES)] ^= 1;
         packets.add(at, bad);
       }
-      assertThat(delivered(take(wire, Offloads.ALL, packets))).containsExactlyElementsOf(sent);
+      assertThat(delivered(take(wire, true, packets))).containsExactlyElementsOf(sent);
       long replays = wire.counters.replayDrops.get();
       long forgeries = wire.counters.authDrops.get();
       assertThat(replays).isEqualTo(repeated ? 1 : 0);
@@ -323,7 +322,7 @@ class SuperFrameTest {
     try (Wire wire = new Wire()) {
       List<byte[]> packets = bytes(whole.cut(1300)).stream().map(p -> sealed(wire, p)).toList();
       assertThat(packets).hasSize(31);
-      assertThat(take(wire, Offloads.ALL, packets)).hasSize(1);
+      assertThat(take(wire, true, packets)).hasSize(1);
     }
   }
 
@@ -334,7 +333,7 @@ class SuperFrameTest {
     sent.get(2)[500] ^= 1; // damaged before it was sealed
     try (Wire wire = new Wire()) {
       List<byte[]> packets = sent.stream().map(p -> sealed(wire, p)).toList();
-      assertThat(delivered(take(wire, Offloads.ALL, packets))).containsExactlyElementsOf(sent);
+      assertThat(delivered(take(wire, true, packets))).containsExactlyElementsOf(sent);
     }
   }
 }
