@@ -28,7 +28,7 @@ final class ScenarioChaosTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void bothRunsAreTimedAndWhatTheLabLacksIsNamed() throws IOException {
     Comparison result =
         run(

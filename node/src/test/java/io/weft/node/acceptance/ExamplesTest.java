@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the Compose files under examples/ as their README describes. */
-@Tag("ci")
+@Tag("slow")
 @ExtendWith(SharedHosts.class)
 final class ExamplesTest {
   private static final Path EXAMPLES = Path.of("../examples").toAbsolutePath();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Docker and a namespace on host 1, podman 4 on host 2 and podman 5 on host 3, in one network. */
-@Tag("ci")
+@Tag("slow")
 @ExtendWith(SharedHosts.class)
 final class PodmanTest {
   private static final Prerequisite DOCKER = new Prerequisite("docker");

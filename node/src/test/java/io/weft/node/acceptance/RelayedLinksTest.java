@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class RelayedLinksTest {
   /** Hosts 2 and 3 have the same private address. */
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void hostsBehindNatsJoinAndVoteThroughOneReachableMember() throws Exception {
     try (AcceptanceLab lab =
         AcceptanceLab.up(

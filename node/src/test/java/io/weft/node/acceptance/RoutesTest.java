@@ -92,7 +92,7 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void withoutMasqueradeTheLanReachesEndpointsUnderPolicy() throws Exception {
     SharedHosts.createNetwork(one, "plant", "10.73.0.0/16", null);
     advertise(one, "plant", false);
@@ -107,7 +107,7 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void aRouterReachesAContainerByTheBlocksThatBirdAnnounces() throws Exception {
     String bird = new Prerequisite("docker").program("bird");
     SharedHosts.createNetwork(one, "public", "10.74.0.0/16", "fd74::/64");
@@ -155,7 +155,7 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void unusableSubnetsAreRefusedAndLeaveNoGateway() {
     SharedHosts.createNetwork(one, "strict", "10.75.0.0/16", null);
     for (String subnet :
