@@ -55,7 +55,7 @@ class PackagesTest {
         "tar -C /var/lib/opt --strip-components 1 -xf " + packages + "/weft-[0-9]*.tar.gz";
     one.sh(unpack);
     join = one.sh(WEFT + "up").lines().toList().getLast().strip().replaceFirst("^weft ", "");
-    three.sh("docker load -i " + packages + "/*.oci.tar");
+    three.sh("docker load -i " + packages + "/weft-[0-9]*.oci.tar");
     three.sh(
         "docker run -d --name weft --network host --pid host -e WEFT_JAVA_FLAGS"
             + " --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_PTRACE --device /dev/net/tun"
