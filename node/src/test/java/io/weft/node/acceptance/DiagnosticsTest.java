@@ -271,7 +271,8 @@ final class DiagnosticsTest {
     String token = api.call("createToken", "{'ttlMillis':60000,'uses':1}").path("token").asText();
     api.call("updateLabels", "{'set':{'rack':'r1'}}");
     api.call("query", "{'name':'ping','timeoutMillis':200}");
-    Map<String, String> queries = Map.of("getRtt", "?from=host1", "ping", "?host=host1");
+    Map<String, String> queries =
+        Map.of("getRtt", "?from=host1", "ping", "?host=host1", "getService", "sql");
     for (String id : api.reads()) {
       api.call(
           id,

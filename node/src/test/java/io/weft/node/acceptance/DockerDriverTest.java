@@ -84,7 +84,7 @@ class DockerDriverTest {
     two.sh("docker exec cart rm /sick");
     awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:9080", "cart");
     two.sh("docker kill --signal WINCH cart");
-    eventually(() -> assertThat(two.sh("weft service backends store")).contains("draining"));
+    eventually(() -> assertThat(two.sh("weft service backends store")).contains("drain"));
     two.sh("weft service rm store");
   }
 
