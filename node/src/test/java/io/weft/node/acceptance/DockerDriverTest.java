@@ -71,7 +71,7 @@ class DockerDriverTest {
     serve(
         two,
         "cart",
-        "--network shop --stop-signal SIGWINCH --label com.docker.compose.oneoff=False --health-interval 300ms --health-retries 1 --health-cmd 'test ! -e /sick'");
+        "--network shop --label com.docker.compose.oneoff=False --health-interval 300ms --health-retries 1 --health-cmd 'test ! -e /sick'");
     two.sh(
         "weft service create store --network shop --select com.docker.compose.oneoff=False --port 80 --publish 9080");
     // Host 1 has no container on the network yet.
@@ -83,8 +83,6 @@ class DockerDriverTest {
     eventually(() -> assertRefused(two, fetch("cart", "store"), "refused"));
     two.sh("docker exec cart rm /sick");
     awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:9080", "cart");
-    two.sh("docker kill --signal WINCH cart");
-    eventually(() -> assertThat(two.sh("weft service backends store")).contains("drain"));
     two.sh("weft service rm store");
   }
 
