@@ -5,6 +5,7 @@ import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.service.BackendState;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,10 @@ import java.util.concurrent.TimeUnit;
 final class ContainerHealth {
   /** SIGINT, SIGQUIT, SIGKILL and SIGTERM. Others usually ask for a reload. */
   private static final Set<String> STOP_SIGNALS = Set.of("2", "3", "9", "15");
+
+  /** Other signals that images name in STOPSIGNAL. */
+  private static final Map<String, String> SIGNAL_NUMBERS =
+      Map.of("HUP", "1", "USR1", "10", "USR2", "12", "WINCH", "28", "PWR", "30", "RTMIN+3", "37");
 
   /** A container that outlives its signal by this much returns to service. */
   private static final long STOPPING_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -32,12 +37,28 @@ final class ContainerHealth {
     JsonNode event = Engine.JSON.readTree(line);
     String action = event.path("Action").asText();
     String container = event.at("/Actor/ID").asText();
-    if (action.equals("kill")
-        && STOP_SIGNALS.contains(event.at("/Actor/Attributes/signal").asText())) {
+    if (action.equals("kill") && stops(container, event.at("/Actor/Attributes/signal").asText())) {
       signalled.put(container, System.nanoTime());
     } else if (action.equals("start")) {
       signalled.remove(container);
     }
+  }
+
+  private boolean stops(String container, String signal) throws IOException {
+    if (STOP_SIGNALS.contains(signal)) {
+      return true;
+    }
+    if (control.balancedServices().isEmpty()) {
+      return false;
+    }
+    String own =
+        engine
+            .inspect(container)
+            .at("/Config/StopSignal")
+            .asText()
+            .toUpperCase(Locale.ROOT)
+            .replaceFirst("^SIG", "");
+    return signal.equals(SIGNAL_NUMBERS.getOrDefault(own, own));
   }
 
   void report() throws IOException {

@@ -68,10 +68,10 @@ class DockerDriverTest {
   @Test
   void aServiceFollowsDockersHealthStatus() {
     createNetwork(hosts, "shop", "");
-    serve(
-        two,
-        "cart",
-        "--network shop --label com.docker.compose.oneoff=False --health-interval 300ms --health-retries 1 --health-cmd 'test ! -e /sick'");
+    two.sh(
+        "docker run -d --name cart --hostname cart --network shop --label com.docker.compose.oneoff=False"
+            + " --health-interval 300ms --health-retries 1 --health-cmd 'test ! -e /sick'"
+            + DockerChecks.SERVER.replace("KILL", "SIGWINCH"));
     two.sh(
         "weft service create store --network shop --select com.docker.compose.oneoff=False --port 80 --publish 9080");
     // Host 1 has no container on the network yet.
@@ -83,6 +83,13 @@ class DockerDriverTest {
     eventually(() -> assertRefused(two, fetch("cart", "store"), "refused"));
     two.sh("docker exec cart rm /sick");
     awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:9080", "cart");
+    // As PID 1, httpd ignores both signals, like a server that is finishing its requests.
+    for (String signal : List.of("WINCH", "TERM")) {
+      two.sh("docker kill --signal " + signal + " cart");
+      eventually(() -> assertThat(two.sh("weft service backends store")).contains("draining"));
+      two.sh("docker restart -t 0 cart");
+      awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:9080", "cart");
+    }
     two.sh("weft service rm store");
   }
 
