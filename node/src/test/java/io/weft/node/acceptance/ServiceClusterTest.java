@@ -57,7 +57,9 @@ final class ServiceClusterTest {
 
   @AfterEach
   void nothingIsLeft() throws Exception {
+
     rig.reset();
+
     until(
         "host 1 is clean",
         () ->
@@ -151,6 +153,12 @@ final class ServiceClusterTest {
     }
     rig.servers.get(2).close();
     try {
+      until(
+          "refusals eject it",
+          () -> {
+            ask(client, web.ip(), 80);
+            return backends("lb-least").anyMatch(b -> b.state().equals("ejected"));
+          });
       rig.untilRound(web, "b1", "b1", "b1", "b2", "b2", "b2");
       assertThat(backends("lb-least").map(BackendView::state))
           .containsExactly("healthy", "healthy", "ejected");

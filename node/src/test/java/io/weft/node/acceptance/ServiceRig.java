@@ -184,8 +184,9 @@ final class ServiceRig implements AutoCloseable {
             new PolicyView(NETWORK, NETWORK, new TreeMap<>(Map.of("app", "web")), List.of(rule)));
   }
 
-  /** Removes the network's services and policy. */
+  /** Removes the network's services, policy and connections. */
   void reset() {
+    servers.forEach(TestBackend::disconnect);
     ApiClient api = lab.client(1);
     api.services().services().stream()
         .filter(s -> s.network().equals(NETWORK))

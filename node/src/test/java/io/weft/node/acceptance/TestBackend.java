@@ -12,6 +12,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A backend. It responds to each line and datagram with its name and the client's address, and to
@@ -24,6 +26,7 @@ final class TestBackend implements AutoCloseable {
   private final String name;
   private final ServerSocket tcp;
   private final DatagramSocket udp;
+  private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
   private interface Task {
     void run() throws IOException;
@@ -42,6 +45,7 @@ final class TestBackend implements AutoCloseable {
   private void accept() throws IOException {
     while (true) {
       Socket client = tcp.accept();
+      clients.add(client);
       start(() -> serve(client));
     }
   }
@@ -56,6 +60,19 @@ final class TestBackend implements AutoCloseable {
           return;
         }
         client.getOutputStream().write(response(client.getInetAddress()));
+      }
+    } finally {
+      clients.remove(client);
+    }
+  }
+
+  /** Resets open connections. One that a policy cut would stay open, and block a later drain. */
+  void disconnect() {
+    for (Socket client : clients) {
+      try (client) {
+        client.setSoLinger(true, 0);
+      } catch (IOException _) {
+        // It has just closed.
       }
     }
   }
@@ -87,6 +104,7 @@ final class TestBackend implements AutoCloseable {
   @Override
   public void close() throws IOException {
     tcp.close();
+    disconnect();
     udp.close();
   }
 }
