@@ -89,7 +89,7 @@ final class Leftovers {
    * Something of the owner was taken.
    *
    * @param patientNanos until when they are shown if nothing more comes
-   * @param advanced whether it was new: then the owner's word is coming
+   * @param advanced whether it made progress in replacing them
    */
   void heard(long patientNanos, boolean advanced) {
     if (items.isEmpty()) {

@@ -346,6 +346,7 @@ final class OwnerRecords {
       sweep(delta);
     }
     long before = head;
+    int leftBefore = leftovers.items().size();
     for (RecordItem item : delta.records()) {
       if (item.version() > head) {
         // What the owner has dropped can go here too, and makes room.
@@ -362,7 +363,9 @@ final class OwnerRecords {
     }
     // No further than this has come: of what is missing here tombstones may be met yet.
     gcVersion = Math.max(gcVersion, Math.min(delta.gcVersion(), head));
-    leftovers.heard(nowNanos + store().patienceNanos(), head > before);
+    // An ordinary write after the catch-up must not keep obsolete records alive.
+    boolean catchingUp = head > before && (behind() || leftovers.items().size() < leftBefore);
+    leftovers.heard(nowNanos + store().patienceNanos(), catchingUp);
     return true;
   }
 

@@ -191,6 +191,26 @@ class OwnerRecordsTest {
     assertThat(other.visible("")).hasSize(3 * Notary.AT_ONCE);
   }
 
+  @Test
+  void aLaterWriteDoesNotProlongObsoleteRecords() {
+    owner.write(0, "stays", VALUE);
+    owner.write(0, "gone", VALUE);
+    OwnerRecords other = new OwnerRecords(OWNER, 1, store());
+    catchUp(other);
+    owner.write(0, "gone", null);
+    owner.rebirth(PATIENCE_NANOS, 2);
+    other.supersede(2, PATIENCE_NANOS);
+    other.apply(
+        0, requireNonNull(owner.delta(0, 0, 0, BUDGET_BYTES)), owner.ownerKey(), (_, _) -> {});
+
+    owner.write(0, "later", VALUE);
+    OwnerDelta later = requireNonNull(owner.delta(other.head(), 0, 0, BUDGET_BYTES));
+    other.apply(PATIENCE_NANOS - 1, later, owner.ownerKey(), (_, _) -> {});
+
+    assertThat(other.visible("").keySet()).containsExactly("gone", "later", "stays");
+    assertThat(other.leftoverDeadlineNanos()).isEqualTo(PATIENCE_NANOS);
+  }
+
   /** Found by the matrix under 'evict': an endpoint that was given up was shown for 45 s more. */
   @Test
   void whatWasDeletedJustBeforeANewLifeIsNoLeftover() {

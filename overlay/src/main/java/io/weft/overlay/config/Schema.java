@@ -199,8 +199,8 @@ final class Schema {
               "30s",
               100,
               HOUR,
-              "How long records from a member's previous generation are kept after its last new record"
-                  + " arrives."),
+              "How long records from a member's previous generation are kept after the last republished"
+                  + " one arrives."),
           duration(
               "gossip.reconnectMin",
               "500ms",

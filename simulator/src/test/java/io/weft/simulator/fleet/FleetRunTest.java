@@ -58,8 +58,7 @@ class FleetRunTest {
         new TreeMap<>(),
         workload,
         faults,
-        // A restarted host's obsolete records stay for gossip.superseded after its last new one.
-        new Expect(60_000, new TreeSet<>(), List.of()));
+        new Expect(30_000, new TreeSet<>(), List.of()));
   }
 
   private RunResult run(Scenario scenario, long seed) {
