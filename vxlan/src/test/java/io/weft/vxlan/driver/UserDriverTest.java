@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,6 +99,7 @@ class UserDriverTest {
 
   @ParameterizedTest(name = "IPv6 underlay: {0}")
   @ValueSource(booleans = {false, true})
+  @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a stall never ends
   void aHostWhoseKernelHasNoSuperFramesSpeaksWithOneThatHasThem(boolean ipv6Underlay)
       throws Exception {
     try (TwoHosts hosts = new TwoHosts(ipv6Underlay)) {
@@ -109,6 +111,8 @@ class UserDriverTest {
         byte[] much = new byte[2 << 20];
         new Random(4).nextBytes(much);
         assertThat(hosts.tcp(six, much)).isEqualTo(much);
+
+        assertThat(TwoHosts.tcp(hosts.two, hosts.one, six, much)).isEqualTo(much);
       }
       assertThat(hosts.one.stats().lastError()).isNull();
     }
