@@ -32,9 +32,7 @@ import io.weft.security.tunnel.TunnelKeyInput;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.net.InetAddress;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,16 +44,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The security associations with each peer, as the planner needs them.
- *
- * <p>A message of the key exchange that follows a new association waits until the data plane has
- * said that it applied the plan with that association: else the peer could send on it too early, or
- * drop the one before though this host still sends on it, and frames were lost (INV-SEC-3).
- */
+/** The security associations with each peer, as the planner needs them. */
 public final class TunnelController implements Controller, TunnelKeyEffects {
-  /** The most messages that wait for the data plane; older ones are dropped, the core repeats. */
-  static final int MAX_HELD = 1024;
 
   private static final class Tunnel {
     /** The peer's tunnel address that the associations are for. */
@@ -80,9 +70,6 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     }
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Held(long planVersion, NodeId peer, byte[] payload) {}
-
   private final HostContext context;
   private final Directory directory;
   private final Links links;
@@ -91,7 +78,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   private final RegistryReplica replica;
   private final TunnelKeyCore core;
   private final TreeMap<NodeId, Tunnel> tunnels = new TreeMap<>();
-  private final Deque<Held> held = new ArrayDeque<>();
+  private final HeldMessages held;
 
   /** Peers that have no tunnel because another has their address. */
   private final TreeSet<NodeId> displaced = new TreeSet<>();
@@ -101,9 +88,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   private Set<NodeId> wanted = Set.of();
   private Predicate<NodeId> holdsOutbound = _ -> false;
-  private boolean installed;
-  private long appliedVersion;
-  private long plannedVersion;
+
   private long epoch;
 
   public TunnelController(Cluster cluster, KeyExchange exchange) {
@@ -112,6 +97,10 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     this.links = cluster.links();
     this.topology = cluster.topology();
     this.replica = cluster.replica();
+    this.held =
+        new HeldMessages(
+            this::isPending,
+            (peer, payload) -> cluster.links().send(peer, Channel.TUNNEL, payload));
     this.core =
         new TunnelKeyCore(
             context.self,
@@ -213,7 +202,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     if (tunnels.containsKey(peer)) {
       step(new TunnelKeyInput.PeerGone(peer));
       tunnels.remove(peer);
-      held.removeIf(h -> h.peer().equals(peer));
+      held.discard(peer);
       context.planIsStale();
     }
   }
@@ -345,33 +334,15 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   /** The plan of this step was made, as this version (or it was the same as the one before). */
   public void planned(long version) {
-    plannedVersion = version;
-    installed = false;
-    // An association that the planner left out (the peer's host record is gone) is in no version.
-    List<Held> waiting = List.copyOf(held);
-    held.clear();
-    waiting.forEach(
-        h -> held.add(new Held(Math.min(h.planVersion(), version), h.peer(), h.payload())));
-    release();
+    held.planned(version);
   }
 
   /** The data plane has applied a plan, but for associations with the peers at these addresses. */
   void applied(long version, Set<InetAddress> pending) {
-    if (version >= appliedVersion) {
-      appliedVersion = version;
+    if (version >= held.appliedVersion()) {
       keysPending = pending;
-      release();
+      held.applied(version);
     }
-  }
-
-  private void release() {
-    List<Held> due = held.stream().filter(this::isDue).toList();
-    held.removeIf(this::isDue);
-    due.forEach(h -> links.send(h.peer(), Channel.TUNNEL, h.payload()));
-  }
-
-  private boolean isDue(Held message) {
-    return message.planVersion() <= appliedVersion && !isPending(message.peer());
   }
 
   private boolean isPending(NodeId peer) {
@@ -383,16 +354,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   @Override
   public void send(NodeId peer, byte[] payload) {
-    if (!installed && held.isEmpty() && !isPending(peer)) {
-      links.send(peer, Channel.TUNNEL, payload);
-      return;
-    }
-    if (held.size() >= MAX_HELD) {
-      held.removeFirst();
-    }
-    // What was installed in this step is in the next plan.
-    held.addLast(new Held(plannedVersion + (installed ? 1 : 0), peer, payload));
-    release(); // what is held before it may only wait for the keys of other peers
+    held.send(peer, payload);
   }
 
   @Override
@@ -400,7 +362,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     Tunnel tunnel = tunnels.get(peer);
     if (tunnel != null) {
       tunnel.inbound.put(keys.spi(), association(keys));
-      installed = true;
+      held.inboundInstalled();
       context.planIsStale();
     }
   }
@@ -439,12 +401,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
       boolean first = tunnel.outbound == null;
       tunnel.outbound = tunnel.staged;
       tunnel.staged = null;
-      for (int left = held.size(); left > 0; left--) {
-        Held next = held.removeFirst();
-        held.addLast(
-            next.peer().equals(peer) ? new Held(plannedVersion + 1, peer, next.payload()) : next);
-      }
-      installed = true; // who hears that it is used lets go of the one before
+      held.outboundInstalled(peer);
       context.planIsStale();
       context.event(
           first ? "tunnel-keyed" : "key-rotated",
