@@ -46,6 +46,9 @@ final class EncryptorLoop {
   /** Small frames take less time, so a turn reads up to a full batch of them. */
   private static final int BURST_BYTES = BURST * 64 * 1024;
 
+  /** This much in super-frames or in one received train is already batched. */
+  private static final int BULK_BYTES = 24 * 1024;
+
   private static final int BUFFER_BYTES = 68 * 1024;
 
   /** Where a frame's header is read to: in the middle of nothing, as headers only get shorter. */
@@ -82,6 +85,7 @@ final class EncryptorLoop {
   private long superFrameBytes;
   private int packets;
   private boolean backlog;
+  private boolean bulk;
 
   /**
    * Takes descriptors, owns none of them.
@@ -166,6 +170,7 @@ final class EncryptorLoop {
     pace.rested(restNanos, nowNanos);
     packets = 0;
     backlog = false;
+    bulk = false;
     if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
       fromOtherQueues();
       sendHeld(table);
@@ -174,7 +179,8 @@ final class EncryptorLoop {
     boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
     boolean _ = onlyTap ? fromTap(table) : turn();
     pace.sent(superFrameBytes, nowNanos);
-    moderation.handled(packets, nowNanos);
+    // Delaying bulk traffic saves no wake-ups, and slows down the small packets beside it.
+    moderation.handled(bulk || superFrameBytes >= BULK_BYTES ? 1 : packets, nowNanos);
   }
 
   /** Passes on some of what waits on both sides, if anything does. */
@@ -332,6 +338,7 @@ final class EncryptorLoop {
     NativeBuffer in = receiver.buffer(message);
     int length = receiver.length(message);
     int size = Math.max(1, receiver.size(message));
+    bulk |= length >= BULK_BYTES;
     long nowNanos = System.nanoTime();
     for (int at = 0; at < length; at += size) {
       packets++;
