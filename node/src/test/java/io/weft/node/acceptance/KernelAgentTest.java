@@ -45,6 +45,12 @@ final class KernelAgentTest {
     run(KernelFallbackCases.class);
   }
 
+  @Test
+  void framesAreRelayed() throws IOException, InterruptedException {
+    AcceptanceLab.requireNamespaces();
+    run(KernelRelayCases.class);
+  }
+
   private static void run(Class<?> cases) throws IOException, InterruptedException {
     var _ = PackedProgram.get(); // here, where nothing is emulated
     EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.COUNTED, cases);

@@ -38,6 +38,16 @@ final class MeshLab implements AutoCloseable {
     lab.untilAllPing(endpoints);
   }
 
+  void blockDatagrams() throws Exception {
+    lab.nftOnWire(
+        "add table inet no_udp; add chain inet no_udp c { type filter hook forward priority 0; };"
+            + " add rule inet no_udp c meta l4proto { udp, esp } drop");
+  }
+
+  void allowDatagrams() throws Exception {
+    lab.nftOnWire("delete table inet no_udp");
+  }
+
   TunnelView tunnel(int host, int peer) {
     String id = lab.client(peer).status().node();
     return lab.client(host).tunnels().tunnels().stream()

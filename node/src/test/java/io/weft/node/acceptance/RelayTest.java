@@ -27,13 +27,11 @@ final class RelayTest {
             .containsPattern("host3 responds .* via host2")
             .contains("no problem found");
 
-        lab.nftOnWire(
-            "add table inet no_udp; add chain inet no_udp c { type filter hook forward priority 0; };"
-                + " add rule inet no_udp c meta l4proto { udp, esp } drop");
+        mesh.blockDatagrams();
         connection.transfer();
         AcceptanceLab.until("the relay uses TLS", () -> mesh.tunnel(1, 3).overTls());
 
-        lab.nftOnWire("delete table inet no_udp");
+        mesh.allowDatagrams();
         lab.lab().heal();
         mesh.untilPath(1, 3, "direct");
         connection.transfer();
