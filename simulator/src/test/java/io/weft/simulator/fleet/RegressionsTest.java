@@ -154,6 +154,10 @@ class RegressionsTest {
    *   <li>restart-alone: the same where all other agents are down (INV-NET-4).
    *   <li>restart-beyond-a-nat: a host behind a NAT fell back to raw ESP when its public peer
    *       restarted, and that peer forgot a reinstalled host's alias (INV-NET-4).
+   *   <li>seed-1053, seed-1098: a restarted host behind a NAT sent raw ESP until its peer detoured
+   *       (INV-NET-4).
+   *   <li>seed-1075: two restarts of a host behind a NAT added up to a switch of encapsulation
+   *       (INV-NET-4).
    *   <li>late-beyond-all-bounds: what the chaos matrix met on a starved machine: two voters with
    *       damaged logs, and all too late for any join. It must end with the lateness
    *       (docs/internals/chaos.md).
@@ -201,6 +205,9 @@ class RegressionsTest {
         "restart-beside-a-silent-host",
         "restart-alone",
         "restart-beyond-a-nat",
+        "seed-1053",
+        "seed-1075",
+        "seed-1098",
         "late-beyond-all-bounds",
         "removed-and-wanted-again",
         "disk-lost-in-a-long-partition",

@@ -96,6 +96,7 @@ public final class NatDetector implements Controller {
       return; // one from home proves nothing: a NAT leaves answers alone
     }
     if (routing.enabled() && (routing.behindNat(peer) || routing.behindNat(context.self))) {
+      doubts.remove(peer);
       return; // path selection crosses that NAT without replacing the keys
     }
     if (!directory.isAt(peer, home)) {

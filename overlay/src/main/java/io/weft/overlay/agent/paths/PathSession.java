@@ -9,6 +9,8 @@ import io.weft.overlay.agent.paths.proto.ProbeRequest;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.SelectedPath;
+import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.TunnelPath;
 import java.util.List;
@@ -60,6 +62,7 @@ final class PathSession {
   private long confirmedSequence;
   private boolean peerDetours;
   private boolean peerHasDetoured;
+  private boolean translated;
   private boolean poor;
   private long neededUntilNanos = Long.MIN_VALUE;
   private long requestedUntilNanos = Long.MIN_VALUE;
@@ -128,11 +131,23 @@ final class PathSession {
         || needsNatMapping();
   }
 
-  /** A restarted peer forgets its detour, but this host's NAT still calls for it (INV-NET-4). */
+  /**
+   * A restarted peer forgets its detour, but this host's NAT still calls for it. After this host's
+   * own restart, a translated probe shows the same: UDP passes, but raw ESP would not (INV-NET-4).
+   */
   private boolean needsNatMapping() {
-    return peerHasDetoured
+    return (peerHasDetoured || (translated && usesRawEsp()))
         && cluster.routing().behindNat(context.self)
         && !cluster.routing().behindNat(peer);
+  }
+
+  private boolean usesRawEsp() {
+    HostRecord host = cluster.directory().host(peer);
+    return host != null
+        && host.driver() == DriverKind.KERNEL
+        && context.options.driver() == DriverKind.KERNEL
+        && !context.options.alwaysUdp()
+        && !host.udp().covers(context.options.address().ip());
   }
 
   boolean isDefault() {
@@ -284,6 +299,10 @@ final class PathSession {
         response -> {
           candidate.history.answered(sample, context.now());
           candidate.tls = response.getTls();
+          if (candidate == home) {
+            PeerAddress observed = ProbeTransport.decode(response.getObserved());
+            translated = observed != null && !observed.ip().equals(context.options.address().ip());
+          }
           if (setup.getSequence() > confirmedSequence && candidate == path.current()) {
             confirmedSequence = setup.getSequence();
             use(new InUse(candidate, first, setup.getSpiList()));
