@@ -184,6 +184,9 @@ final class PeerKeys {
       return;
     }
     if (offering != null && isOursFirst()) {
+      if (failures > 1) {
+        out.send(peer, offering.retry.message); // the link works again, so skip the backoff
+      }
       return; // Ours reaches the peer, now or repeated, and makes it drop its own.
     }
     KeyExchange.Answer made =
@@ -393,9 +396,11 @@ final class PeerKeys {
 
   private void abandonExchanges() {
     dropOffering();
+    if (answering != null) {
+      unheard = answering.exchange; // the peer may not have seen the link go down
+    }
     answering = null;
     confirming = null;
-    unheard = null;
     offerAtNanos = NEVER;
     renewal.forgetWishes();
   }

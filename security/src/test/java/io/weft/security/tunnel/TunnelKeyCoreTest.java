@@ -140,6 +140,26 @@ class TunnelKeyCoreTest {
   }
 
   @Test
+  void anExchangeResumesWithoutBackoffAfterOnlyTheAnswererLostTheLink() {
+    hosts.bothUp();
+    for (int retry = 0; retry < PeerKeys.MAX_SENDS; retry++) {
+      hosts.wire.clear();
+      hosts.nowNanos = hosts.low.core.nextDeadlineNanos();
+      hosts.low.step(new TunnelKeyInput.Timer());
+    }
+    hosts.deliver(hosts.wire.removeFirst());
+    hosts.wire.clear(); // the answer
+
+    hosts.high.step(new TunnelKeyInput.PeerDown(LOW));
+    hosts.high.step(new TunnelKeyInput.PeerUp(LOW));
+    hosts.run(2 * SECOND);
+
+    assertThat(hosts.low.status().spiOut()).isNotZero().isEqualTo(hosts.high.status().spiIn());
+    hosts.run(MINUTE);
+    hosts.assertSettled();
+  }
+
+  @Test
   void ofTwoOffersThatCrossTheLowerIdsIsTaken() {
     settled();
     hosts.low.step(new TunnelKeyInput.Rekey(null));
