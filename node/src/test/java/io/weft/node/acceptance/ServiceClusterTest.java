@@ -57,9 +57,7 @@ final class ServiceClusterTest {
 
   @AfterEach
   void nothingIsLeft() throws Exception {
-
     rig.reset();
-
     until(
         "host 1 is clean",
         () ->

@@ -72,7 +72,7 @@ class MutantsTest {
             Mutant.of(
                 "a key message does not wait until the data plane has the new association",
                 new StoreIsLost(
-                    overlay + "agent.tunnels.TunnelController", "installInbound", "installed")),
+                    overlay + "agent.tunnels.HeldMessages", "inboundInstalled", "unplannedKeys")),
             "INV-SEC-3",
             5),
         Arguments.of(
@@ -140,7 +140,7 @@ class MutantsTest {
                 "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
                     + " up",
                 new StoreIsLost(
-                    overlay + "agent.tunnels.TunnelController", "releaseOutbound", "installed"),
+                    overlay + "agent.tunnels.HeldMessages", "outboundInstalled", "unplannedKeys"),
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
             "during tunnel key rotation",
             60,
