@@ -11,8 +11,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -78,6 +79,7 @@ public final class NetworkNamespace implements AutoCloseable {
   /**
    * Runs {@code work} inside the namespace and waits for it. Child processes that it starts inherit
    * the namespace, and so do threads: start no long-lived thread here unless it is to stay.
+   * Submitting to a thread pool or waking a virtual thread may start one.
    *
    * @return what {@code work} returned
    * @throws MissingCapabilityException without CAP_SYS_ADMIN
@@ -146,34 +148,34 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
+  /**
+   * Waits for the thread, not its result. Completing a future would unpark a virtual caller from
+   * inside the namespace, and a carrier thread started for it would stay there.
+   */
   private static <T> T onFreshThread(String name, Callable<T> work) {
-    CompletableFuture<T> done = new CompletableFuture<>();
-    Thread thread =
-        Thread.ofPlatform()
-            .name(name)
-            .daemon(true)
-            .start(
-                () -> {
-                  try {
-                    done.complete(work.call());
-                  } catch (Throwable t) {
-                    done.completeExceptionally(t);
-                  }
-                });
-    try {
-      T result = done.join();
-      thread.join();
-      return result;
-    } catch (CompletionException e) {
-      switch (e.getCause()) {
-        case RuntimeException r -> throw r;
-        case Error r -> throw r;
-        case null, default -> throw e;
+    FutureTask<T> task = new FutureTask<>(work);
+    joinUninterruptibly(Thread.ofPlatform().name(name).daemon(true).start(task));
+    if (task.state() == Future.State.SUCCESS) {
+      return task.resultNow();
+    }
+    switch (task.exceptionNow()) {
+      case RuntimeException e -> throw e;
+      case Error e -> throw e;
+      case Throwable e -> throw new CompletionException(e);
+    }
+  }
+
+  private static void joinUninterruptibly(Thread thread) {
+    boolean interrupted = false;
+    while (thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (InterruptedException _) {
+        interrupted = true;
       }
-    } catch (InterruptedException e) {
-      // The work is done; only the thread's last instructions were not waited for.
+    }
+    if (interrupted) {
       Thread.currentThread().interrupt();
-      return done.join();
     }
   }
 

@@ -8,11 +8,17 @@ import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +46,71 @@ class NetworkNamespaceTest {
       try (NetworkNamespace after = NetworkNamespace.current()) {
         assertThat(after.sameAs(before)).isTrue();
       }
+    }
+  }
+
+  /** With every carrier busy, the thread that wakes the caller has to start another. */
+  @Test
+  void aVirtualCallerResumesInItsOwnNamespace() throws Exception {
+    var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    int parallelism = scheduler.getParallelism();
+
+    var entered = new CountDownLatch(1);
+    var busy = new CountDownLatch(1);
+    var finished = new AtomicBoolean();
+    try (NetworkNamespace host = NetworkNamespace.current();
+        NetworkNamespace made = createOrSkip()) {
+      scheduler.setParallelism(scheduler.getPoolSize() + 32);
+      var caller =
+          new FutureTask<>(
+              () -> {
+                made.call(
+                    () -> {
+                      entered.countDown();
+                      busy.await();
+
+                      return true;
+                    });
+                return NetworkNamespace.current();
+              });
+      Thread thread = Thread.startVirtualThread(caller);
+      entered.await();
+      do {
+        Thread.sleep(20);
+      } while (thread.getState() != Thread.State.WAITING);
+      occupyCarriers(scheduler, finished);
+      busy.countDown();
+      try (NetworkNamespace after = caller.get(1, TimeUnit.MINUTES)) {
+        assertThat(after.sameAs(host)).isTrue();
+      }
+    } finally {
+      finished.set(true);
+      scheduler.setParallelism(parallelism);
+    }
+  }
+
+  private static void occupyCarriers(VirtualThreadSchedulerMXBean scheduler, AtomicBoolean finished)
+      throws InterruptedException {
+    while (scheduler.getMountedVirtualThreadCount() < scheduler.getPoolSize()) {
+      var mounted = new CountDownLatch(1);
+      Thread.startVirtualThread(
+          () -> {
+            mounted.countDown();
+            while (!finished.get()) {
+              Thread.onSpinWait();
+            }
+          });
+      mounted.await();
+    }
+  }
+
+  @Test
+  void anInterruptedCallerGetsTheResultAndStaysInterrupted() {
+    try (NetworkNamespace made = createOrSkip()) {
+      Thread.currentThread().interrupt();
+      String result = made.call(() -> "done");
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(result).isEqualTo("done");
     }
   }
 
