@@ -46,9 +46,6 @@ final class EncryptorLoop {
   /** Small frames take less time, so a turn reads up to a full batch of them. */
   private static final int BURST_BYTES = BURST * 64 * 1024;
 
-  /** This much in super-frames or in one received train is already batched. */
-  private static final int BULK_BYTES = 24 * 1024;
-
   private static final int BUFFER_BYTES = 68 * 1024;
 
   /** Where a frame's header is read to: in the middle of nothing, as headers only get shorter. */
@@ -85,7 +82,7 @@ final class EncryptorLoop {
   private long superFrameBytes;
   private int packets;
   private boolean backlog;
-  private boolean bulk;
+  private int longestTrainBytes;
 
   /**
    * Takes descriptors, owns none of them.
@@ -170,7 +167,7 @@ final class EncryptorLoop {
     pace.rested(restNanos, nowNanos);
     packets = 0;
     backlog = false;
-    bulk = false;
+    longestTrainBytes = 0;
     if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
       fromOtherQueues();
       sendHeld(table);
@@ -179,8 +176,7 @@ final class EncryptorLoop {
     boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
     boolean _ = onlyTap ? fromTap(table) : turn();
     pace.sent(superFrameBytes, nowNanos);
-    // Delaying bulk traffic saves no wake-ups, and slows down the small packets beside it.
-    moderation.handled(bulk || superFrameBytes >= BULK_BYTES ? 1 : packets, nowNanos);
+    moderation.handled(packets, Math.max(longestTrainBytes, superFrameBytes), nowNanos);
   }
 
   /** Passes on some of what waits on both sides, if anything does. */
@@ -338,7 +334,7 @@ final class EncryptorLoop {
     NativeBuffer in = receiver.buffer(message);
     int length = receiver.length(message);
     int size = Math.max(1, receiver.size(message));
-    bulk |= length >= BULK_BYTES;
+    longestTrainBytes = Math.max(longestTrainBytes, length);
     long nowNanos = System.nanoTime();
     for (int at = 0; at < length; at += size) {
       packets++;

@@ -8,6 +8,7 @@ package io.weft.vxlan.user;
 final class Moderation {
   static final long DELAY_NANOS = 200_000;
 
+  private static final int BULK_BYTES = 24 * 1024;
   private static final int MIN_BATCH = 6;
   private static final int MAX_SMALL_BATCHES = 3;
   private static final int TRIAL_TURNS = 8;
@@ -32,8 +33,10 @@ final class Moderation {
     return active ? DELAY_NANOS : 0;
   }
 
-  /** Records a turn that handled this many packets. */
-  void handled(int batch, long nowNanos) {
+  /** Records a turn: its packets, and how many bytes of them the kernel had coalesced. */
+  void handled(int count, long coalescedBytes, long nowNanos) {
+    // Delaying bulk traffic saves no wake-ups, and slows down the small packets beside it.
+    int batch = coalescedBytes >= BULK_BYTES ? 1 : count;
     turns++;
     packets += batch;
     double rate = packets / (double) Math.max(1, nowNanos - sinceNanos);

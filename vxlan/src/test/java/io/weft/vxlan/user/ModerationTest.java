@@ -9,6 +9,7 @@ class ModerationTest {
 
   private final Moderation moderation = new Moderation(0);
   private long now;
+  private long coalescedBytes;
 
   /** A load of one packet per gap without moderation, and one batch per delay with it. */
   private double shareOfTimeModerated(long gapNanos, int batch) {
@@ -17,7 +18,7 @@ class ModerationTest {
       long delay = moderation.delayNanos();
       delayed += delay;
       now += gapNanos + delay;
-      moderation.handled(delay > 0 ? batch : 1, now);
+      moderation.handled(delay > 0 ? batch : 1, coalescedBytes, now);
     }
     return delayed / (double) SECOND;
   }
@@ -35,6 +36,12 @@ class ModerationTest {
   @Test
   void clientsThatBatchingWouldSlowDownAreMostlyLeftAlone() {
     assertThat(shareOfTimeModerated(20_000, 8)).isLessThan(0.1);
+  }
+
+  @Test
+  void bulkTrafficIsMostlyLeftAlone() {
+    coalescedBytes = 64_000;
+    assertThat(shareOfTimeModerated(30_000, 20)).isLessThan(0.05);
   }
 
   @Test
