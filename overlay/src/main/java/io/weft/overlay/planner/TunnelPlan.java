@@ -1,6 +1,5 @@
 package io.weft.overlay.planner;
 
-import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -83,11 +82,10 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
       findings.add(new Finding.StaleKeys(candidate.peer().id()));
       keys = PeerKeys.NONE;
     }
-    boolean kernels = input.driver() == DriverKind.KERNEL && host.driver() == DriverKind.KERNEL;
-    // Both ends must choose alike: a kernel drops what comes otherwise than it expects.
-    boolean udpWanted = input.udp().covers(host.vtep()) || host.udp().covers(input.localVtep());
     Encapsulation encapsulation =
-        kernels && !udpWanted ? Encapsulation.ESP : Encapsulation.ESP_IN_UDP;
+        host.usesRawEspWith(input.localVtep(), input.driver(), input.udp())
+            ? Encapsulation.ESP
+            : Encapsulation.ESP_IN_UDP;
     return new DesiredTunnel(
         handle,
         host.espPort(),

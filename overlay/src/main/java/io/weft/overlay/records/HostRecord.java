@@ -31,6 +31,17 @@ public record HostRecord(
   /** The key under which it is gossiped. */
   public static final String KEY = "host";
 
+  /**
+   * Whether this host's tunnel with a peer needs no UDP. It is symmetric, because a kernel drops
+   * packets in an unexpected encapsulation.
+   */
+  public boolean usesRawEspWith(InetAddress peerVtep, DriverKind peerDriver, UdpWish peerUdp) {
+    return driver == DriverKind.KERNEL
+        && peerDriver == DriverKind.KERNEL
+        && !udp.covers(peerVtep)
+        && !peerUdp.covers(vtep);
+  }
+
   /** The same record, as of another index. */
   public HostRecord withRegistryIndex(long index) {
     return new HostRecord(vtep, espPort, driver, udp, innerMtu, registryRole, index, keys);

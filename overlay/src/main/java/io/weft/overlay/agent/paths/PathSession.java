@@ -9,8 +9,8 @@ import io.weft.overlay.agent.paths.proto.ProbeRequest;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.SelectedPath;
-import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.records.UdpWish;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.TunnelPath;
 import java.util.List;
@@ -143,11 +143,10 @@ final class PathSession {
 
   private boolean usesRawEsp() {
     HostRecord host = cluster.directory().host(peer);
+    UdpWish configured = context.options.alwaysUdp() ? UdpWish.ALWAYS : UdpWish.NONE;
     return host != null
-        && host.driver() == DriverKind.KERNEL
-        && context.options.driver() == DriverKind.KERNEL
-        && !context.options.alwaysUdp()
-        && !host.udp().covers(context.options.address().ip());
+        && host.usesRawEspWith(
+            context.options.address().ip(), context.options.driver(), configured);
   }
 
   boolean isDefault() {
