@@ -18,14 +18,7 @@ final class KernelRelayCases {
         connection.transfer();
         mesh.untilPath(1, 3, "relay");
 
-        mesh.blockDatagrams();
-        connection.transfer();
-        AcceptanceLab.until("the relay uses TLS", () -> mesh.tunnel(1, 3).overTls());
-
-        mesh.allowDatagrams();
-        mesh.lab.lab().heal();
-        mesh.untilPath(1, 3, "direct");
-        connection.transfer();
+        mesh.useTlsThenHeal(1, 3, connection);
       }
     }
   }

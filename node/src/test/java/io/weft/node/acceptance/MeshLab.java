@@ -65,6 +65,17 @@ final class MeshLab implements AutoCloseable {
                 .allMatch(t -> t.path().equals(path) && t.state().equals("up")));
   }
 
+  /** Takes a relayed connection over TLS links and then back to the direct path. */
+  void useTlsThenHeal(int from, int to, Connection connection) throws Exception {
+    blockDatagrams();
+    connection.transfer();
+    AcceptanceLab.until("the relay uses TLS", () -> tunnel(from, to).overTls());
+    allowDatagrams();
+    lab.lab().heal();
+    untilPath(from, to, "direct");
+    connection.transfer();
+  }
+
   /** Both ends of a TCP connection. */
   record Connection(Socket client, Socket server) implements AutoCloseable {
     void transfer() throws IOException {

@@ -27,14 +27,7 @@ final class RelayTest {
             .containsPattern("host3 responds .* via host2")
             .contains("no problem found");
 
-        mesh.blockDatagrams();
-        connection.transfer();
-        AcceptanceLab.until("the relay uses TLS", () -> mesh.tunnel(1, 3).overTls());
-
-        mesh.allowDatagrams();
-        lab.lab().heal();
-        mesh.untilPath(1, 3, "direct");
-        connection.transfer();
+        mesh.useTlsThenHeal(1, 3, connection);
       }
     }
   }
