@@ -134,7 +134,7 @@ class MutantsTest {
                 new Answers(gossip + "core.Leftovers", "outlastTheHead", 0)),
             "INV-NET-4",
             200,
-            46),
+            68),
         Arguments.of(
             Mutant.of(
                 "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
