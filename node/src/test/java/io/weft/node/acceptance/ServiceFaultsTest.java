@@ -7,23 +7,30 @@ import static io.weft.node.acceptance.ServiceRig.untilRound;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.view.LabelsRequest;
+import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.lab.Partition;
 import io.weft.node.testing.Dig;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Load-balanced services on real agents, under faults. */
 @Tag("netns")
@@ -79,6 +86,83 @@ final class ServiceFaultsTest {
       rig.untilRound(web, "b1", "b2", "b2", "b3");
       rig.weft("service weight web b2 1");
       assertThat(ask(held)).isEqualTo(before);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void connectionsSurviveAGatewayComingAndGoing(boolean withPolicy) throws Exception {
+    Map<Socket, String> idle = new LinkedHashMap<>();
+    Map<Socket, String> busy = new LinkedHashMap<>();
+    var finished = new AtomicBoolean();
+    try {
+      if (withPolicy) {
+        rig.applyPolicy(new PolicyRuleView(new TreeMap<>(), null, List.of("tcp/8080")));
+      }
+      untilOwnZone(withPolicy ? 2 : 1);
+      connectToEachBackend(idle);
+      connectToEachBackend(busy);
+      var traffic =
+          new FutureTask<>(
+              () -> {
+                while (!finished.get()) {
+                  assertSameBackends(busy);
+                }
+                return true;
+              });
+      Thread.ofPlatform().daemon().start(traffic);
+      rig.create("public", "--publish 8000:80");
+      untilOwnZone(0);
+      assertSameBackends(idle);
+      rig.weft("service rm public");
+      untilOwnZone(withPolicy ? 2 : 1);
+      assertSameBackends(idle);
+      finished.set(true);
+      traffic.get();
+    } finally {
+      for (var held : List.of(idle, busy)) {
+        for (Socket socket : held.keySet()) {
+          socket.close();
+        }
+      }
+      if (lab.client(1).services().services().size() > 1) {
+        lab.client(1).removeService("public");
+      }
+      if (withPolicy) {
+        lab.client(1).removePolicy(ServiceRig.NETWORK);
+      }
+    }
+  }
+
+  /** In both families, and also from a backend, whose calls to itself have source NAT. */
+  private void connectToEachBackend(Map<Socket, String> held) throws IOException {
+    String ip6 = Objects.requireNonNull(web.ip6());
+    for (Path client : List.of(rig.client.netns(), rig.endpoints.getFirst().netns())) {
+      for (String ip : List.of(web.ip(), ip6)) {
+        for (int i = 0; i < rig.endpoints.size(); i++) {
+          Socket socket = connect(client, ip, 80);
+          held.put(socket, ask(socket));
+        }
+      }
+    }
+  }
+
+  /** Waits until this many of services and policy give the network a conntrack zone of its own. */
+  private void untilOwnZone(int features) throws Exception {
+    until(
+        features + " features set a zone",
+        () ->
+            Stream.of(lab.sh(1, "nft list ruleset").split("(?m)^table "))
+                    .filter(table -> table.matches("(?s).*ct zone set [1-9].*"))
+                    .map(table -> table.startsWith("inet weft-services"))
+                    .distinct()
+                    .count()
+                == features);
+  }
+
+  private static void assertSameBackends(Map<Socket, String> held) throws IOException {
+    for (var connection : held.entrySet()) {
+      assertThat(ask(connection.getKey())).isEqualTo(connection.getValue());
     }
   }
 

@@ -149,31 +149,9 @@ final class GatewayLifecycle {
         networkIds.remove(id);
       } else if (table.all().stream()
           .noneMatch(e -> e.owner().isPlugin() && e.record().networkId().equals(id))) {
-        retire(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));
+        store(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));
       }
     }
-  }
-
-  /** Removing a gateway changes the conntrack zone, which would reset connections to services. */
-  private void retire(LocalEndpoint gateway, GatewayRole rest) {
-    if (!rest.equals(GatewayRole.UNUSED) || !hasServiceClients(gateway)) {
-      store(gateway, rest);
-      return;
-    }
-    if (!rest.equals(gateway.record().gateway())) {
-      lifecycle.update(gateway.with(gateway.record().withRole(rest)));
-    }
-    sweepLater();
-  }
-
-  private boolean hasServiceClients(LocalEndpoint gateway) {
-    return host.registry().services().stream()
-            .anyMatch(s -> s.isBalanced() && s.network().equals(gateway.networkName()))
-        && table.all().stream()
-            .anyMatch(
-                e ->
-                    !e.equals(gateway)
-                        && e.record().networkId().equals(gateway.record().networkId()));
   }
 
   long nextDeadlineNanos() {

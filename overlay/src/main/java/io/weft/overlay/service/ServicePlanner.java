@@ -117,7 +117,8 @@ public final class ServicePlanner {
     Network known = selections.getFirst().network();
     List<IpPrefix> subnets =
         Stream.concat(Stream.of(known.subnet()), Stream.ofNullable(known.subnet6())).toList();
-    return new ServiceNetwork(network.vni(), subnets, gateway, clients, neighbours, frontends);
+    return new ServiceNetwork(
+        network.vni(), subnets, gateway, !policies.isEmpty(), clients, neighbours, frontends);
   }
 
   /** A failed host's address may have passed to an endpoint that is no backend. */

@@ -17,6 +17,7 @@ public record ServiceNetwork(
     int vni,
     List<IpPrefix> subnets,
     boolean gateway,
+    boolean hasPolicy,
     Map<InetAddress, String> clients,
     Map<InetAddress, MacAddress> neighbours,
     List<Frontend> frontends) {

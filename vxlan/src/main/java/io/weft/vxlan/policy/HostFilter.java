@@ -1,5 +1,6 @@
 package io.weft.vxlan.policy;
 
+import io.weft.vxlan.conntrack.ZoneMove;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.driver.ApplyFailure;
@@ -8,13 +9,17 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.netlink.NetlinkException;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /** Reconciles the host's tables with the desired policy, at a cost that follows the change. */
 final class HostFilter implements AutoCloseable {
 
+  private final Kernel host;
   private final KernelSupport kernel;
   private final PolicyTables tables;
   private final BridgeNetfilter bridges;
@@ -22,12 +27,14 @@ final class HostFilter implements AutoCloseable {
   private final PreviousRun previous = new PreviousRun();
   private final Elements elements = new Elements();
   private final Migration migration = new Migration();
-  private List<Integer> zones = List.of();
+  private Layout applied;
   private boolean started;
   private boolean resync;
 
   HostFilter(Kernel host, KernelSupport kernel) {
+    this.host = host;
     this.kernel = kernel;
+    applied = new Layout(kernel, List.of(), List.of(), false);
     tables = new PolicyTables(kernel);
     bridges = new BridgeNetfilter(host);
     gateways = new DockerGateways(host);
@@ -100,13 +107,34 @@ final class HostFilter implements AutoCloseable {
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       bridges.apply(layout, resync);
     }
+    List<ZoneMove> moves = zoneMoves(layout);
+    moves.forEach(ZoneMove::prepare);
     tables.apply(layout, elements.contents());
+    moves.forEach(ZoneMove::finish);
     Set<InetAddress> released = elements.takeReleased();
     if (kernel.hostSide() && !released.isEmpty()) {
-      ConntrackEntries.delete(released, zones);
+      ConntrackEntries.delete(
+          released, Stream.of(applied, layout).flatMap(l -> l.zones().values().stream()).toList());
     }
-    zones = List.copyOf(layout.zones().values());
+    applied = layout;
     migration.finish(desired, settled);
+  }
+
+  /** A network changes its zone when it gains or loses a gateway. */
+  private List<ZoneMove> zoneMoves(Layout layout) {
+    Map<Integer, Integer> before = applied.zones();
+    List<ZoneMove> moves = new ArrayList<>();
+    layout
+        .zones()
+        .forEach(
+            (vni, to) -> {
+              int from = before.getOrDefault(vni, to);
+              if (from != to && layout.stateful()) {
+                moves.add(
+                    new ZoneMove(host, (to == 0 ? layout : applied).gatewayOf(vni), from, to));
+              }
+            });
+    return moves;
   }
 
   private static ApplyReport failed(

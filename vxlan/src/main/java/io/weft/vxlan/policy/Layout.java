@@ -70,6 +70,13 @@ record Layout(
     return zones;
   }
 
+  List<IpPrefix> gatewayOf(int vni) {
+    return networks.stream()
+        .filter(n -> n.vni() == vni)
+        .flatMap(n -> n.gateway().stream())
+        .toList();
+  }
+
   static int zone(int slot) {
     return FIRST_ZONE + slot % ZONES;
   }

@@ -1,5 +1,6 @@
 package io.weft.vxlan.service;
 
+import io.weft.vxlan.conntrack.ZoneMove;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
@@ -15,6 +16,7 @@ import io.weft.vxlan.nftables.TableCounters;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -91,7 +93,10 @@ public final class KernelBalancer implements AutoCloseable {
       countsConnections =
           frontends(networks).anyMatch(f -> f.algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS);
       countsRefusals = frontends(networks).anyMatch(Frontend::reportRefusals);
+      List<ZoneMove> moves = zoneMoves(networks);
+      moves.forEach(ZoneMove::prepare);
       tables.apply(networks, needsSamples());
+      moves.forEach(ZoneMove::finish);
     }
     present.forEach((bridge, network) -> bridges.announce(network, bridge));
     clearUdp(networks);
@@ -100,6 +105,21 @@ public final class KernelBalancer implements AutoCloseable {
     applied = networks;
     complete = true;
     return damaged;
+  }
+
+  /** Where there is a policy, its rules choose the zone, and its enforcer moves the entries. */
+  private List<ZoneMove> zoneMoves(List<ServiceNetwork> networks) {
+    Map<Integer, Integer> before =
+        applied.stream().collect(Collectors.toMap(ServiceNetwork::vni, ServiceRuleset::zone));
+    List<ZoneMove> moves = new ArrayList<>();
+    for (ServiceNetwork network : networks) {
+      int to = ServiceRuleset.zone(network);
+      int from = before.getOrDefault(network.vni(), to);
+      if (from != to && !network.hasPolicy()) {
+        moves.add(new ZoneMove(host, network.subnets(), from, to));
+      }
+    }
+    return moves;
   }
 
   private Map<LinkState, ServiceNetwork> byBridge(List<ServiceNetwork> networks) {

@@ -117,12 +117,16 @@ final class ServiceRuleset {
   }
 
   /** A bridge with a gateway shares the host's zone, because its connections are also routed. */
+  static int zone(ServiceNetwork network) {
+    return network.gateway() ? 0 : PolicyEnforcer.conntrackZone(network.vni());
+  }
+
   private static void setZone(Ruleset rules, ServiceNetwork network) {
     if (!network.gateway()) {
       rules
           .rule("early")
           .inByName(new String(SetElement.device(network.bridge()), StandardCharsets.US_ASCII))
-          .setConntrackZone(PolicyEnforcer.conntrackZone(network.vni()))
+          .setConntrackZone(zone(network))
           .accept();
     }
   }
