@@ -5,10 +5,12 @@ import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.agent.proto.Hello;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.ResultCodec;
@@ -39,6 +41,10 @@ final class WeftConnection implements Load.Connection, TransportListener {
     transport.start(this);
     transport.dial(LINK, PeerAddress.parse(leader), null);
     open.await();
+    // A peer that sends no hello counts as level 1, and is refused.
+    Hello.Builder hello = Hello.newBuilder().setSupportedLevel(FeatureLevel.SUPPORTED);
+    transport.send(
+        LINK, Channel.REGISTRY, RegistryMessage.newBuilder().setHello(hello).build().toByteArray());
   }
 
   /** What each write submits: the host has another name now, which all hosts keep and audit. */
