@@ -7,6 +7,7 @@ import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.attach.SourceRoutes;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.ApplyFailure;
@@ -30,6 +31,7 @@ public final class VethWirer implements PortWirer {
   private final PolicyEnforcer filters;
   private final HostAccess access;
   private final EndpointRoutes routes;
+  private final SourceRoutes sourceRoutes = new SourceRoutes();
   private final Consumer<HostInput> inputs;
   private @Nullable HostInput reported;
 
@@ -112,6 +114,7 @@ public final class VethWirer implements PortWirer {
   public ApplyReport filter(DesiredState desired) {
     access.plan(desired.networks());
     monitor.vanished(desired).forEach(id -> inputs.accept(new HostInput.Vanished(id)));
+    sourceRoutes.apply(desired.policy().networks());
     ApplyReport report = filters.apply(desired.policy(), desired.settled().byDefault());
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
     routes.apply(desired);

@@ -29,6 +29,7 @@ public final class PolicyRouting implements AutoCloseable {
   private static final int FR_ACT_TO_TBL = 1;
   private static final int RULE_PRIORITY = 7940;
   private static final int FIRST_REPLY_TABLE = 79_400_000;
+  private static final int FIRST_SUBNET_TABLE = 794_000_000;
 
   private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
 
@@ -79,6 +80,18 @@ public final class PolicyRouting implements AutoCloseable {
         rule(via != null, source, RULE_PRIORITY, Rtnetlink.RT_TABLE_MAIN)
             .attributeU32(FRA_SUPPRESS_PREFIXLEN, 0));
     ensure(rule(via != null, source, RULE_PRIORITY + 1, table));
+  }
+
+  /** Makes packets from this address to its subnet leave through this device. */
+  public void addSubnetRouteFrom(IpPrefix source, int device) {
+    int table = FIRST_SUBNET_TABLE + device;
+    put(new Entry(table, IpPrefix.around(source.ip(), source.length()), device));
+    ensure(rule(true, source.address(), RULE_PRIORITY - 1, table));
+  }
+
+  /** Removes the rule; the route goes with its device. */
+  public void removeSubnetRouteFrom(IpPrefix source, int device) {
+    ensure(rule(false, source.address(), RULE_PRIORITY - 1, FIRST_SUBNET_TABLE + device));
   }
 
   private static Route onLink(IpPrefix destination) {
