@@ -42,6 +42,9 @@ class MembershipTest {
   /** Quick probes, so that a failure is found soon. */
   private static final GossipConfig QUICK = GossipConfig.defaults().withProbe(200, 100);
 
+  /** Suspicions outlast any test. */
+  private static final GossipConfig NO_FAILURES = QUICK.withSuspicion(100_000, 1, 4);
+
   private final List<Membership> opened = new ArrayList<>();
 
   @AfterEach
@@ -50,7 +53,7 @@ class MembershipTest {
   }
 
   private Builder member(String name) {
-    return Membership.builder(name, SECRET).bind(ANY_PORT).config(QUICK);
+    return Membership.builder(name, SECRET).bind(ANY_PORT).config(NO_FAILURES);
   }
 
   private Membership start(Builder builder) throws UnknownHostException {
@@ -61,9 +64,13 @@ class MembershipTest {
 
   /** The first one stands alone, each further one joins it. */
   private List<Membership> cluster(int size) throws UnknownHostException {
-    List<Membership> all = new ArrayList<>(List.of(start(member("m0"))));
+    return cluster(size, NO_FAILURES);
+  }
+
+  private List<Membership> cluster(int size, GossipConfig config) throws UnknownHostException {
+    List<Membership> all = new ArrayList<>(List.of(start(member("m0").config(config))));
     for (int i = 1; i < size; i++) {
-      all.add(start(member("m" + i).seeds(addressOf(all.getFirst()))));
+      all.add(start(member("m" + i).config(config).seeds(addressOf(all.getFirst()))));
     }
     for (Membership each : all) {
       until(() -> alive(each) == size);
@@ -164,6 +171,7 @@ class MembershipTest {
                 .map(answer -> new String(answer, UTF_8)))
         .containsExactlyInAnyOrder("m1 asks m0", "m1 asks m1", "m1 asks m2");
 
+    // Queries wait for m3 as long as it has not been declared failed.
     all.get(3).close();
     QueryResult second =
         all.get(0).query("name", new byte[0], QueryFilter.ALL, Duration.ofSeconds(5)).join();
@@ -296,18 +304,18 @@ class MembershipTest {
     all.get(0).listen(told::add);
     all.get(1).put("http", "one".getBytes(UTF_8));
     until(() -> told.stream().anyMatch(e -> e instanceof GossipEvent.RecordChanged));
-    assertThat(alive(all.get(0))).isEqualTo(2);
+    until(() -> alive(all.get(0)) == 2);
   }
 
   @Test
   void whoLeavesHasLeftAndWhoIsClosedHasFailedAndComesBackUnderItsName() throws Exception {
-    List<Membership> all = cluster(4);
+    List<Membership> all = cluster(4, QUICK);
     all.get(3).leave();
     all.get(2).close();
     for (Membership rest : all.subList(0, 2)) {
       until(() -> stateOf(rest, "m3") == MemberState.LEFT);
       until(() -> stateOf(rest, "m2") == MemberState.FAILED);
-      assertThat(alive(rest)).isEqualTo(2);
+      until(() -> alive(rest) == 2);
     }
     Membership again = start(member("m2").seeds(addressOf(all.get(0))));
     all.subList(0, 2).forEach(rest -> until(() -> stateOf(rest, "m2") == MemberState.ALIVE));
@@ -389,7 +397,7 @@ class MembershipTest {
   @Test
   @Tag("slow")
   void whoHasFailedCanBeDeclaredToHaveLeft() throws Exception {
-    List<Membership> all = cluster(3);
+    List<Membership> all = cluster(3, QUICK);
     NodeId gone = all.get(2).self().id();
     all.get(2).close();
     until(() -> all.get(0).members().stream().anyMatch(m -> m.id().equals(gone) && !m.present()));
