@@ -7,7 +7,7 @@
 
   <groupId>io.weft</groupId>
   <artifactId>weft</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <name>Weft</name>
@@ -52,6 +52,8 @@
   <properties>
     <!-- A name that nobody owns (RFC 2606): a release says where the project lives by -Dproject.home=... -->
     <project.home>https://weft.example</project.home>
+    <!-- For "weft version"; the launcher sets it. -->
+    <weft.commit>unknown</weft.commit>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- One fixed instant, so that the same sources give the same bytes. -->

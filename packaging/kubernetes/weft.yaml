@@ -127,7 +127,7 @@ spec:
       tolerations: [{"operator":"Exists"}]
       containers:
         - name: weft
-          image: "weft-kubernetes:0.1.0"
+          image: "weft-kubernetes:0.3.0"
           imagePullPolicy: IfNotPresent
           args:
             - kubernetes

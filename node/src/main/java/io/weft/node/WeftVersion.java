@@ -11,7 +11,16 @@ public final class WeftVersion {
 
   /** For example "0.1.0". */
   public static String current() {
-    try (InputStream in = WeftVersion.class.getResourceAsStream("version.txt")) {
+    return read("version.txt");
+  }
+
+  /** The abbreviated Git commit, with "-dirty" for uncommitted changes, or "unknown". */
+  public static String commit() {
+    return read("commit.txt");
+  }
+
+  private static String read(String resource) {
+    try (InputStream in = WeftVersion.class.getResourceAsStream(resource)) {
       return in == null ? "unknown" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

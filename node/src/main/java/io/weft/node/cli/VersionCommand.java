@@ -14,16 +14,17 @@ final class VersionCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   /** What the command prints. */
-  record VersionView(String version, String java, String os) {
+  record VersionView(String version, String commit, String java, String os) {
     /** As people see it. */
     String line() {
-      return "weft " + version + " (Java " + java + ", " + os + ")";
+      return "weft " + version + " (Java " + java + ", " + os + ", commit " + commit + ")";
     }
   }
 
   static VersionView view() {
     return new VersionView(
         WeftVersion.current(),
+        WeftVersion.commit(),
         Runtime.version().toString(),
         System.getProperty("os.name") + " " + System.getProperty("os.version"));
   }

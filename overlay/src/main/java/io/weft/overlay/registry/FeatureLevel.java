@@ -22,7 +22,7 @@ public final class FeatureLevel {
   public static final int BASE = 1;
 
   /** The highest level that this build supports. */
-  public static final int SUPPORTED = 2;
+  public static final int SUPPORTED = 3;
 
   /** The level that a command needs, and the name of the feature for error messages. */
   public record Requirement(int level, String feature) {}
@@ -95,8 +95,11 @@ public final class FeatureLevel {
       return new Refused(
           RefusalCode.CONFLICT, "the feature level or the active hosts changed since the check");
     }
+    boolean fromBase = data.featureLevel == BASE;
     data.featureLevel = c.level();
-    data.hosts.keySet().forEach(data.revocations::mayHoldCaKey); // level 1 did not record who
+    if (fromBase) {
+      data.hosts.keySet().forEach(data.revocations::mayHoldCaKey); // level 1 did not record who
+    }
     return new Done(new Nothing());
   }
 
