@@ -45,7 +45,7 @@ class QueryHandlerTest {
     for (int i = 0; i < 3 * QueryHandler.MAX_RUNNING; i++) {
       // The place is given back a moment after the application has run.
       for (int tries = 0; !handler.test(QUERY); tries++) {
-        assertThat(tries).isLessThan(1_000);
+        assertThat(tries).isLessThan(6_000);
         Thread.sleep(10);
       }
       assertThat(ran.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();

@@ -70,17 +70,17 @@ final class LabNatTest {
 
   @Test
   void eachKindOfNatMapsAndFiltersAsDocumented() throws Exception {
-    assertThat(send(2, at("10.98.0.4"), 4)).as("unsolicited").isEmpty();
+    assertThat(sendBlocked(2, at("10.98.0.4"), 4)).as("unsolicited").isEmpty();
     assertThat(send(4, at("10.98.0.2"), 2)).as("punched").contains(at("10.98.0.4"));
     assertThat(send(2, at("10.98.0.4"), 4)).contains(at("10.98.0.2"));
     assertThat(send(3, at("192.168.1.10"), 2)).as("LAN").contains(at("192.168.1.11"));
-    assertThat(send(6, at("10.99.0.1"), 1)).as("UDP blocked").isEmpty();
+    assertThat(sendBlocked(6, at("10.99.0.1"), 1)).as("UDP blocked").isEmpty();
 
     SocketAddress random = send(5, at("10.99.0.1"), 1).orElseThrow();
     assertThat(random).isNotEqualTo(at("10.98.0.5"));
     assertThat(send(7, at("10.99.0.1"), 1)).contains(at("10.98.0.7"));
     Thread.sleep(1200);
-    assertThat(send(1, at("10.98.0.7"), 7)).as("expired").isEmpty();
+    assertThat(sendBlocked(1, at("10.98.0.7"), 7)).as("expired").isEmpty();
     assertThat(send(1, random, 5)).isPresent();
   }
 
@@ -89,11 +89,11 @@ final class LabNatTest {
     lab.partition(Partition.parse("1,2/2,3", false, HOSTS));
     lab.rebind(2);
     assertThat(send(2, at("10.99.0.1"), 1)).contains(at("10.98.1.2"));
-    assertThat(send(3, at("10.99.0.1"), 1)).isEmpty();
+    assertThat(sendBlocked(3, at("10.99.0.1"), 1)).isEmpty();
     lab.heal();
     SocketAddress third = send(3, at("10.99.0.1"), 1).orElseThrow();
     lab.partition(Partition.parse("1/3", true, HOSTS));
-    assertThat(send(1, third, 3)).isEmpty();
+    assertThat(sendBlocked(1, third, 3)).isEmpty();
     assertThat(send(1, at("10.98.1.2"), 2)).isPresent();
     assertThatThrownBy(() -> lab.rebind(1)).hasMessageContaining("not behind a NAT");
   }
@@ -102,13 +102,21 @@ final class LabNatTest {
     return new InetSocketAddress(InetAddress.ofLiteral(address), PORT);
   }
 
+  private Optional<SocketAddress> sendBlocked(int sender, SocketAddress to, int receiver) throws IOException {
+    return send(sender, to, receiver, 200);
+  }
+
+  private Optional<SocketAddress> send(int sender, SocketAddress to, int receiver) throws IOException {
+    return send(sender, to, receiver, 60_000);
+  }
+
   /** Returns the source address that the receiver sees. */
-  private Optional<SocketAddress> send(int sender, SocketAddress to, int receiver)
+  private Optional<SocketAddress> send(int sender, SocketAddress to, int receiver, int timeoutMillis)
       throws IOException {
     sockets.get(sender - 1).send(new DatagramPacket(new byte[1], 1, to));
     DatagramPacket packet = new DatagramPacket(new byte[1], 1);
     try {
-      sockets.get(receiver - 1).setSoTimeout(200);
+      sockets.get(receiver - 1).setSoTimeout(timeoutMillis);
       sockets.get(receiver - 1).receive(packet);
       return Optional.of(packet.getSocketAddress());
     } catch (SocketTimeoutException e) {

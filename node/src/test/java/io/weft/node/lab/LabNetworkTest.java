@@ -184,6 +184,7 @@ final class LabNetworkTest {
           return Files.writeString(patience, "60");
         });
     try (PingLoop loop = new PingLoop(hosts.getFirst(), late)) {
+      awaitFirstEcho();
       Thread.sleep(1200);
       hosts
           .get(1)
@@ -205,10 +206,18 @@ final class LabNetworkTest {
   void aPingThatIsNeverAnsweredIsLost() throws Exception {
     setCuts(Partition.parse("1/2", false, HOSTS).cuts(HOSTS));
     try (PingLoop loop = new PingLoop(hosts.getFirst(), LabNetwork.address(2))) {
-      Thread.sleep(300);
+      awaitFirstEcho();
       PingLoop.Tally tally = loop.end();
       assertThat(tally.sent()).isGreaterThan(1);
       assertThat(tally.lost()).isEqualTo(tally.sent());
+    }
+  }
+
+  /** The loop's thread may start late. */
+  private void awaitFirstEcho() throws InterruptedException {
+    for (int polls = 0; Netns.sentEchoes(hosts.getFirst()) == 0; polls++) {
+      assertThat(polls).isLessThan(6_000);
+      Thread.sleep(10);
     }
   }
 

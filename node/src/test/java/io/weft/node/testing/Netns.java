@@ -37,6 +37,14 @@ public final class Netns {
 
   /** How many echo requests have arrived (Icmp InEchos in /proc/net/snmp of that namespace). */
   public static long receivedEchoes(NetworkNamespace namespace) {
+    return icmpCounter(namespace, "InEchos");
+  }
+
+  public static long sentEchoes(NetworkNamespace namespace) {
+    return icmpCounter(namespace, "OutEchos");
+  }
+
+  private static long icmpCounter(NetworkNamespace namespace, String name) {
     return namespace.call(
         () -> {
           List<String> icmp =
@@ -44,7 +52,7 @@ public final class Netns {
                   .filter(line -> line.startsWith("Icmp:"))
                   .toList();
           List<String> names = List.of(icmp.get(0).split(" ", -1));
-          return Long.parseLong(icmp.get(1).split(" ", -1)[names.indexOf("InEchos")]);
+          return Long.parseLong(icmp.get(1).split(" ", -1)[names.indexOf(name)]);
         });
   }
 }

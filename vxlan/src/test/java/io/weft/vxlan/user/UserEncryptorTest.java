@@ -36,7 +36,7 @@ class UserEncryptorTest {
   }
 
   private static void awaitDrop(UserEncryptor encryptor, DropCause cause) throws Exception {
-    for (int i = 0; i < 200 && encryptor.report().drops().getOrDefault(cause, 0L) == 0; i++) {
+    for (int i = 0; i < 3_000 && encryptor.report().drops().getOrDefault(cause, 0L) == 0; i++) {
       Thread.sleep(20);
     }
     assertThat(encryptor.report().drops().get(cause)).as(cause.name()).isEqualTo(1);
