@@ -34,9 +34,13 @@ void main(String[] args) throws Exception {
     }
   }
   if (Files.isDirectory(Path.of(args[2], "lib/weft/jre"))) {
-    String purl = "pkg:generic/openjdk@" + System.getProperty("java.version");
-    describe(components.addObject(), "platform", purl)
-        .put("publisher", System.getProperty("java.vendor"));
+    Properties release = new Properties();
+    release.load(new StringReader(Files.readString(Path.of(args[2], "lib/weft/jre/release"))));
+    String purl = "pkg:generic/openjdk@" + release.getProperty("JAVA_VERSION").replace("\"", "");
+    ObjectNode runtime = describe(components.addObject(), "platform", purl);
+    if (!Boolean.getBoolean("otherJdk")) {
+      runtime.put("publisher", System.getProperty("java.vendor"));
+    }
   }
   Stream.of(args).skip(3).forEach(purl -> describe(components.addObject(), "library", purl));
 

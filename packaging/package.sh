@@ -11,10 +11,12 @@ runtime_modules=$runtime_modules,jdk.httpserver,jdk.management,jdk.naming.dns,jd
 
 package_usage() {
   cat <<EOF
-Usage: ./weft package [--out DIR] [--revision N] [--base IMAGE] [FORMAT...]
-Build packages for this machine's architecture, with a Java runtime, SBOMs and checksums.
+Usage: ./weft package [--arch ARCH] [--jmods DIR] [--out DIR] [--revision N] [--base IMAGE] [FORMAT...]
+Build packages with a Java runtime, SBOMs and checksums.
 
       FORMAT         tar, deb, rpm, image, or kubernetes for the DaemonSet's image (default: all).
+      --arch ARCH    amd64 or arm64 (default: this machine's).
+      --jmods DIR    JDK $needed modules for the runtime (default: this JDK's, or Debian's for another ARCH).
       --out DIR      Output directory (default: target/packages).
       --revision N   Revision of the .deb and .rpm; raise it to upgrade within a version (default: 1).
       --base IMAGE   Base image with glibc, from the local Docker engine
@@ -44,14 +46,20 @@ digest() { find "$@" -type f -exec cksum {} + | sort | sha256sum; }
 
 plugin() { # MAVEN_ARGUMENT...
   pom=$home/packaging/packages.xml run_maven -Drevision="$version" -Dpackage.revision="$revision" \
-    -Ddeb.arch="$deb_arch" -Drpm.arch="$arch" "$@"
+    -Ddeb.arch="$deb_arch" -Drpm.arch="$arch" -Dwork="$work" -Dglibc="$(minimum_glibc)" "$@"
+}
+
+minimum_glibc() {
+  find "$work/runtime/jre" -name '*.so' -exec grep -aoh 'GLIBC_2[.0-9]*' {} + | cut -c 7- | sort -V | tail -n 1
 }
 
 link_runtime() { # DIR [MODULE]
   "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules${2:+,$2}" \
-    --strip-java-debug-attributes --no-header-files --no-man-pages --output "$1/linked"
+    ${jmods:+--module-path "$jmods"} --strip-java-debug-attributes --no-header-files --no-man-pages --output "$1/linked"
   cp -RL "$1/linked" "$1/jre" # the plugins do not keep symbolic links
   rm -rf "$1/linked"
+  [ "$(od -An -j 18 -N 1 -t u1 "$1/jre/bin/java")" -eq "$elf_machine" ] ||
+    { echo "ERROR: ${jmods:-$jdk} is not for $deb_arch: correct --jmods or --arch" && return 1; }
 }
 
 list_dependencies() {
@@ -64,7 +72,7 @@ sbom() { # PACKAGE PREFIX [PURL...]: completes Maven's list from what is really 
   mkdir -p "$2/share/doc/$1"
   known=$work/dependencies/$1.json
   [ -f "$known" ] || known=$work/dependencies/bom.json
-  "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$dist/lib/*" "$home/packaging/Sbom.java" \
+  "$jdk/bin/java" -XX:TieredStopAtLevel=1 ${jmods:+-DotherJdk=true} -cp "$dist/lib/*" "$home/packaging/Sbom.java" \
     "$known" "$@" >"$2/share/doc/$1/sbom.cdx.json"
 }
 
@@ -105,9 +113,11 @@ build_rpm() { plugin de.dentrassi.maven:rpm:rpm@weft de.dentrassi.maven:rpm:rpm@
 
 # shellcheck source=image/image.sh
 . "$home/packaging/image/image.sh"
+# shellcheck source=cross.sh
+. "$home/packaging/cross.sh"
 
 package_options() {
-  out=$home/target/packages revision=1 base='' formats=''
+  out=$home/target/packages revision=1 base='' formats='' arch=$(uname -m) jmods='' sysroot=''
   while [ $# -gt 0 ]; do
     option=$1
     shift
@@ -117,6 +127,8 @@ package_options() {
     case $option in
       -h | --help) package_usage && exit 0 ;;
       tar | deb | rpm | image | kubernetes) formats="$formats $option" && continue ;;
+      --arch) arch=${1:-} ;;
+      --jmods) jmods=$(realpath -m -- "${1:-.}") ;;
       --out) out=${1:-} ;;
       --revision) revision=${1:-} ;;
       --base) base=${1:-} ;;
@@ -128,36 +140,41 @@ package_options() {
   case $revision in
     *[!0-9]*) fail 2 "--revision must be a number, not '$revision'" ;;
   esac
+  [ -z "$jmods" ] || [ -f "$jmods/java.base.jmod" ] ||
+    fail 2 "$jmods has no java.base.jmod: give --jmods the jmods directory of a JDK $needed"
   formats=${formats:-tar deb rpm image kubernetes}
 }
 
 package_command() {
   package_options "$@"
-  arch=$(uname -m)
   case $arch in
-    x86_64) deb_arch=amd64 ;;
-    aarch64) deb_arch=arm64 ;;
-    *) fail 5 "packages are built on x86_64 or aarch64, not on $arch: use './weft install'" ;;
+    x86_64 | amd64) arch=x86_64 deb_arch=amd64 elf_machine=62 ;;
+    aarch64 | arm64) arch=aarch64 deb_arch=arm64 elf_machine=183 ;;
+    "$(uname -m)") fail 5 "there are no packages for $arch: use './weft install'" ;;
+    *) fail 2 "--arch must be amd64 or arm64, not '$arch'" ;;
   esac
   case $formats in *image* | *kubernetes*) check_image_tools ;; esac
   find_maven
   ensure_built
   umask 022
-  work=$home/target/packaging
+  cross=
+  [ "$arch" = "$(uname -m)" ] || cross=-$deb_arch
+  work=$home/target/packaging$cross
   { mkdir -p "$work" "$out" 2>/dev/null && [ -w "$work" ] && [ -w "$out" ]; } ||
     fail 4 "cannot write to $out or $work: run as their owner, or choose another --out"
   exec 8>"$work/lock"
   flock 8
   : >"$work/log"
-  version=$(sed -n 's|^  <version>\(.*\)<.*|\1|p' "$home/pom.xml")
+  version=$(project_version)
 
-  echo "weft: packaging (log: target/packaging/log)..." >&2
-  cached runtime "$(digest "$jdk/release") $runtime_modules" link_runtime
+  echo "weft: packaging (log: target/packaging$cross/log)..." >&2
+  [ -z "$cross" ] || prepare_cross_build
+  cached runtime "$(digest "$jdk/release" ${jmods:+"$jmods"}) $runtime_modules" link_runtime
   cached dependencies "$(digest "$home/pom.xml" "$home"/*/pom.xml "$home"/*/*/pom.xml)" list_dependencies
-  inputs=$(digest "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$jdk/release")
+  inputs=$(digest "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$work/runtime.key")
   cached tree "$inputs" lay_out
   for name in weft weft-tools; do
-    step cp "$work/tree/$name/share/doc/$name/sbom.cdx.json" "$out/$name-$version.cdx.json"
+    step cp "$work/tree/$name/share/doc/$name/sbom.cdx.json" "$out/$name-$version$cross.cdx.json"
   done
   for format in $formats; do
     variant=$revision

@@ -16,6 +16,7 @@
     <work>${project.basedir}/../target/packaging</work>
     <package.version>${revision}-${package.revision}</package.version>
     <package.arch>${deb.arch}</package.arch>
+    <package.glibc>${glibc}</package.glibc>
     <executables>bin/*,lib/cni/*,lib/netavark/*,lib/weft/jre/bin/*,lib/weft/jre/lib/jspawnhelper</executables>
   </properties>
 
@@ -101,7 +102,11 @@
               <summary>Encrypted multi-host container network</summary>
               <description>The Weft agent and command line, with their own Java runtime.</description>
               <requires>
-                <require><name>glibc</name></require>
+                <require>
+                  <name>glibc</name>
+                  <version>${glibc}</version>
+                  <flags><flag>GREATER</flag><flag>EQUAL</flag></flags>
+                </require>
                 <require><name>grep</name></require>
                 <require><name>/usr/bin/curl</name></require>
                 <require><name>/usr/bin/setsid</name></require>

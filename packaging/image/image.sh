@@ -10,6 +10,8 @@ check_image_tools() {
     fail 5 "the image needs BusyBox and iptables; skip it with './weft package tar deb rpm', or run: $(package_install_command $busybox iptables)"
   [ -z "$base" ] || base_digest >/dev/null 2>&1 ||
     fail 5 "the base image $base is not available: run 'docker pull $base'"
+  [ -z "$base" ] || [ "$(docker image inspect --format '{{.Architecture}}' -- "$base")" = "$deb_arch" ] ||
+    fail 5 "the base image $base is not for $deb_arch: run 'docker pull --platform linux/$deb_arch $base'"
 }
 
 base_programs() {
@@ -34,6 +36,8 @@ base_files() {
 base_digest() {
   if [ -n "$base" ]; then
     docker image inspect --format '{{.Id}}' -- "$base"
+  elif [ -n "$sysroot" ]; then
+    sha256sum <"$sysroot/packages"
   else
     base_files | xargs cat | sha256sum
   fi
@@ -41,6 +45,7 @@ base_digest() {
 
 base_packages() { # as package URLs
   [ -z "$base" ] || { echo "pkg:docker/${base%:*}@$(base_digest)" && return; }
+  [ -z "$sysroot" ] || { sed '/^openjdk/d; s|^|pkg:deb/debian/|' "$sysroot/packages" && return; }
   # shellcheck source=/dev/null
   vendor=$(. /etc/os-release && echo "$ID")
   if [ -f /etc/debian_version ]; then
@@ -54,21 +59,29 @@ base_packages() { # as package URLs
   fi
 }
 
+busybox_path() { # in the base
+  if [ -n "$sysroot" ]; then echo /usr/bin/busybox; else command -v busybox; fi
+}
+
+copy_base_files() { # into the current directory
+  for file in $(base_files); do
+    real=$(realpath "$file")
+    install -D "$real" ".$real"
+    [ -e ".$file" ] || { mkdir -p ".${file%/*}" && ln -sr ".$real" ".$file"; }
+  done
+  [ ! -d /usr/lib/locale/C.utf8 ] || cp -RL --parents /usr/lib/locale/C.utf8 .
+}
+
 assemble_base() ( # writes base.tar, in the format of "docker save"
   mkdir base && cd base || exit
   mkdir -p etc/weft root run tmp usr/bin usr/lib usr/lib64 usr/sbin var/lib
   chmod 1777 tmp
   ln -s usr/bin usr/lib usr/lib64 usr/sbin .
   ln -s ../run var/run
-  for file in $(base_files); do
-    real=$(realpath "$file")
-    install -D "$real" ".$real"
-    [ -e ".$file" ] || { mkdir -p ".${file%/*}" && ln -sr ".$real" ".$file"; }
-  done
+  if [ -n "$sysroot" ]; then copy_sysroot; else copy_base_files; fi
   for applet in $(busybox --list); do
-    [ "$applet" = busybox ] || ln -s "$(command -v busybox)" "usr/bin/$applet"
+    [ "$applet" = busybox ] || ln -s "$(busybox_path)" "usr/bin/$applet"
   done
-  [ ! -d /usr/lib/locale/C.utf8 ] || cp -RL --parents /usr/lib/locale/C.utf8 .
   echo 'root:x:0:0:root:/root:/bin/sh' >etc/passwd
   echo 'root:x:0:' >etc/group
   echo 'hosts: files dns' >etc/nsswitch.conf
@@ -82,7 +95,7 @@ assemble_base() ( # writes base.tar, in the format of "docker save"
 
 # Supplies the commands that another base lacks. Jib cannot write symbolic links.
 add_busybox() {
-  install -D "$(command -v busybox)" root/opt/busybox/busybox
+  install -D "$sysroot$(busybox_path)" root/opt/busybox/busybox
   for applet in $(busybox --list); do
     [ "$applet" = busybox ] || echo '#!/opt/busybox/busybox' >"root/opt/busybox/$applet"
   done
@@ -126,7 +139,7 @@ write_image() { # DIR NAME
   cp "$home/packaging/image/entrypoint" root/usr/bin/weft-entrypoint
   # shellcheck disable=SC2046
   sbom "$2" root/usr $(embedded_libraries) $(base_packages)
-  cp "root/usr/share/doc/$2/sbom.cdx.json" "$2-$version-image.cdx.json"
+  cp "root/usr/share/doc/$2/sbom.cdx.json" "$2-$version$cross-image.cdx.json"
   if [ -n "$base" ]; then
     add_busybox
     from=docker://$base
