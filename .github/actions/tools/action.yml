@@ -1,0 +1,13 @@
+name: Tools
+description: Installs what .ci/install expects to find.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with: {distribution: temurin, java-version: 25, cache: maven}
+    - uses: actions/setup-node@v4
+      with: {node-version: 22}
+    - uses: mamba-org/setup-micromamba@v2
+      with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
+    - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      shell: bash

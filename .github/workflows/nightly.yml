@@ -1,0 +1,18 @@
+name: Nightly
+on:
+  schedule: [cron: 17 1 * * *]
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  nightly:
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [tests, seeds, docker, systemd, stock, builds, bench, planted, matrix, soak]
+    uses: ./.github/workflows/debian.yml
+    with:
+      # A hosted job ends after six hours.
+      command: MATRIX_HOURS=5 LABS=4 .ci/nightly target/nightly ${{ matrix.step }}
+      artifact: nightly-${{ matrix.step }}
+      path: target/nightly
