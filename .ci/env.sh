@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # Settings shared by the CI scripts, which source this file from the repository root.
 
-# The last release: the baseline of the upgrade test and of the Java API check.
-export RELEASE=c69edcc3
+# 0.1.0 and 0.2.0: the baselines of the upgrade tests and of the Java API check.
+export FIRST_RELEASE=c69edcc3 RELEASE=dd6f678a
 export WEFT_CACHE=${WEFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/weft}
 export WEFT_RELEASED=$WEFT_CACHE/release-$RELEASE/weft
+export WEFT_FIRST_RELEASE=$WEFT_CACHE/release-$FIRST_RELEASE/weft
 export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
 export PODMAN5_ROOT=$WEFT_CACHE/podman5
 export PATH="$WEFT_CACHE/bin:$PATH:/usr/sbin:/sbin"

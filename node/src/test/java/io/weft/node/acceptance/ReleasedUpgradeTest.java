@@ -15,6 +15,7 @@ import io.weft.node.lab.Lab;
 import io.weft.node.lab.LabNetwork;
 import io.weft.node.lab.PingLoop;
 import io.weft.node.testing.Netns;
+import io.weft.testing.Prerequisite;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.kernel.Kernel;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Upgrades a cluster of the released build, whose launcher WEFT_RELEASED names, host by host. */
+/** Upgrades a cluster of 0.1.0, whose launcher WEFT_FIRST_RELEASE names, host by host. */
 @Tag("netns")
 @Tag("ci")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ReleasedUpgradeTest {
-  private static final String LAUNCHER = System.getenv().getOrDefault("WEFT_RELEASED", "");
+  private static final String LAUNCHER = System.getenv().getOrDefault("WEFT_FIRST_RELEASE", "");
   private static final List<Attached> ENDPOINTS = new ArrayList<>();
 
   private static AcceptanceLab lab;
@@ -51,13 +51,8 @@ final class ReleasedUpgradeTest {
 
   @BeforeAll
   static void startReleasedCluster() throws Exception {
-    if (LAUNCHER.isEmpty()) {
-      String reason = "WEFT_RELEASED does not name the launcher of the released build";
-      assertThat(System.getenv().getOrDefault("WEFT_REQUIRE", ""))
-          .as(reason)
-          .doesNotContain("released");
-      Assumptions.abort(reason);
-    }
+    new Prerequisite("released")
+        .require(!LAUNCHER.isEmpty(), "set WEFT_FIRST_RELEASE to the launcher of 0.1.0");
     AgentProgram program = AgentProgram.ofLauncher(Path.of(LAUNCHER));
     lab = AcceptanceLab.up(3, Families.DUAL, program);
     releasedLab = lab.lab().running(program);
@@ -117,7 +112,7 @@ final class ReleasedUpgradeTest {
     Outcome gated = lab.weft(1, "network", "create", "back", "--internal");
     assertThat(gated.code()).isEqualTo(5);
     assertThat(gated.err()).contains("requires feature level 2", "on host3");
-    assertThat(lab.weft(1, "status").out()).contains("1 (this host supports 2; to upgrade: host3)");
+    assertThat(lab.weft(1, "status").out()).contains("1 (this host supports 3; to upgrade: host3)");
     assertThat(lab.weft(1, "explain", "e3", "e3").out()).contains("fix: upgrade host3");
   }
 
@@ -128,7 +123,7 @@ final class ReleasedUpgradeTest {
     lab.untilState(1, 3, "failed");
     try (PingLoop pings = pingsAvoiding(3)) {
       succeeds(lab.weft(1, "node", "remove", "host3"));
-      awaitLevel2(1, 2);
+      awaitLevel3(1, 2);
       assertThat(pings.end().lost()).as("lost while the level rose").isZero();
     }
     succeeds(lab.weft(1, "network", "create", "back", "--internal"));
@@ -142,7 +137,7 @@ final class ReleasedUpgradeTest {
     assertThat(networks(3)).containsExactly("blue", "mixed");
 
     restart(3, lab.lab());
-    awaitLevel2(3);
+    awaitLevel3(3);
     assertThat(lab.client(3).networks().networks())
         .extracting(NetworkView::kind)
         .containsExactly("internal", "overlay", "overlay");
@@ -166,7 +161,7 @@ final class ReleasedUpgradeTest {
                   token,
                   "--config=" + joiner.config()));
       assertThat(join.code()).isEqualTo(5);
-      assertThat(join.err()).contains("feature level 2", "upgrade Weft");
+      assertThat(join.err()).contains("feature level 3", "upgrade Weft");
     }
 
     lab.lab().terminate(1);
@@ -189,7 +184,7 @@ final class ReleasedUpgradeTest {
     lab.lab().start(1);
     for (int host : List.of(1, 2, 3)) {
       until("host " + host + " has the backup", () -> networks(host).equals(List.of("blue")));
-      awaitLevel2(host);
+      awaitLevel3(host);
       assertThat(log(host)).doesNotContain("registry-diverged");
     }
     lab.untilAllPing(ENDPOINTS.subList(0, 3));
@@ -220,7 +215,7 @@ final class ReleasedUpgradeTest {
     assertThat(lab.client(1).status().featureLevel()).isEqualTo(1);
     try (PingLoop pings = pingsAvoiding(3)) {
       restart(3, lab.lab());
-      awaitLevel2(1, 2, 3);
+      awaitLevel3(1, 2, 3);
       assertThat(pings.end().lost()).as("lost while the level rose").isZero();
     }
   }
@@ -256,9 +251,9 @@ final class ReleasedUpgradeTest {
     }
   }
 
-  private static void awaitLevel2(int... hosts) throws Exception {
+  private static void awaitLevel3(int... hosts) throws Exception {
     for (int host : hosts) {
-      until("host " + host + " is at level 2", () -> lab.client(host).status().featureLevel() == 2);
+      until("host " + host + " is at level 3", () -> lab.client(host).status().featureLevel() == 3);
     }
   }
 

@@ -102,17 +102,19 @@ final class LabNatTest {
     return new InetSocketAddress(InetAddress.ofLiteral(address), PORT);
   }
 
-  private Optional<SocketAddress> sendBlocked(int sender, SocketAddress to, int receiver) throws IOException {
+  private Optional<SocketAddress> sendBlocked(int sender, SocketAddress to, int receiver)
+      throws IOException {
     return send(sender, to, receiver, 200);
   }
 
-  private Optional<SocketAddress> send(int sender, SocketAddress to, int receiver) throws IOException {
+  private Optional<SocketAddress> send(int sender, SocketAddress to, int receiver)
+      throws IOException {
     return send(sender, to, receiver, 60_000);
   }
 
   /** Returns the source address that the receiver sees. */
-  private Optional<SocketAddress> send(int sender, SocketAddress to, int receiver, int timeoutMillis)
-      throws IOException {
+  private Optional<SocketAddress> send(
+      int sender, SocketAddress to, int receiver, int timeoutMillis) throws IOException {
     sockets.get(sender - 1).send(new DatagramPacket(new byte[1], 1, to));
     DatagramPacket packet = new DatagramPacket(new byte[1], 1);
     try {
