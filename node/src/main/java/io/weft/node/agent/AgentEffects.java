@@ -223,11 +223,10 @@ final class AgentEffects implements HostEffects {
   public void saveLocal(LocalState state) {
     registry.await();
     try {
+      files.pending().flush();
       files.saveLocal(state);
     } catch (IOException e) {
-      // An address that is not on disk must not be given out: the step fails, and the agent with
-      // it.
-      throw new UncheckedIOException("cannot save the endpoints to disk", e);
+      throw new UncheckedIOException(files.pending().describe(e), e);
     }
   }
 
@@ -259,6 +258,7 @@ final class AgentEffects implements HostEffects {
       use(identity); // to believe less need not wait for the disk
     }
     try {
+      files.pending().flush();
       identity.save(files.identity());
       use(identity);
       return true;
@@ -329,11 +329,7 @@ final class AgentEffects implements HostEffects {
   @Override
   public void saveInstance(Instance instance) {
     registry.await();
-    try {
-      new InstanceFile(files.directory()).save(instance);
-    } catch (IOException e) {
-      LOG.warn("event=instance-not-saved cause=\"{}\"", e.getMessage());
-    }
+    files.pending().attempt("instance", () -> new InstanceFile(files.directory()).save(instance));
     if (instance.halted()) {
       finish.accept(
           instance.state() == Instance.State.SUPERSEDED

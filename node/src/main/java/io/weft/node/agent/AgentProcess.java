@@ -51,11 +51,11 @@ import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
-import io.weft.security.audit.AuditLog;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.vxlan.attach.EndpointRoutes;
@@ -76,7 +76,6 @@ import io.weft.vxlan.service.KernelBalancer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -159,8 +158,10 @@ final class AgentProcess implements AutoCloseable {
                   + " correct or remove the 'cluster' key, or use a different dataDir")
               .formatted(namedCluster, settings.dataDir(), identity.cluster()));
     }
-    opened(DirectoryLock.take(settings.dataDir()));
-    files.removeLeftovers();
+    opened(DirectoryLock.takeEvenIfReadOnly(settings.dataDir(), files.pending()));
+    if (files.pending().isEmpty()) {
+      files.removeLeftovers();
+    }
     opened(
         NamespaceClaim.take(AgentLauncher.NAMESPACE_CLAIM)
             .orElseThrow(
@@ -198,7 +199,7 @@ final class AgentProcess implements AutoCloseable {
     RaftMetrics raft = new RaftMetrics(metrics);
 
     InstanceFile record = new InstanceFile(files.directory());
-    record.save(instance);
+    files.pending().attempt("instance", () -> record.save(instance));
     open.push(
         () -> record.save(record.load().stopped())); // after the engine and the loop have closed
     AgentStart start = new AgentStart(settings, files, identity);
@@ -211,8 +212,7 @@ final class AgentProcess implements AutoCloseable {
 
     EventLog events = new EventLog();
     RegistryWatch watch = new RegistryWatch();
-    AuditTrail audit =
-        opened(new AuditTrail(AuditLog.open(files.auditLog(), InstantSource.system())));
+    AuditTrail audit = opened(start.audit());
     TunnelMetrics tunnels = new TunnelMetrics(metrics, plane, events);
     PathMonitor paths =
         new PathMonitor(
@@ -249,13 +249,7 @@ final class AgentProcess implements AutoCloseable {
             worker,
             balancer,
             files,
-            opened(
-                new RegistryWriter(
-                    (index, state) -> {
-                      audit.force();
-                      files.saveRegistry(index, state);
-                    },
-                    this::failed)),
+            opened(new RegistryWriter(start.replicaSaving(audit), this::failed)),
             events,
             watch,
             audit,
@@ -299,6 +293,7 @@ final class AgentProcess implements AutoCloseable {
     opened(paths);
     inbox.open(loop::put);
     loop.put(new HostInput.Start(instance));
+    files.pending().onFailure(cause -> loop.put(new Storage.WriteFailed(cause)));
     HostMonitor monitor = opened(new HostMonitor(settings, local, plane, loop));
     kernelCleaner =
         () -> {
@@ -388,10 +383,7 @@ final class AgentProcess implements AutoCloseable {
     return thing;
   }
 
-  /**
-   * A voter whose log fails could only be silent: better it ends, says so, and is started again
-   * when the cause is mended, than that it goes on with a promise that it cannot keep.
-   */
+  /** Not for I/O errors, after which the core restarts the engine. */
   private void engineFailed(String cause) {
     LOG.error("event=registry-engine-failed cause=\"{}\"", cause);
     failed(cause);

@@ -9,6 +9,8 @@ import io.weft.node.config.Seeds;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.AliasFile;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.RegistryWriter;
+import io.weft.node.events.AuditTrail;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.HostOptions.Founding;
@@ -28,6 +30,7 @@ import io.weft.overlay.registry.RegistryMachine;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.security.audit.AuditLog;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tunnel.HybridExchange;
 import io.weft.vxlan.attach.PortWiring;
@@ -35,6 +38,7 @@ import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.gateway.PublishedPorts;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
@@ -59,15 +63,8 @@ public final class AgentStart {
   }
 
   public EngineConfig engineConfig() {
-    EngineConfig defaults = EngineConfig.defaults(files.raft(), identity.id());
-    return new EngineConfig(
-        defaults.directory(),
-        defaults.self(),
-        settings.raft().electionTimeoutMillis(),
-        Math.max(50, settings.raft().electionTimeoutMillis() / 4),
-        defaults.submitTimeoutMillis(),
-        defaults.membershipTimeoutMillis(),
-        defaults.segmentBytes());
+    return EngineConfig.defaults(files.raft(), identity.id())
+        .withElectionTimeout(settings.raft().electionTimeoutMillis());
   }
 
   /** The consensus engine, on the log of the era that this host knows of. */
@@ -112,11 +109,12 @@ public final class AgentStart {
                 .formatted(level));
       }
     }
-    if (copy != null || files.metOthers()) {
+    boolean founded = copy != null || files.metOthers();
+    if (founded) {
       // A host that has seen its cluster never founds a second one, whatever else it has lost.
-      files.forgetWrappedCaKey();
+      files.pending().attempt("ca-key", files::forgetWrappedCaKey);
     }
-    Blob wrappedCaKey = files.loadWrappedCaKey();
+    Blob wrappedCaKey = founded ? null : files.loadWrappedCaKey();
     int innerMtu;
     try {
       innerMtu = plane.innerMtu(underlayMtu);
@@ -151,6 +149,25 @@ public final class AgentStart {
         settings.relay(),
         WeftVersion.current(),
         settings.registry().maxFeatureLevel());
+  }
+
+  /** A damaged audit log stops the start; one on an unwritable disk is opened later. */
+  AuditTrail audit() throws IOException {
+    AuditTrail.Opener log = () -> AuditLog.open(files.auditLog(), InstantSource.system());
+    return files.pending().isEmpty() ? new AuditTrail(log.open()) : new AuditTrail(log);
+  }
+
+  /** Saves each replica after the audit entries that it covers. */
+  RegistryWriter.Saving replicaSaving(AuditTrail audit) {
+    return (index, state) ->
+        files
+            .pending()
+            .attempt(
+                "registry",
+                () -> {
+                  audit.force();
+                  files.saveRegistry(index, state);
+                });
   }
 
   /** An endpoint whose interfaces went (with its container, or a reboot) is no more. */

@@ -91,4 +91,9 @@ public final class Inbox implements TransportListener, ConsensusListener {
   public void failed(String cause) {
     engineFailed.accept(cause);
   }
+
+  @Override
+  public void diskFailed(String cause) {
+    put(new HostInput.EngineDiskFailed(cause));
+  }
 }

@@ -20,21 +20,46 @@ public final class DirectoryLock implements AutoCloseable {
   /** Its name in the data directory. */
   static final String FILE = "lock";
 
-  private final FileChannel channel;
+  private FileChannel channel;
 
   private DirectoryLock(FileChannel channel) {
     this.channel = channel;
   }
 
   public static DirectoryLock take(Path dataDir) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            dataDir.resolve(FILE),
-            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    return new DirectoryLock(lock(openForWriting(dataDir), false, dataDir));
+  }
+
+  /** A read-only file system allows only a shared lock, which is upgraded once it is writable. */
+  public static DirectoryLock takeEvenIfReadOnly(Path dataDir, PendingWrites pending)
+      throws IOException {
+    Path file = dataDir.resolve(FILE);
+    if (!Files.exists(file) || Files.isWritable(file)) {
+      return take(dataDir);
+    }
+    DirectoryLock shared = new DirectoryLock(lock(FileChannel.open(file), true, dataDir));
+    pending.attempt(FILE, () -> shared.upgrade(dataDir));
+    return shared;
+  }
+
+  private synchronized void upgrade(Path dataDir) throws IOException {
+    FileChannel writable = openForWriting(dataDir);
+    channel.close();
+    channel = lock(writable, false, dataDir);
+  }
+
+  private static FileChannel openForWriting(Path dataDir) throws IOException {
+    return FileChannel.open(
+        dataDir.resolve(FILE),
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+  }
+
+  private static FileChannel lock(FileChannel channel, boolean shared, Path dataDir)
+      throws IOException {
     FileLock lock;
     try {
-      lock = channel.tryLock();
+      lock = channel.tryLock(0, Long.MAX_VALUE, shared);
     } catch (OverlappingFileLockException e) {
       lock = null;
     }
@@ -45,7 +70,7 @@ public final class DirectoryLock implements AutoCloseable {
           "another agent, init or join is using %s: stop it first, or use a different dataDir"
               .formatted(dataDir));
     }
-    return new DirectoryLock(channel);
+    return channel;
   }
 
   /**
@@ -77,7 +102,7 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     channel.close();
   }
 }

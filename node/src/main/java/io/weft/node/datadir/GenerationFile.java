@@ -1,6 +1,5 @@
 package io.weft.node.datadir;
 
-import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
@@ -27,10 +26,8 @@ record GenerationFile(Path path) {
     }
   }
 
-  long next(long wallMillis) throws IOException {
-    long next = HostOptions.nextGeneration(last(), wallMillis);
-    write(Long.toString(next), Files.exists(path) && isGuarded(read()));
-    return next;
+  void save(long generation) throws IOException {
+    write(Long.toString(generation), excludesLevel1());
   }
 
   /** Adds or removes the guard, as the cluster's level requires. */

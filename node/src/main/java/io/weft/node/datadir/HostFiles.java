@@ -91,11 +91,17 @@ public final class HostFiles {
 
   private final Path directory;
   private final EndpointJournal journal;
+  private final PendingWrites pending;
 
   /** The files under this data directory. */
   public HostFiles(Path directory) {
     this.directory = directory;
     this.journal = new EndpointJournal(endpoints());
+    this.pending = new PendingWrites(directory);
+  }
+
+  public PendingWrites pending() {
+    return pending;
   }
 
   /** The data directory. */
@@ -178,7 +184,15 @@ public final class HostFiles {
 
   /** Begins a new generation, see {@link HostOptions#nextGeneration}. */
   public long nextGeneration(long wallMillis) throws IOException {
-    return new GenerationFile(generation()).next(wallMillis);
+    GenerationFile file = new GenerationFile(generation());
+    long next = HostOptions.nextGeneration(file.last(), wallMillis);
+    if (ranBefore()) {
+      // Gossip copes with a repeated generation, as it does after a restored snapshot.
+      pending.attempt("generation", () -> file.save(next));
+    } else {
+      file.save(next);
+    }
+    return next;
   }
 
   /**

@@ -3,12 +3,14 @@ package io.weft.node.events;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.security.audit.AuditLog;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,14 +75,27 @@ public final class AuditTrail implements AutoCloseable {
   /** Whoever has one more to say writes them all. */
   private static final int MOST_WAITING = 4_096;
 
-  private final AuditLog log;
+  /** Bounds the work that each attempt wastes on a full disk. */
+  private static final int BATCH = 256;
+
+  /** Opens the log; called again until it succeeds. */
+  public interface Opener {
+    AuditLog open() throws IOException;
+  }
+
+  private final Opener opener;
+  private @Nullable AuditLog log;
   private final BlockingQueue<HostEvent> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
   private final Semaphore news = new Semaphore(0);
   private final Thread writer;
   private volatile boolean closed;
 
   public AuditTrail(AuditLog log) {
-    this.log = log;
+    this(() -> log);
+  }
+
+  public AuditTrail(Opener opener) {
+    this.opener = opener;
     this.writer = Thread.ofPlatform().name("weft-audit").daemon(true).start(this::writeWhatComes);
   }
 
@@ -94,11 +109,13 @@ public final class AuditTrail implements AutoCloseable {
       return;
     }
     writeWhatWaits();
-    write(event);
+    if (!waiting.offer(event)) {
+      LOG.error("event=audit-not-written type={} cause=\"the backlog is full\"", event.type());
+    }
     forceNow();
   }
 
-  private void write(HostEvent event) {
+  private static void write(AuditLog log, HostEvent event) {
     try {
       log.append(event.type(), Map.of("subject", event.subject(), "cause", event.cause()));
     } catch (IOException e) {
@@ -110,14 +127,22 @@ public final class AuditTrail implements AutoCloseable {
     LOG.error("event=audit-not-written type={} cause=\"{}\"", type, e.getMessage());
   }
 
-  /** In their order, whoever calls. */
-  private synchronized void writeWhatWaits() {
-    HostEvent event;
-    while ((event = waiting.poll()) != null) {
-      write(event);
+  /** Events stay queued until they are in the file, so they outlast a full disk. */
+  private synchronized AuditLog drain() throws IOException {
+    AuditLog open = log != null ? log : opener.open();
+    log = open;
+    while (!waiting.isEmpty()) {
+      List<HostEvent> batch = waiting.stream().limit(BATCH).toList();
+      batch.forEach(event -> write(open, event));
+      open.flush();
+      batch.forEach(_ -> waiting.remove());
     }
+    return open;
+  }
+
+  private void writeWhatWaits() {
     try {
-      log.flush();
+      drain();
     } catch (IOException e) {
       notWritten("any", e);
     }
@@ -160,8 +185,7 @@ public final class AuditTrail implements AutoCloseable {
 
   /** Brings all that was recorded to the disk. */
   public void force() throws IOException {
-    writeWhatWaits();
-    log.force();
+    drain().force();
   }
 
   @Override
@@ -173,8 +197,12 @@ public final class AuditTrail implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    try (log) {
+    try {
       force();
+    } finally {
+      if (log != null) {
+        log.close();
+      }
     }
   }
 }

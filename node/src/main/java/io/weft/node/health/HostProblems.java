@@ -30,7 +30,7 @@ public record HostProblems(Path dataDir, DriverKind driver) implements HealthMon
           Problem.warn(
               "disk-low",
               "less than " + MIN_FREE_MIB + " MiB are free in " + dataDir,
-              "free some space: the agent exits when it cannot save its state"));
+              "free some space: no container can connect while the disk is full"));
     }
   }
 }

@@ -93,6 +93,7 @@ final class Controllers {
     var plans = new PlanController(cluster, tunnels, takeover, endpoints, nats, paths);
     var health = new HealthController(cluster, endpoints);
     return List.of(
+        cluster.context().storage,
         new UpgradeController(cluster),
         new GossipController(cluster, keyring, gossip, nats, router),
         new LinkController(cluster.context(), cluster.links(), cluster.replica()),

@@ -35,4 +35,9 @@ public interface ConsensusListener {
    * @param cause one clause for people, without a full stop
    */
   default void failed(String cause) {}
+
+  /** As {@link #failed}, for an I/O error, which may pass. */
+  default void diskFailed(String cause) {
+    failed(cause);
+  }
 }

@@ -42,6 +42,7 @@ public final class EraEngine implements ConsensusEngine {
   private final Supplier<StateMachine> machines;
   private final ConsensusListener listener;
   private volatile Life life;
+  private volatile boolean diskFailed;
 
   private record Life(long era, ConsensusEngine engine) {}
 
@@ -64,6 +65,7 @@ public final class EraEngine implements ConsensusEngine {
   }
 
   private Life open(long era) {
+    diskFailed = false;
     return new Life(era, logs.open(era, new Machine(era, machines.get()), new Listener(era)));
   }
 
@@ -102,6 +104,10 @@ public final class EraEngine implements ConsensusEngine {
 
   @Override
   public CompletableFuture<Void> restart() {
+    if (diskFailed) {
+      logs.close(life.engine());
+      life = open(life.era());
+    }
     return life.engine().restart();
   }
 
@@ -249,6 +255,12 @@ public final class EraEngine implements ConsensusEngine {
     @Override
     public void failed(String cause) {
       listener.failed(cause);
+    }
+
+    @Override
+    public void diskFailed(String cause) {
+      diskFailed = true;
+      listener.diskFailed(cause);
     }
   }
 }

@@ -70,9 +70,14 @@ final class Allocator {
         reply.refused(new Refusal(Refusal.Kind.REFUSED, LocalAddresses.inUseHere(wanted)));
         return;
       }
-      host.submit(
-          new LeaseCommands.LeaseAddress(network.name(), host.self(), wanted),
-          afterLease(request, true, reserved.during(request.id(), network, wanted, reply)));
+      Reply<LocalEndpoint> guarded = reserved.during(request.id(), network, wanted, reply);
+      if (reserved.isHeld(network, wanted)) {
+        choose(request, network, true, guarded);
+      } else {
+        host.submit(
+            new LeaseCommands.LeaseAddress(network.name(), host.self(), wanted),
+            afterLease(request, true, guarded));
+      }
     } else if (wanted != null
         && (request.owner().isEngine() || isLeasable(network, wanted))
         && returns.usable(network).stream().noneMatch(block -> block.contains(wanted))) {
@@ -153,7 +158,8 @@ final class Allocator {
         return taken;
       }
     }
-    return table.quota().checkCount();
+    Refusal unsaved = host.unsaved();
+    return unsaved != null ? unsaved : table.quota().checkCount();
   }
 
   private List<Lease> leases(Network network) {
@@ -233,9 +239,9 @@ final class Allocator {
     LocalEndpoint endpoint =
         new LocalEndpoint(
             record, network.name(), "", "", Stage.ALLOCATED, request.owner(), EndpointOptions.NONE);
-    table.put(endpoint);
-    table.save();
-    reply.done(endpoint);
+    if (table.commit(endpoint, reply)) {
+      reply.done(endpoint);
+    }
   }
 
   /** The newest fence among the leases that the addresses came from. */

@@ -28,8 +28,8 @@ public final class EndpointController {
     ring = new AddressRing(host, stored.lastGiven());
     detachments = new Detachments(host, this::freed);
     table = new EndpointTable(host, stored, ring, detachments);
-    reserved = new ReservedAddresses(host, table::inUse);
     returns = new RangeReturns(host, table);
+    reserved = new ReservedAddresses(host, returns, table::inUse);
     allocator = new Allocator(host, table, ring, reserved, returns);
     plans = new PlanWait(host);
     lifecycle = new Lifecycle(host, table, detachments, plans);
@@ -238,6 +238,11 @@ public final class EndpointController {
   /** Whether every unused reserved address is free for other hosts. */
   public boolean hasGivenBack() {
     return reserved.isClear();
+  }
+
+  /** Keeps the owner's reserved address leased for a while after its release. */
+  public void keepReserved(Owner owner) {
+    of(owner).ifPresent(endpoint -> reserved.keep(endpoint.record()));
   }
 
   /** Gives up unused addresses. */

@@ -11,6 +11,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What the lifecycle needs from the rest of the control plane, within a step. */
 public interface EndpointHost {
@@ -49,6 +50,9 @@ public interface EndpointHost {
 
   /** Stores a state with fewer endpoints durably, without waiting for the replica. */
   void saveFewer(LocalState state);
+
+  /** Why the last save is not durable yet, or null if it is. */
+  @Nullable Refusal unsaved();
 
   /** Gossips the record and invalidates the plan. */
   void publish(EndpointRecord record);

@@ -3,6 +3,8 @@ package io.weft.overlay.endpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.IpAddress;
@@ -172,6 +174,21 @@ final class EndpointTable {
       returns = pending;
       save();
     }
+  }
+
+  /** Puts and saves an endpoint. If the disk fails, undoes that and refuses the request. */
+  boolean commit(LocalEndpoint endpoint, Reply<?> request) {
+    String id = endpoint.record().id();
+    LocalEndpoint before = get(id);
+    put(endpoint);
+    save();
+    Refusal unsaved = host.unsaved();
+    if (unsaved != null) {
+      replace(id, before);
+      save();
+      request.refused(unsaved);
+    }
+    return unsaved == null;
   }
 
   void save() {

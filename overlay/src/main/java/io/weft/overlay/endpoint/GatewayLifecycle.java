@@ -89,6 +89,11 @@ final class GatewayLifecycle {
               "overlapping subnets must agree on --no-masquerade; withdraw or change the other one"));
       return;
     }
+    // Which subnets are reachable is observed again after a restart, so failover needs no disk.
+    boolean reconfigured = !role.reaching(List.of()).equals(old.reaching(List.of()));
+    if (reconfigured && !table.commit(before.with(before.record().withRole(role)), reply)) {
+      return;
+    }
     LocalEndpoint after = store(before, role);
     sweepLater();
     if (after.equals(before) || !after.stage().isPublished()) {

@@ -180,7 +180,12 @@ final class Lifecycle {
     }
     Stage stage = Collections.max(List.of(before.stage(), request.stage()));
     LocalEndpoint joined = before.with(record).in(request.netns()).at(stage);
-    if (!joined.equals(before)) {
+    if (stage.isPublished() && !before.stage().isPublished()) {
+      if (!table.commit(joined, reply)) {
+        return; // a restart would roll it back
+      }
+      host.publish(record);
+    } else if (!joined.equals(before)) {
       update(joined);
     }
     if (before.stage().isPublished() || !stage.isPublished()) {

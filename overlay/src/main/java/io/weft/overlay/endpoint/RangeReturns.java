@@ -2,6 +2,7 @@ package io.weft.overlay.endpoint;
 
 import io.weft.overlay.ipam.SpareRanges;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
 import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
@@ -46,7 +47,7 @@ public final class RangeReturns {
     Stream<IpPrefix> blocks =
         host.registry().leasesOf(network.id(), host.self()).stream().map(Lease::block);
     for (ReturnRange pending : table.returns()) {
-      if (pending.networkId().equals(network.id())) {
+      if (pending.networkId().equals(network.id()) && mayTakeEffect(pending)) {
         blocks = blocks.flatMap(block -> SpareRanges.without(block, pending.range()).stream());
       }
     }
@@ -82,17 +83,33 @@ public final class RangeReturns {
     }
   }
 
-  private void begin(Network network, IpPrefix range, Reply<Boolean> reply) {
+  /** Returns an unused part of a lease, or a reserved address. */
+  void begin(Network network, IpPrefix range, Reply<Boolean> reply) {
     long fence = host.registry().leaseAt(network.id(), range.base()).orElseThrow().fence();
     ReturnRange command = new ReturnRange(host.self(), network.id(), range, fence);
-    table.returns(Stream.concat(table.returns().stream(), Stream.of(command)).toList());
-    propose(command, reply);
+    List<ReturnRange> before = table.returns();
+    table.returns(Stream.concat(before.stream(), Stream.of(command)).distinct().toList());
+    Refusal unsaved = host.unsaved();
+    if (unsaved == null) {
+      propose(command, reply);
+    } else {
+      table.returns(before);
+      reply.refused(unsaved);
+    }
   }
 
   private void propose(ReturnRange command, Reply<Boolean> reply) {
     inFlight.add(command);
+    boolean reserved =
+        host.registry()
+            .networkById(command.networkId())
+            .filter(n -> n.reserves(command.range()))
+            .isPresent();
     host.submit(
-        command,
+        reserved
+            ? new ReleaseAddress(
+                command.host(), command.networkId(), command.range().base(), command.fence())
+            : command,
         Reply.of(
             _ -> {
               inFlight.remove(command);

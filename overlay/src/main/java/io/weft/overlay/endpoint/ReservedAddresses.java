@@ -1,9 +1,8 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
@@ -33,6 +32,9 @@ public final class ReservedAddresses {
   /** Whoever detaches an endpoint is answered after this time, its address given back or not. */
   static final long PATIENCE_MILLIS = 3_000;
 
+  /** Long enough for a host to shut down after its container engine. */
+  public static final long KEEP_MILLIS = 120_000;
+
   private record Address(String networkId, IpAddress ip) implements Comparable<Address> {
     @Override
     public int compareTo(Address other) {
@@ -45,6 +47,8 @@ public final class ReservedAddresses {
   private record Waiting(LocalEndpoint endpoint, Reply<LocalEndpoint> reply, long deadlineNanos) {}
 
   private final EndpointHost host;
+  private final RangeReturns returns;
+  private final TreeMap<Address, Long> keptUntilNanos = new TreeMap<>();
   private final Supplier<List<EndpointRecord>> inUse;
 
   /** What is asked for by an order that is not answered yet, by the order's id. */
@@ -62,15 +66,36 @@ public final class ReservedAddresses {
    *
    * @param inUse endpoints whose addresses are in use, or may be
    */
-  ReservedAddresses(EndpointHost host, Supplier<List<EndpointRecord>> inUse) {
+  ReservedAddresses(EndpointHost host, RangeReturns returns, Supplier<List<EndpointRecord>> inUse) {
     this.host = host;
+    this.returns = returns;
     this.inUse = inUse;
+  }
+
+  /** Whether the address is leased here and no release of it can still commit (INV-IPAM-1). */
+  boolean isHeld(Network network, IpAddress ip) {
+    RegistryView view = host.registry();
+    // A lease from before a recovery may have moved to another host since the backup.
+    return view.leaseAt(network.id(), ip)
+            .filter(l -> l.fence() >= view.era() || !view.isYoung())
+            .isPresent()
+        && returns.usable(network).stream().anyMatch(range -> range.contains(ip));
+  }
+
+  /** Postpones the release of this endpoint's address. */
+  void keep(EndpointRecord endpoint) {
+    for (InetAddress ip : endpoint.ips()) {
+      keptUntilNanos.put(
+          new Address(endpoint.networkId(), IpAddress.of(ip)), host.inMillis(KEEP_MILLIS));
+    }
   }
 
   /** The address is not given back until the order is answered, which goes through this reply. */
   Reply<LocalEndpoint> during(
       String id, Network network, IpAddress ip, Reply<LocalEndpoint> reply) {
-    ordered.put(id, new Address(network.id(), ip));
+    Address address = new Address(network.id(), ip);
+    ordered.put(id, address);
+    keptUntilNanos.remove(address);
     return new Reply<>() {
       @Override
       public void done(LocalEndpoint endpoint) {
@@ -93,7 +118,7 @@ public final class ReservedAddresses {
       @Override
       public void done(LocalEndpoint endpoint) {
         look();
-        if (holds(endpoint)) {
+        if (holds(endpoint) && host.hasQuorum()) {
           waiting.add(new Waiting(endpoint, reply, host.inMillis(PATIENCE_MILLIS)));
         } else {
           reply.done(endpoint);
@@ -117,6 +142,7 @@ public final class ReservedAddresses {
     for (InetAddress address : endpoint.record().ips()) {
       IpAddress ip = IpAddress.of(address);
       if (network.reserves(ip)
+          && !keptUntilNanos.containsKey(new Address(network.id(), ip))
           && view.leaseAt(network.id(), ip)
               .filter(l -> l.state() == LeaseState.LEASED && l.holder().equals(host.self()))
               .isPresent()) {
@@ -146,27 +172,34 @@ public final class ReservedAddresses {
       return;
     }
     lookNanos = host.inMillis(LOOK_MILLIS);
-    Lease left = leftOver();
-    if (left == null) {
+    keptUntilNanos.values().removeIf(until -> until <= host.now());
+    if (isClear()) {
+      return;
+    }
+    if (host.unsaved() != null) {
+      lookIn(RETRY_MILLIS);
       return;
     }
     asked = true;
-    host.submit(
-        new LeaseCommands.ReleaseAddress(
-            host.self(), left.networkId(), left.block().base(), left.fence()),
-        new Reply<CommandResult.Answer>() {
-          @Override
-          public void done(CommandResult.Answer answer) {
-            asked = false;
-            look();
-          }
+    // An unconfirmed release makes the address unusable, so none begins without a quorum.
+    host.submit(new ClusterCommands.Barrier(), Reply.of(_ -> release(), _ -> lookIn(RETRY_MILLIS)));
+  }
 
-          @Override
-          public void refused(Refusal refusal) {
-            asked = false;
-            lookNanos = host.inMillis(RETRY_MILLIS);
-          }
-        });
+  private void release() {
+    Lease left = leftOver();
+    if (left == null) {
+      lookIn(LOOK_MILLIS);
+    } else {
+      returns.begin(
+          host.registry().networkById(left.networkId()).orElseThrow(),
+          left.block(),
+          Reply.of(_ -> lookIn(0), _ -> lookIn(RETRY_MILLIS)));
+    }
+  }
+
+  private void lookIn(long millis) {
+    asked = false;
+    lookNanos = host.inMillis(millis);
   }
 
   private void answer() {
@@ -183,6 +216,7 @@ public final class ReservedAddresses {
       return null;
     }
     TreeSet<Address> used = new TreeSet<>(ordered.values());
+    used.addAll(keptUntilNanos.keySet());
     for (EndpointRecord endpoint : inUse.get()) {
       endpoint.ips().forEach(ip -> used.add(new Address(endpoint.networkId(), IpAddress.of(ip))));
     }

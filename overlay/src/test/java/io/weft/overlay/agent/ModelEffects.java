@@ -22,6 +22,8 @@ import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -224,6 +226,9 @@ final class ModelEffects implements HostEffects {
 
   @Override
   public void saveLocal(LocalState state) {
+    if (host.diskFull) {
+      throw new UncheckedIOException(new IOException("no space in /data"));
+    }
     host.trail.add("save endpoints " + state.endpoints().size());
     host.saved = state;
   }

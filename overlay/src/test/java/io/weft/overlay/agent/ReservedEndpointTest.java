@@ -2,12 +2,14 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.ReservedAddresses;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands.LeaseAddress;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.request.Refusal;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
@@ -71,6 +73,48 @@ class ReservedEndpointTest {
     assertThat(ip(second)).isEqualTo(WEB);
     assertThat(second.record().mac()).isEqualTo(first.record().mac());
     assertThat(second.record().fence()).isGreaterThan(first.record().fence());
+  }
+
+  @Test
+  void aHeldAddressIsReusedWithoutAQuorum() {
+    LocalEndpoint first = world.await(world.attaching(2, web())).granted();
+    world.network.cut(2);
+    world.await(world.detaching(2, first.record().id())).granted();
+    world.get(2).crash();
+    world.get(2).restart();
+    world.run(ReservedAddresses.LOOK_MILLIS);
+
+    assertThat(ip(world.await(world.attaching(2, web())).granted())).isEqualTo(WEB);
+    world.network.heal();
+    world.run(2 * ReservedAddresses.LOOK_MILLIS);
+    assertThat(leases()).extracting(Lease::holder).containsExactly(world.get(2).id);
+  }
+
+  @Test
+  void aReleaseOfUnknownOutcomeOutlivesTheAgent_INV_IPAM_1() {
+    SimHost two = world.get(2);
+    LocalEndpoint first = world.await(world.attaching(2, web())).granted();
+    world.network.filter = (_, _, _, _) -> !leases().isEmpty();
+    world.await(world.detaching(2, first.record().id())).granted();
+    two.crash();
+    world.network.cut(2);
+    world.await(world.attaching(1, web())).granted();
+    two.restart();
+
+    assertThat(two.registry().leases()).extracting(Lease::holder).containsExactly(two.id);
+    assertThat(world.await(world.attaching(2, web())).refusal().kind())
+        .isEqualTo(Refusal.Kind.NO_QUORUM);
+  }
+
+  @Test
+  void anAddressKeptForARebootIsReleasedIfNoneFollows() {
+    LocalEndpoint first = world.await(world.attaching(2, web())).granted();
+    world.get(2).put(new LocalEndpoints.KeepReserved(first.owner(), new Answer<>()));
+    world.await(world.detaching(2, first.record().id())).granted();
+    world.run(ReservedAddresses.KEEP_MILLIS / 2);
+    assertThat(leases()).hasSize(1);
+    world.run(ReservedAddresses.KEEP_MILLIS);
+    assertThat(leases()).isEmpty();
   }
 
   @Test

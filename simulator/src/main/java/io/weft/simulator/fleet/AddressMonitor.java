@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Lease;
 import io.weft.vxlan.ip.IpAddress;
@@ -89,6 +90,11 @@ final class AddressMonitor {
     String network = endpoint.record().networkId();
     if (core == null || core.registry().networkById(network).isEmpty()) {
       return;
+    }
+    if (!core.controller(Storage.class).isWritable()
+        && core.allocations().stream()
+            .noneMatch(e -> e.record().id().equals(endpoint.record().id()))) {
+      return; // given up, though the full disk still lists it
     }
     for (InetAddress ip : endpoint.record().ips()) {
       Lease lease = core.registry().leaseAt(network, IpAddress.of(ip)).orElse(null);

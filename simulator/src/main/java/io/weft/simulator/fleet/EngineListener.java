@@ -59,4 +59,9 @@ final class EngineListener implements ConsensusListener {
   public void failed(String cause) {
     host.engineEnded(life, cause);
   }
+
+  @Override
+  public void diskFailed(String cause) {
+    host.put(life, new HostInput.EngineDiskFailed(cause));
+  }
 }

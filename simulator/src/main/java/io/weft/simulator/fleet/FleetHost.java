@@ -5,6 +5,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.config.WeftConfig;
@@ -251,7 +252,7 @@ final class FleetHost implements Machine {
       return;
     }
     machineOff = false;
-    if (!disk.hasSpace()) {
+    if (!disk.hasSpace() && disk.generation == 0) {
       phase = Phase.DOWN;
       supervise();
       return;
@@ -296,6 +297,9 @@ final class FleetHost implements Machine {
     timerNanos = Long.MAX_VALUE;
     environment.monitor().started(number);
     put(ours, new HostInput.Start(disk.instance));
+    if (!disk.hasSpace()) {
+      put(ours, new Storage.WriteFailed(HostDisk.FULL));
+    }
   }
 
   /**
@@ -486,11 +490,7 @@ final class FleetHost implements Machine {
       environment.note("host " + number + " crashed during a step");
       crash(strikeSilently);
       return;
-    } catch (HostDisk.DiskFull e) {
-      environment.note("host " + number + " exited: " + e.getMessage());
-      crash(false);
-      supervise();
-      return;
+
     } catch (RuntimeException | AssertionError e) {
       environment.monitor().thrown(number, e);
       return;

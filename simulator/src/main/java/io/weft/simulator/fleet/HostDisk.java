@@ -17,8 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** What outlives a host's process, and how the disk that it lies on behaves. */
 final class HostDisk {
+  static final String FULL = "no space left on the disk";
+
   Identities.@Nullable Made identity;
   long generation;
+
+  /** Ahead of {@link #generation} after a start on a full disk, until the next save. */
+  long runningGeneration;
+
   Instance instance = Instance.UNKNOWN;
   boolean ranBefore;
 
@@ -166,14 +172,11 @@ final class HostDisk {
   /**
    * Something was written and synced.
    *
-   * @param vital the agent ends when it cannot
    * @return whether it is on disk
    */
-  boolean written(boolean vital) {
+  boolean written() {
     if (!hasSpace()) {
-      if (vital) {
-        throw new DiskFull();
-      }
+
       return false;
     }
     if (factor() > 1) {
@@ -203,14 +206,5 @@ final class HostDisk {
 
   void stepBegins() {
     waitedNanos = 0;
-  }
-
-  /** A write for which there was no space. */
-  static final class DiskFull extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    DiskFull() {
-      super("no space left on the disk", null, false, false);
-    }
   }
 }

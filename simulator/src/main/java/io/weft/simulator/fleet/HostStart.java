@@ -60,7 +60,10 @@ final class HostStart {
   /** A start is a new generation; a host that has seen its cluster never founds another. */
   void countGeneration() {
     disk.ranBefore = disk.generation != 0;
-    disk.generation = HostOptions.nextGeneration(disk.generation, host.wallMillis());
+    disk.runningGeneration = HostOptions.nextGeneration(disk.generation, host.wallMillis());
+    if (disk.hasSpace()) {
+      disk.generation = disk.runningGeneration;
+    }
     if (disk.registry != null || disk.peers != null) {
       disk.wrappedCaKey = null;
     }
@@ -120,15 +123,9 @@ final class HostStart {
   }
 
   private EngineConfig engineConfig(Identities.Made made) {
-    EngineConfig defaults = EngineConfig.defaults(Path.of("registry"), made.identity().id());
-    return new EngineConfig(
-        defaults.directory(),
-        defaults.self(),
-        host.config().raft().electionTimeoutMillis(),
-        Math.max(50, host.config().raft().electionTimeoutMillis() / 4),
-        defaults.submitTimeoutMillis(),
-        defaults.membershipTimeoutMillis(),
-        EngineConfig.MIN_SEGMENT_BYTES);
+    return EngineConfig.defaults(Path.of("registry"), made.identity().id())
+        .withElectionTimeout(host.config().raft().electionTimeoutMillis())
+        .withSegmentBytes(EngineConfig.MIN_SEGMENT_BYTES);
   }
 
   private HostOptions options(Identities.Made made, EraEngine madeEngine) {
@@ -137,7 +134,7 @@ final class HostStart {
         made.identity(),
         host.address(),
         host.spec().allLabels(),
-        disk.generation,
+        disk.runningGeneration,
         host.config().gossip().tuning(),
         host.config().topology(),
         disk.gossipKeys,

@@ -11,6 +11,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.services.ServiceInput;
@@ -27,6 +28,8 @@ import io.weft.security.testing.ModelStream;
 import io.weft.security.tls.SecureStream;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.DesiredState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -59,6 +62,8 @@ final class SimulatedEffects implements HostEffects {
 
   /** The registry's copy that is to be written next. */
   private HostOptions.@Nullable SavedRegistry unwritten;
+
+  private boolean failureReported;
 
   SimulatedEffects(Machine host, long life, EraEngine engine, DataPlaneModel dataPlane) {
     this.dataPlane = dataPlane;
@@ -253,7 +258,10 @@ final class SimulatedEffects implements HostEffects {
   public void saveLocal(LocalState state) {
     host.strike();
     writeRegistry();
-    host.disk().written(true);
+    if (!host.disk().written()) {
+      throw new UncheckedIOException(HostDisk.FULL, new IOException(HostDisk.FULL));
+    }
+    host.disk().generation = host.disk().runningGeneration;
     host.disk().local = state;
     host.environment().monitor().endpointsChanged();
   }
@@ -274,16 +282,22 @@ final class SimulatedEffects implements HostEffects {
 
   private void writeRegistry() {
     HostOptions.SavedRegistry copy = unwritten;
-    unwritten = null;
-    if (copy != null && host.disk().hasSpace()) {
-      host.disk().registry = copy;
+    if (copy == null) {
+      return;
     }
+    if (host.disk().hasSpace()) {
+      unwritten = null;
+      host.disk().registry = copy;
+    } else if (!failureReported) {
+      host.put(life, new Storage.WriteFailed(HostDisk.FULL));
+    }
+    failureReported = unwritten != null;
   }
 
   @Override
   public boolean saveGossipKeys(GossipKeys keys) {
     host.strike();
-    boolean written = host.disk().written(false);
+    boolean written = host.disk().written();
     if (written) {
       host.disk().gossipKeys = keys;
     }
@@ -294,7 +308,7 @@ final class SimulatedEffects implements HostEffects {
   public boolean saveIdentity(NodeIdentity identity) {
     host.strike();
     writeRegistry();
-    boolean written = host.disk().written(false);
+    boolean written = host.disk().written();
     if (written) {
       host.disk().identity =
           new Identities.Made(identity, Objects.requireNonNull(host.disk().identity).request());
@@ -321,7 +335,7 @@ final class SimulatedEffects implements HostEffects {
   @Override
   public boolean savePeers(List<KnownPeer> peers) {
     host.strike();
-    boolean written = host.disk().written(false);
+    boolean written = host.disk().written();
     if (written) {
       host.disk().peers = List.copyOf(peers);
     }
@@ -331,7 +345,7 @@ final class SimulatedEffects implements HostEffects {
   @Override
   public boolean saveAliased(List<NodeId> peers) {
     host.strike();
-    boolean written = host.disk().written(false);
+    boolean written = host.disk().written();
     if (written) {
       host.disk().aliased = List.copyOf(peers);
     }

@@ -71,6 +71,12 @@ public final class DirectoryDisk implements Disk {
             StandardOpenOption.WRITE));
   }
 
+  /** Unlike {@link #open}, this works on a read-only file system. */
+  @Override
+  public byte[] read(String name) throws IOException {
+    return Files.readAllBytes(directory.resolve(name));
+  }
+
   @Override
   public void rename(String from, String to) throws IOException {
     Files.move(

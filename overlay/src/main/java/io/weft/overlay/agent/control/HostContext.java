@@ -23,6 +23,7 @@ public final class HostContext {
   public final NodeId self;
   public final RandomGenerator random;
   public final Bus bus = new Bus();
+  public final Storage storage;
   private final TreeMap<String, Long> rejected = new TreeMap<>();
   private long planVersion;
 
@@ -44,6 +45,7 @@ public final class HostContext {
     this.identity = options.identity();
     this.random = random;
     tunnelMtu = options.innerMtu();
+    storage = new Storage(options.local(), this::out, this::now);
   }
 
   public void enter(long now, HostEffects effects) {
@@ -71,22 +73,23 @@ public final class HostContext {
   /** Keeps the endpoints, and before them the registry that their leases and networks are in. */
   public void saveLocal(LocalState state) {
     saveRegistry.run();
-    out().saveLocal(state);
+    storage.saveLocal(state);
   }
 
   /** Keeps fewer endpoints than before: those that are left rest on what is on the disk already. */
   public void saveFewer(LocalState state) {
-    out().saveLocal(state);
+    storage.saveLocal(state);
   }
 
   /** Keeps the registry's copy now: what is asked for next rests on having read it. */
   public void saveRegistry() {
     saveRegistry.run();
+    storage.retry();
   }
 
   /** Exits permanently; its next start reads from the registry that it has left. */
   public void left() {
-    saveRegistry.run();
+    saveRegistry();
     out().left();
   }
 

@@ -75,7 +75,12 @@ public interface HostEffects {
   /** Runs a health check; its result follows as an input. */
   default void probeBackend(ProbeOrder order) {}
 
-  /** Keeps what only this host knows of its endpoints. */
+  /**
+   * Saves this host's endpoints, after repeating any write that {@link Storage.WriteFailed}
+   * reported.
+   *
+   * @throws java.io.UncheckedIOException if either fails; the message names the path
+   */
   void saveLocal(LocalState state);
 
   /**

@@ -73,6 +73,9 @@ public interface HostInput {
   /** The engine's role, term, leader or voters changed. */
   record EngineChanged(EngineStatus status) implements HostInput {}
 
+  /** The engine stopped on an I/O error. Its current task may never end. */
+  record EngineDiskFailed(String cause) implements HostInput {}
+
   /** A task that was given to the engine has ended; error is null when it was carried out. */
   record EngineTaskEnded(EngineTask task, @Nullable String error) implements HostInput {}
 

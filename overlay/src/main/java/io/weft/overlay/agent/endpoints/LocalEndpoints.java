@@ -12,6 +12,7 @@ import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointHost;
 import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.EndpointWriter;
@@ -25,9 +26,13 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the endpoint lifecycle to the other parts of a {@code HostCore}. */
 public final class LocalEndpoints implements Controller, EndpointHost {
+  /** The owner stops with its engine, and will want its reserved address again after a reboot. */
+  public record KeepReserved(Owner owner, Reply<Boolean> reply) implements HostInput {}
+
   private final HostContext context;
   private final Cluster cluster;
   private final RangeExchange exchange;
@@ -58,6 +63,12 @@ public final class LocalEndpoints implements Controller, EndpointHost {
                 r.reply()::refused));
     bus.on(Signal.RegistryChanged.class, _ -> lifecycle.registryChanged());
     bus.on(HostInput.EndpointStep.class, s -> lifecycle.handle(s.request()));
+    bus.on(
+        KeepReserved.class,
+        k -> {
+          lifecycle.keepReserved(k.owner());
+          k.reply().done(true);
+        });
     bus.on(HostInput.Attach.class, a -> lifecycle.attach(a.order(), a.reply()));
     bus.on(HostInput.Detach.class, d -> lifecycle.detach(d.idOrName(), d.reply()));
     bus.on(HostInput.Wired.class, w -> lifecycle.wired(w.endpointId(), w.error()));
@@ -149,6 +160,11 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   @Override
   public void saveFewer(LocalState state) {
     context.saveFewer(state);
+  }
+
+  @Override
+  public @Nullable Refusal unsaved() {
+    return context.storage.refusal();
   }
 
   @Override

@@ -116,7 +116,7 @@ public final class LeaveController implements Controller {
   }
 
   private void empty() {
-    if (phase != Phase.PROBING) {
+    if (phase != Phase.PROBING || staysUnsaved()) {
       return;
     }
     if (replica.view().caRotation().isUnderWay()) {
@@ -146,6 +146,10 @@ public final class LeaveController implements Controller {
     }
     phase = Phase.RELEASING;
     doubt.asked();
+    if (staysUnsaved()) {
+      endpoints.releaseAsked(doubt.isOpen());
+      return;
+    }
     proposer.submit(
         new HostCommands.ReleaseHost(context.self),
         new Reply<CommandResult.Answer>() {
@@ -167,6 +171,14 @@ public final class LeaveController implements Controller {
                     + refusal.message());
           }
         });
+  }
+
+  private boolean staysUnsaved() {
+    Refusal unsaved = context.storage.refusal();
+    if (unsaved != null) {
+      stay(unsaved.kind(), "cannot leave: " + unsaved.message());
+    }
+    return unsaved != null;
   }
 
   private void stay(Refusal.Kind kind, String message) {
@@ -209,7 +221,9 @@ public final class LeaveController implements Controller {
             && voters.voterHosts().isEmpty()
             && !voters.othersPresent();
     boolean late = handoverDeadlineNanos <= context.now();
-    if (!voters.engineServes() || alone || (late && voters.dispensable())) {
+    boolean handedOver = !voters.engineServes() || alone || (late && voters.dispensable());
+    // An engine that waits for its disk is stopped, but may still have a vote.
+    if (handedOver && voters.logFailure() == null) {
       phase = Phase.SAYING_GOODBYE;
       context.gossip(new GossipInput.Leave());
     } else if (late) {

@@ -168,6 +168,9 @@ public final class RejoinController implements Controller {
     if (departure.isUnderWay()) {
       return; // who leaves does not come back
     }
+    if (!context.storage.isWritable()) {
+      return; // a restart would revive lost endpoints, and never learn of the removal
+    }
     asked = true;
     proposer.submit(
         new HostCommands.RegisterHost(context.self, context.options.identity().name()),

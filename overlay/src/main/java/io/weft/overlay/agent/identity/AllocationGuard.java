@@ -38,6 +38,7 @@ public final class AllocationGuard implements Controller {
   private long confirmNanos;
   private boolean caughtUp;
   private boolean probing;
+  private boolean confirmationUnsaved;
 
   /**
    * Peers can be as outdated as this host, so a quorum checks what it allocates after a restart.
@@ -104,6 +105,10 @@ public final class AllocationGuard implements Controller {
       probing = true;
       cluster.proposer().probe(this::confirmed, _ -> probing = false);
     }
+    if (confirmationUnsaved && context.storage.isWritable()) {
+      confirmationUnsaved = false;
+      instances.save(instances.instance().confirmed());
+    }
     while (!waiting.isEmpty() && !holding()) {
       request(waiting.removeFirst());
     }
@@ -112,9 +117,9 @@ public final class AllocationGuard implements Controller {
   private void confirmed() {
 
     context.bus.publish(new Signal.ReplicaConfirmed());
-    if (instances.instance().restored()) {
+    confirmationUnsaved = instances.instance().restored();
+    if (confirmationUnsaved) {
       context.saveRegistry();
-      instances.save(instances.instance().confirmed());
     }
   }
 

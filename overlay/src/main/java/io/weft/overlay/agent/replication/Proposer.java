@@ -7,6 +7,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
@@ -130,6 +131,14 @@ public final class Proposer implements Controller {
           new Refusal(
               Refusal.Kind.NO_QUORUM,
               MAX_REQUESTS + " requests to the registry are in flight; try again later"));
+      return;
+    }
+    String logFailure = voters.logFailure();
+    if (logFailure != null && !voters.quorumInReach()) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.NO_QUORUM,
+              "nothing was changed: " + logFailure + "; " + Storage.REMEDY));
       return;
     }
     long aloneMillis = replica.ageMillis(context.now());

@@ -214,7 +214,7 @@ public final class ReplicationController implements Controller {
       saveNanos = Long.MAX_VALUE;
       byte[] state = replica.snapshot();
       savedBytes = state.length;
-      context.out().saveRegistry(replica.index(), state);
+      context.storage.saveRegistry(replica.index(), state);
     }
   }
 

@@ -31,6 +31,7 @@ public final class Voters {
   private final RegistryReplica replica;
   private EngineStatus status = EngineStatus.STOPPED;
   private boolean leaving;
+  private @Nullable String logFailure;
 
   Voters(
       NodeId self, Directory directory, Links links, Topology topology, RegistryReplica replica) {
@@ -43,6 +44,15 @@ public final class Voters {
 
   public void engineChanged(EngineStatus newStatus) {
     status = newStatus;
+  }
+
+  /** Why the engine waits for its disk, or null. */
+  public @Nullable String logFailure() {
+    return logFailure;
+  }
+
+  public void logFailure(@Nullable String cause) {
+    logFailure = cause;
   }
 
   public void leaving() {

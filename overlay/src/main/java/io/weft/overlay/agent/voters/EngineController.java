@@ -8,7 +8,9 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Ignored;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
@@ -26,6 +28,7 @@ import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.Pem;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ public final class EngineController implements Controller {
 
   /** A task of the engine that failed is tried again after this time. */
   static final long RETRY_MILLIS = 2_000;
+
+  /** The pause before an engine that its disk stopped is restarted. */
+  private static final long REOPEN_MILLIS = 5_000;
 
   /** No leader was heard of for so long: perhaps this voter is one no more. */
   static final long LOST_MILLIS = 20_000;
@@ -93,7 +99,23 @@ public final class EngineController implements Controller {
     bus.on(Signal.LinkDown.class, l -> context.out().enginePeer(l.peer(), false));
     bus.on(HostInput.EngineChanged.class, e -> voters.engineChanged(e.status()));
     bus.on(HostInput.EngineTaskEnded.class, e -> taskEnded(e.task(), e.error()));
+    bus.on(HostInput.EngineDiskFailed.class, e -> diskFailed(e.cause()));
     bus.onChannel(Channel.RAFT, this::raftMessage);
+  }
+
+  /** To Raft this is a crash, and the later restart an ordinary one (INV-RAFT-1). */
+  private void diskFailed(String cause) {
+    voters.logFailure(cause);
+    running = null;
+    notBeforeNanos = context.inMillis(REOPEN_MILLIS);
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    String cause = voters.logFailure();
+    if (cause != null) {
+      report.accept(Problem.fail("raft-log-failed", cause, Storage.REMEDY));
+    }
   }
 
   /**
@@ -123,7 +145,7 @@ public final class EngineController implements Controller {
     if (context.options.engineHasState()) {
       restartNext = true;
       run(new EngineTask.Restart());
-    } else if (context.options.founding() != null && !replica.view().created()) {
+    } else if (mustFound()) {
       run(new EngineTask.Bootstrap());
     } else {
       logLost = replica.view().wantedVoters().contains(context.self);
@@ -138,12 +160,23 @@ public final class EngineController implements Controller {
     }
   }
 
+  private boolean mustFound() {
+    return context.options.founding() != null && !replica.view().created();
+  }
+
   private void run(EngineTask task) {
     running = task;
     context.out().engineTask(task);
   }
 
   void taskEnded(EngineTask task, @Nullable String error) {
+    if (voters.logFailure() != null && running instanceof EngineTask.Restart) {
+      voters.logFailure(null);
+      if (error != null && mustFound()) {
+        run(new EngineTask.Bootstrap());
+        return;
+      }
+    }
     running = null;
     boolean ok = error == null;
     restartNext =
@@ -186,6 +219,13 @@ public final class EngineController implements Controller {
     if (replica.view().era() > era) {
       if (running == null && notBeforeNanos <= context.now()) {
         run(new EngineTask.EnterEra(replica.view().era()));
+      }
+      return;
+    }
+    if (voters.logFailure() != null) {
+      if (running == null && notBeforeNanos <= context.now() && context.storage.isWritable()) {
+        demotion.start();
+        run(new EngineTask.Restart());
       }
       return;
     }

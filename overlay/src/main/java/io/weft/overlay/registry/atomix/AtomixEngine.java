@@ -10,6 +10,7 @@ import io.weft.raft.store.DirectoryDisk;
 import io.weft.raft.store.Disk;
 import io.weft.raft.store.Forgotten;
 import io.weft.security.identity.NodeId;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -316,7 +317,8 @@ public final class AtomixEngine implements ConsensusEngine {
         "the Raft engine cannot use its log in %s: %s"
             .formatted(config.directory(), rootMessage(cause));
     tasks.end(why);
-    LOG.error("{}", why, cause);
+    boolean disk = root(cause) instanceof IOException;
+    LOG.atError().setCause(disk ? null : cause).log("{}", why);
     if (voter != null) {
       voter.mute();
     }
@@ -328,15 +330,24 @@ public final class AtomixEngine implements ConsensusEngine {
             LOG.warn("the Raft engine did not shut down cleanly", e);
           }
           publish(EngineStatus.STOPPED);
-          listener.failed(why);
+          if (disk) {
+            listener.diskFailed(why);
+          } else {
+            listener.failed(why);
+          }
         });
   }
 
-  private static String rootMessage(Throwable thrown) {
+  private static Throwable root(Throwable thrown) {
     Throwable root = thrown;
     for (int depth = 0; root.getCause() != null && depth < GuardedRuntime.MAX_CAUSES; depth++) {
       root = root.getCause();
     }
+    return root;
+  }
+
+  private static String rootMessage(Throwable thrown) {
+    Throwable root = root(thrown);
     return root instanceof Error || root.getMessage() == null ? root.toString() : root.getMessage();
   }
 

@@ -176,7 +176,7 @@ final class AtomixFiles {
   }
 
   private Vote readVote() throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(disk.read(META));
+    ByteBuffer bytes = ByteBuffer.wrap(disk.list().contains(META) ? disk.read(META) : new byte[0]);
     if (bytes.limit() < Long.BYTES + 1) {
       throw new DamagedException(disk, META, bytes.limit());
     }

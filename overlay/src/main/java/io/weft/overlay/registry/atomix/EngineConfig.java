@@ -27,6 +27,8 @@ public record EngineConfig(
   /** The shortest segment: it must hold several of the longest commands. */
   public static final int MIN_SEGMENT_BYTES = 1 << 20;
 
+  private static final int MEMBERSHIP_ELECTIONS = 10;
+
   /** Refuses what cannot work. */
   public EngineConfig {
     require(electionTimeoutMillis >= 50, "electionTimeoutMillis must be at least 50");
@@ -42,6 +44,31 @@ public record EngineConfig(
   /** A 1 s election timeout, heartbeats every 250 ms, 5 s for a command. */
   public static EngineConfig defaults(Path directory, NodeId self) {
     return new EngineConfig(directory, self, 1_000, 250, 5_000, 30_000, 4 << 20);
+  }
+
+  /**
+   * Scales the heartbeat and the membership timeout too: a join takes several election timeouts.
+   */
+  public EngineConfig withElectionTimeout(long millis) {
+    return new EngineConfig(
+        directory,
+        self,
+        millis,
+        Math.max(50, millis / 4),
+        submitTimeoutMillis,
+        Math.max(membershipTimeoutMillis, MEMBERSHIP_ELECTIONS * millis),
+        segmentBytes);
+  }
+
+  public EngineConfig withSegmentBytes(int bytes) {
+    return new EngineConfig(
+        directory,
+        self,
+        electionTimeoutMillis,
+        heartbeatMillis,
+        submitTimeoutMillis,
+        membershipTimeoutMillis,
+        bytes);
   }
 
   /**

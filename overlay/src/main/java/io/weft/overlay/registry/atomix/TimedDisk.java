@@ -19,6 +19,11 @@ record TimedDisk(Disk disk, LongConsumer fsyncNanos) implements Disk {
   }
 
   @Override
+  public byte[] read(String name) throws IOException {
+    return disk.read(name);
+  }
+
+  @Override
   public void rename(String from, String to) throws IOException {
     disk.rename(from, to);
   }
