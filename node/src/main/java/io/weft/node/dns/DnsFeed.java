@@ -9,8 +9,11 @@ import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.service.Backend;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
 import java.nio.file.Path;
@@ -22,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Pushes changes from the control thread to the DNS service. It copies only references. */
+/** Pushes changes from the control thread to the DNS service. */
 public final class DnsFeed {
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final int SYNC_SECONDS = 5;
@@ -54,14 +57,15 @@ public final class DnsFeed {
   }
 
   private void push(HostCore core) {
-    List<Service> current = core.controller(ServiceController.class).services();
+    ServiceController balancing = core.controller(ServiceController.class);
+    List<Service> current = balancing.services();
     if (!current.equals(services)) {
       servicesByName = PersistentMap.index(current, Service::name);
-      revision = -1;
     }
     services = current;
-    if (revision != core.topologyRevision()) {
-      revision = core.topologyRevision();
+    long latest = core.topologyRevision() + balancing.revision();
+    if (revision != latest) {
+      revision = latest;
       service.update(capture(core));
     }
   }
@@ -85,8 +89,27 @@ public final class DnsFeed {
         clientsByNetwork.keySet().stream()
             .flatMap(id -> core.registry().networkById(id).stream())
             .toList();
+    ClusterEndpoints endpoints = core.liveEndpoints();
+    var tasks = tasks(core.controller(ServiceController.class), networks, endpoints);
     return new DnsState(
-        clients, networks, core.liveEndpoints(), new Preferences(servicesByName, ownRegion(core)));
+        clients, networks, endpoints, new Preferences(servicesByName, tasks, ownRegion(core)));
+  }
+
+  private static Map<String, List<EndpointRecord>> tasks(
+      ServiceController balancing, List<Network> networks, ClusterEndpoints resolvable) {
+    Set<String> names = networks.stream().map(Network::name).collect(Collectors.toSet());
+    Map<String, List<EndpointRecord>> tasks = new TreeMap<>();
+    for (Service service : balancing.services()) {
+      if (names.contains(service.network())) {
+        tasks.put(
+            service.name(),
+            balancing.backends(service.name()).stream()
+                .filter(b -> b.state().passesChecks() && resolvable.byHost().containsKey(b.host()))
+                .map(Backend::endpoint)
+                .toList());
+      }
+    }
+    return tasks;
   }
 
   private static Set<NodeId> ownRegion(HostCore core) {

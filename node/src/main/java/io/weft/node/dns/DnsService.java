@@ -1,9 +1,12 @@
 package io.weft.node.dns;
 
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.dns.Attachment;
+import io.weft.overlay.dns.SharedName;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,6 +38,7 @@ public final class DnsService implements AutoCloseable {
   private final AtomicBoolean queued = new AtomicBoolean();
   private final AtomicBoolean prepared = new AtomicBoolean();
   private final DnsStats stats = new DnsStats();
+  private final Scopes scopes = new Scopes();
   private volatile List<String> failures = List.of();
   private volatile DnsState state = DnsState.UNUSED;
 
@@ -66,6 +70,11 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
+  /** Publishes the networks of Docker's sandboxes in search order, by namespace path. */
+  public void describe(Map<String, List<Attachment>> sandboxes) {
+    scopes.describe(sandboxes);
+  }
+
   /** Warms up in the background, once, so that the first {@link #serveNow} is fast. */
   public void prepare() {
     if (prepared.compareAndSet(false, true)) {
@@ -91,7 +100,7 @@ public final class DnsService implements AutoCloseable {
     return stats;
   }
 
-  /** Reports namespaces whose resolver cannot start. */
+  /** Reports namespaces whose resolver cannot start, and ambiguous names. */
   public void problems(Consumer<Problem> report) {
     List<String> causes = failures;
     if (!causes.isEmpty()) {
@@ -100,6 +109,20 @@ public final class DnsService implements AutoCloseable {
               "dns-unavailable",
               "namespaces without DNS: " + causes.size() + "; the log names them",
               causes.getFirst()));
+    }
+    List<SharedName> shared = scopes.sharedNames();
+    if (!shared.isEmpty()) {
+      SharedName first = shared.getFirst();
+      // Labels are free text.
+      String projects = String.join(", ", first.projects()).replaceAll("\\P{Print}", "?");
+      String more = shared.size() > 1 ? " (and " + (shared.size() - 1) + " more)" : "";
+      report.accept(
+          Problem.warn(
+              "dns-name-shared",
+              "Compose projects %s share the name '%s' on network '%s'%s"
+                  .formatted(projects, first.name(), first.network(), more),
+              "clients may reach the wrong project; rename a service or take it off the network,"
+                  + " or give replicas the same project name"));
     }
   }
 
@@ -139,7 +162,8 @@ public final class DnsService implements AutoCloseable {
     }
     if (resolvers == null) {
       // Closing is slow, so it runs outside the lock that serveNow needs.
-      resolvers = new ResolverSet(loop(), stats, resolvConf, resolver -> submit(resolver::close));
+      resolvers =
+          new ResolverSet(loop(), stats, scopes, resolvConf, resolver -> submit(resolver::close));
     }
     resolvers.reconcile(current);
     failures = resolvers.failures();

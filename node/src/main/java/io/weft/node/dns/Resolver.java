@@ -48,7 +48,11 @@ final class Resolver implements AutoCloseable {
     this.namespace = namespace;
     channels = new DefaultChannelGroup(loop.eventLoop(), true);
     responder =
-        new Responder(new Forwarder(loop, channels, docker ? namespace : null), stats, scope);
+        new Responder(
+            loop.eventLoop(),
+            new Forwarder(loop, channels, docker ? namespace : null),
+            stats,
+            scope);
     try {
       redirect = namespace.visit(() -> listen(docker)).orElse(null);
     } catch (RuntimeException e) {

@@ -39,7 +39,7 @@ final class ResolverSet {
   private final Consumer<Resolver> retire;
   private final Map<Inode, Running> running = new HashMap<>();
   private final long nsfsDevice = Inode.of("/proc/self/ns/net").orElseThrow().device();
-  private final Scopes scopes = new Scopes();
+  private final Scopes scopes;
   private final Map<Inode, Map<String, Client>> wanted = new HashMap<>();
   private final Map<Inode, String> failures = new HashMap<>();
 
@@ -67,9 +67,11 @@ final class ResolverSet {
   }
 
   /** Passes obsolete resolvers to {@code retire}, which must close them. */
-  ResolverSet(DnsLoop loop, DnsStats stats, Path resolvConf, Consumer<Resolver> retire) {
+  ResolverSet(
+      DnsLoop loop, DnsStats stats, Scopes scopes, Path resolvConf, Consumer<Resolver> retire) {
     this.loop = loop;
     this.stats = stats;
+    this.scopes = scopes;
     this.resolvConf = resolvConf;
     this.retire = retire;
   }
@@ -175,8 +177,7 @@ final class ResolverSet {
       return;
     }
     boolean docker = clients.stream().anyMatch(Client::docker);
-    Set<String> networks = Set.copyOf(clients.stream().map(Client::networkId).toList());
-    Supplier<Responder.Scope> scope = () -> scopes.of(networks, docker);
+    Supplier<Responder.Scope> scope = scopes.of(clients);
     Resolver resolver;
     if (old != null && old.docker() == docker) {
       resolver = old.resolver();

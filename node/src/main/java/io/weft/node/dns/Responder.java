@@ -1,30 +1,58 @@
 package io.weft.node.dns;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.overlay.dns.Lookup;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.dns.ZoneRecord;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to one namespace's queries from its zone, and forwards the rest. */
 final class Responder {
+  private static final int ENGINE_WAIT_MILLIS = 1_000;
+  private static final int POLL_MILLIS = 2;
+  private static final int MAX_HELD = 64;
+
+  private final EventLoop loop;
   private final Forwarder forwarder;
   private final DnsStats stats;
   private volatile Supplier<Scope> scope;
+  private boolean pending;
+  private long holdEndNanos;
+  private int held;
+
+  /** How much the zone knows of the names that Docker would prefer to Weft's. */
+  enum EngineNames {
+    KNOWN,
+    /** Docker's resolver has further names, so it is queried first. */
+    PARTIAL,
+    /** The engine describes a container only once it runs. Queries wait, then as PARTIAL. */
+    PENDING
+  }
 
   /**
    * What a namespace may resolve.
    *
    * @param upstreams null if names outside the zone do not exist for this namespace
    */
-  record Scope(Zone zone, @Nullable List<InetSocketAddress> upstreams) {}
+  record Scope(Zone zone, @Nullable List<InetSocketAddress> upstreams, EngineNames engineNames) {}
 
-  Responder(Forwarder forwarder, DnsStats stats, Supplier<Scope> scope) {
+  private record Request(Query query, boolean tcp, Consumer<ByteBuf> reply) {
+    ResponseWriter response() {
+      return new ResponseWriter(query, ByteBufAllocator.DEFAULT);
+    }
+  }
+
+  Responder(EventLoop loop, Forwarder forwarder, DnsStats stats, Supplier<Scope> scope) {
+    this.loop = loop;
     this.forwarder = forwarder;
     this.stats = stats;
     this.scope = scope;
@@ -39,33 +67,90 @@ final class Responder {
     if (query == null) {
       return;
     }
-    if (!query.status().equals(DnsResponseCode.NOERROR)) {
+    Request request = new Request(query, tcp, reply);
+    if (query.status().equals(DnsResponseCode.NOERROR)) {
+      resolve(request);
+    } else {
       stats.record(DnsStats.Result.INVALID);
-      reply.accept(new ResponseWriter(query, message.alloc()).finish(query.status()));
+      reply.accept(request.response().finish(query.status()));
+    }
+  }
+
+  private void resolve(Request request) {
+    Scope current = scope.get();
+    if (hold(request, current)) {
       return;
     }
-    Scope current = scope.get();
+    Query query = request.query();
     Lookup result = current.zone().lookup(query.name(), query.type());
     List<InetSocketAddress> upstreams = current.upstreams();
     if (result instanceof Lookup.Found(List<ZoneRecord> records)) {
-      stats.record(DnsStats.Result.LOCAL);
-      ResponseWriter response = new ResponseWriter(query, message.alloc());
-      reply.accept(response.answer(records, tcp).finish(DnsResponseCode.NOERROR));
+      if (current.engineNames() == EngineNames.KNOWN || upstreams == null) {
+        answer(request, records);
+      } else {
+        preferEngine(request, upstreams, current.zone(), records);
+      }
     } else if (result == Lookup.Miss.FORWARD && upstreams != null) {
-      forwarder.forward(
-          query,
-          tcp,
-          upstreams,
-          response -> {
-            int code = response.getUnsignedShort(response.readerIndex() + 2) & 0xf;
-            boolean failed = code == DnsResponseCode.SERVFAIL.intValue();
-            stats.record(failed ? DnsStats.Result.SERVFAIL : DnsStats.Result.FORWARDED);
-            reply.accept(response);
-          });
+      forwarder.forward(query, request.tcp(), upstreams, response -> relay(request, response));
     } else {
       stats.record(DnsStats.Result.NXDOMAIN);
       // Not REFUSED for outside names: that would end the client's walk of its search list.
-      reply.accept(new ResponseWriter(query, message.alloc()).finish(DnsResponseCode.NXDOMAIN));
+      request.reply().accept(request.response().finish(DnsResponseCode.NXDOMAIN));
     }
+  }
+
+  /** Returns whether the request will be tried again shortly. */
+  private boolean hold(Request request, Scope current) {
+    boolean wasPending = pending;
+    pending = current.engineNames() == EngineNames.PENDING;
+    if (pending && !wasPending) {
+      holdEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ENGINE_WAIT_MILLIS);
+    }
+    if (!pending || held == MAX_HELD || System.nanoTime() - holdEndNanos > 0) {
+      return false;
+    }
+    held++;
+    Runnable retry =
+        () -> {
+          held--;
+          resolve(request);
+        };
+    var _ = loop.schedule(retry, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    return true;
+  }
+
+  private void preferEngine(
+      Request request, List<InetSocketAddress> engine, Zone zone, List<ZoneRecord> records) {
+    // Docker passes a name that it lacks to its upstream, which may be unreachable.
+    Future<?> timeout =
+        loop.schedule(() -> answer(request, records), ENGINE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    forwarder.forward(
+        request.query(),
+        request.tcp(),
+        engine,
+        response -> {
+          if (timeout.cancel(false)) {
+            var address = EngineResponse.containerAddress(request.query(), response);
+            if (address.isPresent() && !zone.contains(address.get())) {
+              relay(request, response.retain());
+            } else {
+              answer(request, records);
+            }
+          }
+          response.release();
+        });
+  }
+
+  private void answer(Request request, List<ZoneRecord> records) {
+    stats.record(DnsStats.Result.LOCAL);
+    ResponseWriter response = request.response().answer(records, request.tcp());
+    request.reply().accept(response.finish(DnsResponseCode.NOERROR));
+  }
+
+  private void relay(Request request, ByteBuf response) {
+    int code = response.getUnsignedShort(response.readerIndex() + 2) & 0xf;
+    boolean failed = code == DnsResponseCode.SERVFAIL.intValue();
+    stats.record(failed ? DnsStats.Result.SERVFAIL : DnsStats.Result.FORWARDED);
+    request.reply().accept(response);
   }
 }

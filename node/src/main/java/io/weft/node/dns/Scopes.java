@@ -1,37 +1,101 @@
 package io.weft.node.dns;
 
+import io.weft.node.dns.DnsState.Client;
+import io.weft.node.dns.Responder.EngineNames;
+import io.weft.node.dns.Responder.Scope;
+import io.weft.overlay.dns.Attachment;
+import io.weft.overlay.dns.SharedName;
 import io.weft.overlay.dns.Zone;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the current zone. Resolvers derive their view on demand, so an update visits none of them.
+ * Thread-safe.
  */
 final class Scopes {
-  private record Source(Zone zone, List<InetSocketAddress> hostServers) {}
+  private volatile Zone zone = Zone.EMPTY;
+  private volatile List<InetSocketAddress> hostServers = List.of();
+  private volatile Map<String, List<Attachment>> sandboxes = Map.of();
 
-  private volatile Source source = new Source(Zone.EMPTY, List.of());
+  /** Cleared after each change, so that an idle resolver pins no old zone. */
+  private volatile Map<Supplier<Scope>, Scope> cache = new HashMap<>();
 
-  void update(DnsState state) {
-    Source old = source;
-    source =
-        new Source(
-            old.zone().rebuild(state.networks(), state.endpoints()).with(state.preferences()),
-            old.hostServers());
+  // Guarded by this.
+  private @Nullable List<SharedName> shared;
+
+  synchronized void update(DnsState state) {
+    zone = zone.rebuild(state.networks(), state.endpoints()).with(state.preferences());
+    changed();
   }
 
-  void forwardTo(List<InetSocketAddress> hostServers) {
-    Source old = source;
-    source = new Source(old.zone(), hostServers);
+  synchronized void describe(Map<String, List<Attachment>> next) {
+    sandboxes = next;
+    changed();
   }
 
-  /** What a namespace in these networks may resolve now. */
-  Responder.Scope of(Set<String> networkIds, boolean docker) {
-    Source current = source;
-    Zone visible = current.zone().restrictTo(networkIds);
-    return docker
-        ? new Responder.Scope(visible, List.of(Resolver.ADDRESS))
-        : new Responder.Scope(visible, visible.isInternal() ? null : current.hostServers());
+  synchronized void forwardTo(List<InetSocketAddress> servers) {
+    if (!servers.equals(hostServers)) {
+      hostServers = servers;
+      changed();
+    }
+  }
+
+  private void changed() {
+    cache = new HashMap<>();
+    shared = null;
+  }
+
+  /** What a namespace with these endpoints may resolve. Only the event loop may call the result. */
+  Supplier<Scope> of(List<Client> clients) {
+    return new Supplier<>() {
+      @Override
+      public Scope get() {
+        return cache.computeIfAbsent(this, _ -> derive(clients));
+      }
+    };
+  }
+
+  private Scope derive(List<Client> clients) {
+    Zone visible = zone.restrictTo(networksOf(clients));
+    List<Client> docker = clients.stream().filter(Client::docker).toList();
+    if (docker.isEmpty()) {
+      return new Scope(visible, visible.isInternal() ? null : hostServers, EngineNames.KNOWN);
+    }
+    List<Attachment> attachments = sandboxes.getOrDefault(docker.getFirst().netns(), List.of());
+    EngineNames names = EngineNames.KNOWN;
+    if (!visible.restrictTo(networksOf(docker)).isCoveredBy(attachments)) {
+      names = EngineNames.PENDING;
+    } else if (attachments.stream().anyMatch(Attachment::swarm)) {
+      names = EngineNames.PARTIAL;
+    }
+    return new Scope(visible.searchedAs(attachments), List.of(Resolver.ADDRESS), names);
+  }
+
+  private static Set<String> networksOf(List<Client> clients) {
+    return clients.stream().map(Client::networkId).collect(Collectors.toSet());
+  }
+
+  synchronized List<SharedName> sharedNames() {
+    if (shared == null) {
+      List<SharedName> found = new ArrayList<>(zone.sharedNames());
+      Set<List<String>> orders = new HashSet<>();
+      for (List<Attachment> attachments : sandboxes.values()) {
+        if (orders.add(attachments.stream().map(Attachment::network).toList())) {
+          found.addAll(zone.searchedAs(attachments).hidingNames());
+        }
+      }
+      shared = found.stream().distinct().sorted(Comparator.comparing(SharedName::name)).toList();
+    }
+    return shared;
   }
 }

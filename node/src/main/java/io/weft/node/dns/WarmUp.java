@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
@@ -18,6 +19,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   private static final int TIMEOUT_MILLIS = 2000;
+  private static final InetAddress ADDRESS = InetAddress.ofLiteral("192.0.2.1");
 
   /** An A query for {@code a.b.weft}. */
   private static final String QUERY =
@@ -34,13 +37,17 @@ final class WarmUp {
   private WarmUp() {}
 
   static void run(DnsLoop loop, Path resolvConf) {
-    ResolverSet resolvers = new ResolverSet(loop, new DnsStats(), resolvConf, Resolver::close);
+    Scopes scopes = new Scopes();
+    ResolverSet resolvers =
+        new ResolverSet(loop, new DnsStats(), scopes, resolvConf, Resolver::close);
     try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
         Kernel kernel = LinuxKernel.open(scratch);
         DatagramSocket client = scratch.call(DatagramSocket::new)) {
       kernel.change(new KernelChange.SetUp("lo", true));
-      DnsState state = state("/proc/self/fd/" + scratch.fd());
-      resolvers.reconcile(state);
+      String netns = "/proc/self/fd/" + scratch.fd();
+      scopes.describe(
+          Map.of(netns, List.of(new Attachment("b", ADDRESS, Map.of(), Map.of(), false))));
+      resolvers.reconcile(state(netns));
       resolvers.recheck(); // An update takes a different path from a start.
       byte[] query = HexFormat.of().parseHex(QUERY);
       DatagramPacket packet = new DatagramPacket(query, query.length);
@@ -59,7 +66,7 @@ final class WarmUp {
     Network network =
         new Network("b", "b", 1, IpPrefix.parseSubnet("192.0.2.0/24"), null, 1500, 24, 0, null);
     MacAddress mac = MacAddress.parse("02:00:00:00:00:01");
-    List<InetAddress> ips = List.of(InetAddress.ofLiteral("192.0.2.1"));
+    List<InetAddress> ips = List.of(ADDRESS);
     EndpointRecord endpoint =
         new EndpointRecord("000000000000", "a", network.id(), 1, ips, mac, new TreeMap<>(), 0);
     return new DnsState(

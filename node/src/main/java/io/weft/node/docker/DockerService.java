@@ -38,6 +38,7 @@ public final class DockerService implements AutoCloseable {
   private final Sandboxes sandboxes;
   private final ContainerController containers;
   private final ContainerHealth health;
+  private final ContainerNames names;
   private final ApiServer server;
 
   /** Requests for a pass, each completed once the networks are reconciled. */
@@ -60,6 +61,7 @@ public final class DockerService implements AutoCloseable {
     sandboxes = new Sandboxes(control, descriptions, dns);
     containers = new ContainerController(control, engine, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
+    names = new ContainerNames(engine, dns::describe);
     NetworkDriver driver = new NetworkDriver(control, networks, bindings, ipam, sandboxes);
     try {
       server =
@@ -115,9 +117,11 @@ public final class DockerService implements AutoCloseable {
         try (HttpExchange stream = engine.subscribe()) {
           events = stream;
           control.event("docker-connected", "docker", "the engine's API is available");
+          names.resync();
           for (String line = "{}";
               !closed && line != null;
               line = stream.readLine(Integer.MAX_VALUE)) {
+            names.observe(line);
             health.observe(line);
             changed();
           }
@@ -149,6 +153,7 @@ public final class DockerService implements AutoCloseable {
         requests.drainTo(waiting);
         containers.followSelectors();
         if (events != null) {
+          names.retry();
           networks.reconcile();
           waiting.forEach(request -> request.complete(true));
           health.report();
@@ -197,6 +202,7 @@ public final class DockerService implements AutoCloseable {
   public void close() throws IOException {
     stopController();
     server.close();
+    names.close();
     sandboxes.close();
     HttpExchange stream = events;
     if (stream != null) {

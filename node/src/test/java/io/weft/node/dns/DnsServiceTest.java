@@ -231,7 +231,7 @@ final class DnsServiceTest {
     Files.delete(container.path());
     Files.createSymbolicLink(container.path(), container.descriptor());
     assertThat(rig.publish(container)).isTrue();
-    assertThat(exchange(socket, QUERY_DB)).endsWith(DB_ADDRESS);
+    assertThat(exchange(socket, QUERY_DB)).as("without the engine's API").endsWith(DB_ADDRESS);
     for (int i = 0; i <= DnsLoop.MAX_FORWARDS; i++) {
       assertThat(exchange(socket, QUERY_OTHER)).endsWith(UPSTREAM_ADDRESS);
     }

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 record NetworkZone(Network network, EndpointIndex index, Preferences preferences) {
   /** Keeps a wide port range from crowding the other replicas out of a response. */
   private static final int MAX_SRV_PER_ENDPOINT = 64;
+
+  private static final String TASKS = "tasks.";
 
   private static final Pattern SERVICE =
       Pattern.compile("_(https?|[1-9][0-9]{0,4})\\._(tcp|udp)\\.(.+)");
@@ -36,8 +39,8 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
               ? srvOf(balanced, _ -> true)
               : addresses(virtualAddresses(balanced), type));
     }
-    List<EndpointRecord> endpoints = index.nearest(name, preferences.region());
-    if (endpoints.isEmpty()) {
+    List<EndpointRecord> endpoints = endpointsOf(name);
+    if (endpoints == null) {
       return name.startsWith("_") ? lookupService(name, type) : null;
     }
     List<ZoneRecord> records = new ArrayList<>();
@@ -53,6 +56,16 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
       records.addAll(addresses(endpoint.ips(), type));
     }
     return new Lookup.Found(records);
+  }
+
+  /** Null for an unknown name; empty for the tasks of a service without backends. */
+  private @Nullable List<EndpointRecord> endpointsOf(String name) {
+    List<EndpointRecord> named = index.nearest(name, preferences.region());
+    if (!named.isEmpty()) {
+      return named;
+    }
+    Service service = name.startsWith(TASKS) ? balanced(name.substring(TASKS.length())) : null;
+    return service == null ? null : preferences.tasks().getOrDefault(service.name(), List.of());
   }
 
   private List<ZoneRecord> addresses(List<InetAddress> ips, QueryType type) {
@@ -89,9 +102,9 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
     if (!service.matches()) {
       return null;
     }
-    List<EndpointRecord> endpoints = index.nearest(service.group(3), preferences.region());
+    List<EndpointRecord> endpoints = endpointsOf(service.group(3));
     Service balanced = balanced(service.group(3));
-    if (endpoints.isEmpty() && balanced == null) {
+    if (endpoints == null && balanced == null) {
       return null;
     }
     int port =
@@ -104,7 +117,7 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
     List<ZoneRecord> records =
         balanced != null
             ? srvOf(balanced, p -> p.protocol() == protocol && p.port() == port)
-            : endpoints.stream()
+            : Objects.requireNonNull(endpoints).stream()
                 .filter(endpoint -> exposes(endpoint, protocol, port))
                 .map(endpoint -> srv(endpoint, port))
                 .toList();
@@ -144,7 +157,7 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
     boolean protocol = name.startsWith("_tcp.") || name.startsWith("_udp.");
     String parent = name.substring(name.indexOf('.') + 1);
     return index.hasNamesBelow(name)
-        || (protocol && (!index.named(parent).isEmpty() || balanced(parent) != null));
+        || (protocol && (endpointsOf(parent) != null || balanced(parent) != null));
   }
 
   boolean contains(InetAddress address) {

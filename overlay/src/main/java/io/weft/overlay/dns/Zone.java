@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable snapshot of the DNS records of some networks. An endpoint is found as {@code NAME},
  * {@code NAME.NETWORK} and {@code NAME.NETWORK.weft}. If several networks have a name, the first in
- * alphabetical order wins.
+ * the {@link SearchOrder} wins, which is alphabetical by default.
  */
 public final class Zone {
   /** The zone without networks. */
@@ -26,8 +26,15 @@ public final class Zone {
   private final List<NetworkZone> networks;
 
   private final ClusterEndpoints endpoints;
+  private final SearchOrder order;
 
   private Zone(List<NetworkZone> networks, ClusterEndpoints endpoints) {
+    this(networks, endpoints, List.of());
+  }
+
+  private Zone(
+      List<NetworkZone> networks, ClusterEndpoints endpoints, List<Attachment> attachments) {
+    this.order = SearchOrder.of(attachments, networks);
     this.endpoints = endpoints;
     this.networks = networks;
   }
@@ -88,6 +95,32 @@ public final class Zone {
         endpoints);
   }
 
+  /** This zone for a container whose engine searches these networks, in this order. */
+  public Zone searchedAs(List<Attachment> attachments) {
+    return new Zone(networks, endpoints, attachments);
+  }
+
+  /** Whether each network is among the attachments. */
+  public boolean isCoveredBy(List<Attachment> attachments) {
+    return networks.stream()
+        .allMatch(zone -> attachments.stream().map(Attachment::address).anyMatch(zone::contains));
+  }
+
+  /** Whether the address is in one of the networks. */
+  public boolean contains(InetAddress address) {
+    return networks.stream().anyMatch(zone -> zone.contains(address));
+  }
+
+  /** The names that several Compose projects define on one network. */
+  public List<SharedName> sharedNames() {
+    return networks.stream().flatMap(zone -> SharedName.within(zone).stream()).toList();
+  }
+
+  /** The names that hide another Compose project's name in this search order. */
+  public List<SharedName> hidingNames() {
+    return SharedName.across(order);
+  }
+
   /** Whether none of the networks allows traffic to leave the cluster. */
   public boolean isInternal() {
     return networks.stream().allMatch(zone -> zone.network().kind() == NetworkKind.INTERNAL);
@@ -104,12 +137,12 @@ public final class Zone {
           .map(zone -> zone.reverse(address, type))
           .orElse(Lookup.Miss.FORWARD);
     }
-    // Qualified names go first, so that an alias cannot shadow a name in another network.
+    // No alias can take over NAME.NETWORK.weft, so that one form is always unambiguous.
     String inDomain = DomainNames.relative(name, DOMAIN);
-    Lookup result = lookupQualified(inDomain == null ? name : inDomain, type);
-    if (result == null && (inDomain == null || !inDomain.contains("."))) {
-      result = lookupShort(name, type);
-    }
+    Lookup result =
+        inDomain != null && isQualified(inDomain)
+            ? lookupQualified(inDomain, type)
+            : order.lookup(name, type);
     if (result != null) {
       return result;
     }
@@ -130,14 +163,14 @@ public final class Zone {
     return null;
   }
 
-  private @Nullable Lookup lookupShort(String name, QueryType type) {
+  private boolean isQualified(String name) {
     for (NetworkZone zone : networks) {
-      Lookup result = zone.lookup(name, type);
-      if (result != null) {
-        return result;
+      String relative = DomainNames.relative(name, zone.network().name());
+      if (relative != null && !relative.isEmpty()) {
+        return true;
       }
     }
-    return null;
+    return false;
   }
 
   private boolean isNonTerminal(String name) {

@@ -16,6 +16,11 @@ public enum BackendState {
   /** Last known to be healthy, on a host that this one cannot reach; the last resort. */
   UNREACHABLE;
 
+  /** Whether the backend's own host last reported it healthy. */
+  public boolean passesChecks() {
+    return this == HEALTHY || this == EJECTED || this == UNREACHABLE;
+  }
+
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -52,10 +52,53 @@ final class ZoneTest {
   }
 
   @Test
-  void aQualifiedNameSelectsItsNetworkDespiteAliases() {
+  void onlyTheFullNameSelectsItsNetworkDespiteAliases() {
     assertThat(records(zone, "db", A)).containsExactly(address("10.1.0.3"));
-    assertThat(records(zone, "db.red.prod", A)).containsExactly(address("10.2.0.4"));
+    assertThat(records(zone, "db.red.prod", A)).containsExactly(address("10.1.0.3"));
+    assertThat(records(zone, "cache.red.prod", A)).containsExactly(address("10.2.0.5"));
     assertThat(records(zone, "db.red.prod.weft", A)).containsExactly(address("10.2.0.4"));
+  }
+
+  @Test
+  void resolvesEveryFormOnTheDefaultNetwork() {
+    var endpoints = List.of(endpoint(1, 1, "db", "a.b"));
+    Zone weft =
+        Zone.EMPTY.rebuild(
+            List.of(network("weft", 1)), ClusterEndpoints.NONE.with(HOST, endpoints));
+    for (String suffix : List.of("", ".weft", ".weft.weft")) {
+      for (String name : List.of("db", "a.b")) {
+        assertThat(records(weft, name + suffix, A)).containsExactly(address("10.1.0.1"));
+        assertThat(records(weft, "_http._tcp." + name + suffix, SRV)).hasSize(1);
+      }
+    }
+    assertThat(weft.lookup("x.weft", A)).isEqualTo(NXDOMAIN);
+  }
+
+  @Test
+  void searchesLinksThenNetworksInTheEnginesOrder() {
+    Attachment bridge =
+        new Attachment(
+            "own",
+            InetAddress.ofLiteral("172.18.0.2"),
+            Map.of(),
+            Map.of("db", "", "sql", "", "x.weft", ""),
+            false);
+    Attachment blue =
+        new Attachment(
+            "blue2",
+            InetAddress.ofLiteral("10.1.0.9"),
+            Map.of("sql", "db", "web", "stopped"),
+            Map.of(),
+            false);
+    Zone bridgeFirst = zone.searchedAs(List.of(bridge, blue));
+    for (String name : List.of("db", "db.own", "x.weft", "web")) {
+      assertThat(bridgeFirst.lookup(name, A)).as(name).isEqualTo(FORWARD);
+    }
+    for (String name : List.of("sql", "sql.blue2", "db.blue", "db.blue2", "db.blue.weft")) {
+      assertThat(records(bridgeFirst, name, A)).as(name).containsExactly(address("10.1.0.3"));
+    }
+    assertThat(records(zone.searchedAs(List.of(blue, bridge)), "db", A))
+        .containsExactly(address("10.1.0.3"));
   }
 
   @Test

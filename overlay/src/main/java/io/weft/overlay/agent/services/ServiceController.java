@@ -71,6 +71,7 @@ public final class ServiceController implements Controller {
   private @Nullable List<ServiceNetwork> planned;
   private List<Service> services = List.of();
   private long topologyRevision = -1;
+  private long revision;
   private long takeoverEndNanos;
   private long takeoverPollNanos = Long.MAX_VALUE;
   private boolean servicesStale = true;
@@ -185,6 +186,7 @@ public final class ServiceController implements Controller {
     health.select(selections.all(), topologyRevision < 0);
     topologyRevision = plans.topologyRevision();
     stale = false;
+    revision++;
     if (takeoverPollNanos == Long.MAX_VALUE) {
       List<ServiceNetwork> next =
           planner.plan(cluster.replica().view(), plans.networks(), selections.all());
@@ -203,6 +205,11 @@ public final class ServiceController implements Controller {
   /** The load-balanced services; the same list until one changes. */
   public List<Service> services() {
     return services;
+  }
+
+  /** Increases in every step that may have changed a service or a backend. */
+  public long revision() {
+    return revision;
   }
 
   /** What the kernel was last told. */
