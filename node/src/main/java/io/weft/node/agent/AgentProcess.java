@@ -221,7 +221,7 @@ final class AgentProcess implements AutoCloseable {
         opened(
             new HostAccess(
                 kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding")));
-    PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport.probe()));
+    PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport.load()));
     PortWirer ports =
         new VethWirer(
             wiring,

@@ -32,9 +32,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** A dual-stack network with backend {@code bN} on each host N, and a client on host 1. */
-final class ServiceRig implements AutoCloseable {
+public final class ServiceRig implements AutoCloseable {
   static final String NETWORK = "balanced";
-  static final String TIMEOUT = "SocketTimeoutException";
+  public static final String TIMEOUT = "SocketTimeoutException";
   private static final int TIMEOUT_MILLIS = 1_500;
 
   final List<Attached> endpoints = new ArrayList<>();
@@ -132,7 +132,7 @@ final class ServiceRig implements AutoCloseable {
   }
 
   /** The response on a new connection, or the kind of error. */
-  static String ask(Path from, String ip, int port) {
+  public static String ask(Path from, String ip, int port) {
     try (Socket socket = connect(from, ip, port)) {
       return ask(socket);
     } catch (IOException e) {
@@ -140,14 +140,14 @@ final class ServiceRig implements AutoCloseable {
     }
   }
 
-  static String ask(Socket socket) throws IOException {
+  public static String ask(Socket socket) throws IOException {
     socket.getOutputStream().write('\n');
     return String.valueOf(
         new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII)).readLine());
   }
 
   /** Sends a datagram that needs fragmenting. */
-  static String ask(DatagramSocket socket) {
+  public static String ask(DatagramSocket socket) {
     try {
       DatagramPacket packet = new DatagramPacket(new byte[3_000], 3_000);
       socket.send(packet);
@@ -158,14 +158,14 @@ final class ServiceRig implements AutoCloseable {
     }
   }
 
-  static Socket connect(Path from, String ip, int port) throws IOException {
+  public static Socket connect(Path from, String ip, int port) throws IOException {
     Socket socket = inside(from, () -> SocketChannel.open().socket());
     socket.setSoTimeout(10 * TIMEOUT_MILLIS);
     socket.connect(new InetSocketAddress(InetAddress.ofLiteral(ip), port), TIMEOUT_MILLIS);
     return socket;
   }
 
-  static DatagramSocket flow(Path from, String ip, int port) throws IOException {
+  public static DatagramSocket flow(Path from, String ip, int port) throws IOException {
     DatagramSocket socket = inside(from, DatagramSocket::new);
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.connect(InetAddress.ofLiteral(ip), port);

@@ -12,6 +12,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * A backend. It responds to each line and datagram with its name and the client's address, and to
  * an HTTP request with {@link #status}.
  */
-final class TestBackend implements AutoCloseable {
-  static final int PORT = 8080;
+public final class TestBackend implements AutoCloseable {
+  public static final int PORT = 8080;
 
   volatile int status = 200;
   private final String name;
@@ -33,8 +34,12 @@ final class TestBackend implements AutoCloseable {
   }
 
   TestBackend(AcceptanceLab.Attached endpoint) {
-    name = endpoint.view().name();
-    try (NetworkNamespace inside = NetworkNamespace.open(endpoint.netns())) {
+    this(endpoint.view().name(), endpoint.netns());
+  }
+
+  public TestBackend(String name, Path netns) {
+    this.name = name;
+    try (NetworkNamespace inside = NetworkNamespace.open(netns)) {
       tcp = inside.call(() -> new ServerSocket(PORT));
       udp = inside.call(() -> new DatagramSocket(PORT));
     }

@@ -60,6 +60,10 @@ final class PolicyRig implements AutoCloseable {
   private static final NodeId NODE = NodeId.ofBytes(new byte[NodeId.BYTES]);
 
   record Pod(Node node, NetworkNamespace namespace, EndpointRecord record) {
+    Path netns() {
+      return Path.of(path(namespace));
+    }
+
     InetAddress ip(boolean ipv6) {
       return record.ips().get(ipv6 ? 1 : 0);
     }
@@ -76,7 +80,7 @@ final class PolicyRig implements AutoCloseable {
     PolicyEnforcer enforcer = start();
 
     private PolicyEnforcer start() {
-      return namespace.call(() -> new PolicyEnforcer(kernel, support.apply(KernelSupport.probe())));
+      return namespace.call(() -> new PolicyEnforcer(kernel, support.apply(KernelSupport.load())));
     }
 
     /** A bridge notices a port's carrier up to a second late. */
@@ -132,7 +136,7 @@ final class PolicyRig implements AutoCloseable {
   final Node two;
   private final List<NetworkNamespace> namespaces = new ArrayList<>();
   private final UnaryOperator<KernelSupport> support;
-  private final Network network;
+  final Network network;
   private long index;
 
   /** {@code support} can take features away from the kernel. */
@@ -238,7 +242,7 @@ final class PolicyRig implements AutoCloseable {
     registry.apply(index, index, RegistryCodec.encode(key, command));
   }
 
-  private NetworkNamespace newNamespace() {
+  NetworkNamespace newNamespace() {
     try {
       namespaces.add(NetworkNamespace.createPrivate());
     } catch (MissingCapabilityException e) {
@@ -251,7 +255,7 @@ final class PolicyRig implements AutoCloseable {
     return "/proc/" + ProcessHandle.current().pid() + "/fd/" + namespace.fd();
   }
 
-  private static String sh(NetworkNamespace namespace, String script) {
+  static String sh(NetworkNamespace namespace, String script) {
     return namespace.call(
         () -> {
           Process process =

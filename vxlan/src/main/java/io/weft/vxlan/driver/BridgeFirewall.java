@@ -91,6 +91,7 @@ public final class BridgeFirewall implements AutoCloseable {
   private List<ApplyFailure> failures = List.of();
   private boolean changed = true;
   private boolean wanted;
+  private boolean moduleLoaded;
   private long lookedNanos;
 
   /**
@@ -124,6 +125,13 @@ public final class BridgeFirewall implements AutoCloseable {
     this.accepted = accepted;
     this.variant = variant;
     rules = watch();
+  }
+
+  /** Adds the rule at once, before br_netfilter is enabled on a bridge that carries traffic. */
+  public static void acceptBridged() {
+    try (BridgeFirewall firewall = new BridgeFirewall()) {
+      var _ = firewall.apply(true); // the data plane retries, and reports failures
+    }
   }
 
   /** Accepts what the host routes for its networks; the table weft-access filters that. */
@@ -165,6 +173,10 @@ public final class BridgeFirewall implements AutoCloseable {
         && rules.take(() -> changed = true).stream().anyMatch(BridgeFirewall::isOfIptables)) {
       changed = true;
     }
+    if (moduleLoaded != Files.exists(SWITCHES)) {
+      moduleLoaded = !moduleLoaded;
+      changed = true;
+    }
     String legacyBefore = legacy;
     legacy = networks ? host.call(LegacyFilter::outlines) : "";
     if (!changed
@@ -183,7 +195,9 @@ public final class BridgeFirewall implements AutoCloseable {
         () -> {
           for (Family family : Family.values()) {
             try {
-              see(family, networks, found);
+              synchronized (BridgeFirewall.class) { // or two threads could add the same rule
+                see(family, networks, found);
+              }
             } catch (IOException e) {
               failed.add(
                   new ApplyFailure(

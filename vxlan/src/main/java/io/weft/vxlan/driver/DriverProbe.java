@@ -42,7 +42,9 @@ public final class DriverProbe {
       case AUTO -> {
         XfrmProbe.Result found = probe(config);
         yield found.usable()
-            ? new Result(DriverKind.KERNEL, found.reason())
+            ? KernelFeatures.missing(config)
+                .map(feature -> new Result(DriverKind.USER, "the kernel lacks " + feature))
+                .orElse(new Result(DriverKind.KERNEL, found.reason()))
             : new Result(DriverKind.USER, "no kernel ESP: " + found.reason());
       }
     };

@@ -31,7 +31,6 @@ public final class PathRoutes {
   private static final int PRIORITY = 7943;
 
   // linux/rtnetlink.h and linux/fib_rules.h. Rules and routes share a header layout and attributes.
-  private static final int RTM_GETRULE = 34;
   private static final int FRA_IP_PROTO = 22;
   private static final int FRA_DPORT_RANGE = 24;
   private static final int UDP = 17;
@@ -93,7 +92,7 @@ public final class PathRoutes {
   private void prune(NetlinkSocket socket, Set<InetAddress> wanted) {
     for (NetlinkMessage message :
         socket.dump(
-            new MessageWriter(RTM_GETRULE, Netlink.DUMP)
+            new MessageWriter(PolicyRouting.RTM_GETRULE, Netlink.DUMP)
                 .u8(family)
                 .zeros(Rtnetlink.RTMSG_BYTES - 1))) {
       Attributes rule = message.attributes(Rtnetlink.RTMSG_BYTES);

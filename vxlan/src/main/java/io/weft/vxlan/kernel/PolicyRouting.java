@@ -20,6 +20,7 @@ public final class PolicyRouting implements AutoCloseable {
 
   static final int RTM_NEWRULE = 32;
   static final int RTM_DELRULE = 33;
+  static final int RTM_GETRULE = 34;
   private static final int RTA_PREFSRC = 7;
   static final int RTA_TABLE = 15;
   private static final int FRA_SRC = 2;
@@ -32,6 +33,20 @@ public final class PolicyRouting implements AutoCloseable {
   private static final int FIRST_SUBNET_TABLE = 794_000_000;
 
   private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
+
+  /** Whether the kernel has rules for this address's IP version. */
+  public boolean isSupported(InetAddress address) {
+    try {
+      return !socket
+          .dump(
+              new MessageWriter(RTM_GETRULE, Netlink.DUMP)
+                  .u8(EntryCodec.family(address))
+                  .zeros(Rtnetlink.RTMSG_BYTES - 1))
+          .isEmpty();
+    } catch (NetlinkException _) {
+      return false;
+    }
+  }
 
   /** Weft's routes outside the main table. */
   public Set<Entry> entries() {

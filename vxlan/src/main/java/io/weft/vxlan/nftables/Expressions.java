@@ -16,6 +16,11 @@ final class Expressions {
   private static final int DYNSET_UPDATE = 1;
   private static final int LOG_BYTES = 128;
 
+  // struct xt_physdev_info, padded to eight bytes.
+  private static final int PHYSDEV_BYTES = 72;
+  private static final int PHYSDEV_BITMASK_AT = 65;
+  private static final byte PHYSDEV_OP_BRIDGED = 4;
+
   private final MessageWriter rule;
 
   Expressions(MessageWriter rule) {
@@ -157,6 +162,12 @@ final class Expressions {
     add(
         "log",
         () -> rule.attributeBe16(1, group).attributeString(2, prefix).attributeBe32(3, LOG_BYTES));
+  }
+
+  void physdevIsBridged() {
+    byte[] info = new byte[PHYSDEV_BYTES];
+    info[PHYSDEV_BITMASK_AT] = PHYSDEV_OP_BRIDGED;
+    add("match", () -> rule.attributeString(1, "physdev").attributeBe32(2, 0).attribute(3, info));
   }
 
   void nested(int type, Runnable content) {

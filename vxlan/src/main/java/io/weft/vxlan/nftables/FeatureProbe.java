@@ -13,6 +13,11 @@ public final class FeatureProbe {
     TableChange change = new TableChange(table, owned ? TableOwner.NFT_TABLE_F_OWNER : 0);
     change.chain("probe", TableChange.FORWARD, 0);
     rule.accept(change.rule("probe"));
+    return accepts(connection, change);
+  }
+
+  /** Whether the kernel accepts this new table. */
+  public static boolean accepts(NftConnection connection, TableChange change) {
     try {
       connection.commit(change.delete());
       return true;

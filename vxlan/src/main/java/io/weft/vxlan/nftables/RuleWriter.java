@@ -175,6 +175,12 @@ public final class RuleWriter {
     return numbers("meta", REG, META_OIF).compare(CMP_EQ, hostOrder(device));
   }
 
+  /** It passes between two ports of a bridge. For a {@link Table#ipv4} table. */
+  public RuleWriter bridged() {
+    expressions.physdevIsBridged();
+    return this;
+  }
+
   /** The name of its input device starts with this. */
   public RuleWriter inByName(String prefix) {
     return numbers("meta", REG, META_IIFNAME).compare(CMP_EQ, ascii(prefix));

@@ -148,8 +148,10 @@ final class BaseChains {
 
   private void trackBridged(String prerouting) {
     if (marksReplies) {
-      // Only an exposed host's frames can arrive with a mark; only a tunnel would pass one on.
-      rules.rule(prerouting).inByName(DeviceNames.PORT).setMark(Marks.REPLY, 0).end();
+      // An exposed host's frames keep their mark, and a tunnel passes one on in both directions.
+      for (String ports : List.of(DeviceNames.PORT, DeviceNames.VXLAN)) {
+        rules.rule(prerouting).inByName(ports).setMark(Marks.REPLY, 0).end();
+      }
       rules
           .rule(hook("postrouting", POSTROUTING, FILTER))
           .outByName(DeviceNames.VXLAN)
@@ -157,17 +159,16 @@ final class BaseChains {
           .end();
       return;
     }
-    layout
-        .zones()
-        .forEach(
-            (vni, zone) -> {
-              rules
-                  .rule(prerouting)
-                  .in(NamedSet.of(SetNames.ports(vni), IIFNAME))
-                  .setConntrackZone(zone)
-                  .end();
-              from(prerouting, DeviceNames.vxlan(vni)).setConntrackZone(zone).end();
-            });
+    layout.zones().forEach((vni, zone) -> setZone(prerouting, vni, zone));
+  }
+
+  /** For IP only: many kernels leak the conntrack template of any other frame. */
+  private void setZone(String chain, int vni, int zone) {
+    NamedSet ports = NamedSet.of(SetNames.ports(vni), IIFNAME);
+    for (boolean ipv6 : List.of(false, true)) {
+      rules.rule(chain).family(ipv6).in(ports).setConntrackZone(zone).end();
+      from(chain, DeviceNames.vxlan(vni)).family(ipv6).setConntrackZone(zone).end();
+    }
   }
 
   private void inet() {

@@ -38,8 +38,7 @@ public final class BridgeNetfilter {
               link ->
                   desired.put(
                       link.index(),
-                      network.restricted()
-                          || host.link(DeviceNames.SERVICES + network.vni()).isPresent()));
+                      network.restricted() || network.routed() || hasServices(network.vni())));
     }
     desired.forEach(
         (index, on) -> {
@@ -48,6 +47,10 @@ public final class BridgeNetfilter {
           }
         });
     byIndex = desired;
+  }
+
+  boolean hasServices(int vni) {
+    return host.link(DeviceNames.SERVICES + vni).isPresent();
   }
 
   /** Turns it on for a bridge, without causing a notification if it is on already. */

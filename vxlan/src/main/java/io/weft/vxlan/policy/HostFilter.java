@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 final class HostFilter implements AutoCloseable {
 
   private final Kernel host;
-  private final KernelSupport kernel;
   private final PolicyTables tables;
   private final BridgeNetfilter bridges;
   private final DockerGateways gateways;
   private final PreviousRun previous = new PreviousRun();
   private final Elements elements = new Elements();
   private final Migration migration = new Migration();
+  private KernelSupport kernel;
   private Layout applied;
   private boolean started;
   private boolean resync;
@@ -76,6 +76,9 @@ final class HostFilter implements AutoCloseable {
   }
 
   private void reconcile(DesiredPolicy desired, boolean settled) {
+    kernel =
+        kernel.refresh(
+            () -> desired.networks().stream().anyMatch(n -> bridges.hasServices(n.vni())));
     elements.update(desired.networks());
     if (settled) {
       elements.dropInherited();

@@ -6,10 +6,8 @@ import io.weft.vxlan.nftables.FeatureProbe;
 import io.weft.vxlan.nftables.NftConnection;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Table;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -24,7 +22,6 @@ public record KernelSupport(
   /** A kernel without nf_tables. */
   public static final KernelSupport NONE = new KernelSupport(false, Conntrack.NONE, false, false);
 
-  private static final Path BR_NETFILTER = Path.of("/proc/sys/net/bridge/bridge-nf-call-iptables");
   private static final String PROBE = "weft-probe";
 
   /** How the host can track bridged connections. */
@@ -32,6 +29,16 @@ public record KernelSupport(
     BR_NETFILTER,
     NF_CONNTRACK_BRIDGE,
     NONE
+  }
+
+  /** Like {@link #probe}, but loads br_netfilter if policy has no other connection tracking. */
+  public static KernelSupport load() {
+    KernelSupport found = probe();
+    if (!found.bridgeTables() || found.hostSide()) {
+      return found;
+    }
+    BrNetfilterModule.load();
+    return probe();
   }
 
   /** Probes the calling thread's network namespace. */
@@ -52,24 +59,29 @@ public record KernelSupport(
     }
   }
 
-  /** Never loads br_netfilter, which would expose every other bridge to the host's firewall. */
+  /** Prefers nf_conntrack_bridge, which keeps bridged traffic out of the host's firewall. */
   private static Conntrack conntrack(NftConnection nft) {
     Consumer<RuleWriter> stateful = rule -> rule.setConntrackZone(1).reply().accept();
-    if (!brNetfilterEnabled() && FeatureProbe.accepts(nft, Table.bridge(PROBE), false, stateful)) {
+    if (!BrNetfilterModule.isGlobal()
+        && FeatureProbe.accepts(nft, Table.bridge(PROBE), false, stateful)) {
       return Conntrack.NF_CONNTRACK_BRIDGE;
     }
-    return Files.exists(BR_NETFILTER)
+    return BrNetfilterModule.isLoaded()
             && FeatureProbe.accepts(nft, Table.inet(PROBE), false, stateful)
         ? Conntrack.BR_NETFILTER
         : Conntrack.NONE;
   }
 
-  private static boolean brNetfilterEnabled() {
-    try {
-      return Files.readString(BR_NETFILTER).strip().equals("1");
-    } catch (IOException _) {
-      return false;
-    }
+  /**
+   * Moves to br_netfilter once that is in use. Together, nf_conntrack_bridge can confirm a
+   * connection before br_netfilter applies its source NAT.
+   */
+  KernelSupport refresh(BooleanSupplier hasServices) {
+    return conntrack == Conntrack.NF_CONNTRACK_BRIDGE
+            && BrNetfilterModule.isLoaded()
+            && (BrNetfilterModule.isGlobal() || hasServices.getAsBoolean())
+        ? new KernelSupport(bridgeTables, Conntrack.BR_NETFILTER, ownedTables, flowLog)
+        : this;
   }
 
   /** Whether policy is enforced on the host, and not inside each endpoint's namespace. */

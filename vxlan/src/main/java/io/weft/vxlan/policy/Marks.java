@@ -2,7 +2,8 @@ package io.weft.vxlan.policy;
 
 /**
  * Packet mark bits that carry facts between the bridge and inet families. They avoid the defaults
- * of kube-proxy, CNI portmap, Calico, Cilium and Tailscale.
+ * of kube-proxy, CNI portmap, Calico and Tailscale. Cilium's mask (0xFFFF1FFF) covers all that
+ * those leave, so a frame loses {@link #REPLY} as it enters a bridge, whoever set it.
  */
 final class Marks {
   /** A reply or a related error. Without nf_conntrack_bridge, only inet rules can see that. */

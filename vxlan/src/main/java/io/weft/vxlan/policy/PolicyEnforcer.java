@@ -121,7 +121,7 @@ public final class PolicyEnforcer implements AutoCloseable {
                 "upgrade every host"));
   }
 
-  /** What the kernel supports. */
+  /** What the kernel supported at the start. */
   public KernelSupport kernel() {
     return kernel;
   }

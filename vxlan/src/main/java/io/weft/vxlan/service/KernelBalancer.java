@@ -13,9 +13,8 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.TableCounters;
+import io.weft.vxlan.policy.BrNetfilterModule;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,8 +30,6 @@ import java.util.stream.Stream;
  * empty list to remove them. Use it from one thread, in the host's network namespace.
  */
 public final class KernelBalancer implements AutoCloseable {
-  private static final Path BR_NETFILTER = Path.of("/proc/sys/net/bridge");
-
   private final Kernel host = CachedKernel.openForLinks();
   private final ServiceBridges bridges = new ServiceBridges(host);
   private final ServiceTables tables = new ServiceTables();
@@ -75,7 +72,7 @@ public final class KernelBalancer implements AutoCloseable {
   public boolean apply(List<ServiceNetwork> networks) {
     boolean damaged = tables.takeModified();
     boolean changed = damaged || !complete || !networks.equals(applied);
-    if (!bridges.takeDrift() && !changed) {
+    if (!bridges.takeDrift() && !changed && BrNetfilterModule.isLoaded()) {
       return false;
     }
     complete = false;
@@ -83,8 +80,8 @@ public final class KernelBalancer implements AutoCloseable {
       tables.invalidate();
       udpBackends = Map.of(); // flows that began meanwhile were not translated
     }
-    if (!networks.isEmpty() && !Files.exists(BR_NETFILTER)) {
-      throw new IllegalStateException("br_netfilter is not loaded; run 'modprobe br_netfilter'");
+    if (!networks.isEmpty()) {
+      bridges.requireNetfilter();
     }
     bridges.retain(networks);
     Map<LinkState, ServiceNetwork> present = byBridge(networks);

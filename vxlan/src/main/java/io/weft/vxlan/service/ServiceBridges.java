@@ -3,6 +3,7 @@ package io.weft.vxlan.service;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.driver.BridgeFirewall;
 import io.weft.vxlan.gateway.Sysctl;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -15,6 +16,7 @@ import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkNews;
 import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.policy.BrNetfilterModule;
 import io.weft.vxlan.policy.BridgeNetfilter;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -44,6 +46,7 @@ final class ServiceBridges implements AutoCloseable {
           NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS | NetlinkWatch.NETCONF | ROUTING_GROUPS);
 
   private boolean overflowed;
+  private boolean loadAttempted;
 
   ServiceBridges(Kernel host) {
     this.host = host;
@@ -55,6 +58,19 @@ final class ServiceBridges implements AutoCloseable {
     return notifications.take(() -> overflowed = true).stream()
             .anyMatch(message -> DRIFT.contains(message.type()))
         || overflowed;
+  }
+
+  /** Tries to load br_netfilter only once, since each attempt makes the kernel run modprobe. */
+  void requireNetfilter() {
+    if (!loadAttempted && !BrNetfilterModule.isLoaded()) {
+      loadAttempted = true;
+      BrNetfilterModule.load();
+      BridgeFirewall.acceptBridged();
+    }
+    if (!BrNetfilterModule.isLoaded()) {
+      throw new IllegalStateException(
+          "cannot load br_netfilter; install that kernel module and run 'modprobe br_netfilter'");
+    }
   }
 
   /** Makes backends reachable, before any rule leads to them. */

@@ -2,6 +2,7 @@ package io.weft.vxlan.xfrm;
 
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.kernel.KernelException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ public final class XfrmProbe {
 
   /** Reserved for documentation (RFC 5737), so that no packet ever has it. */
   private static final String NOWHERE = "192.0.2.1";
+
+  private static final String NOWHERE_V6 = "2001:db8::1";
 
   private static final int PROBE_SPI = 0x57656674;
 
@@ -40,12 +43,28 @@ public final class XfrmProbe {
         && !probe(xfrm, vxlanPort, Integer.MAX_VALUE).usable();
   }
 
+  /** Whether ESP in UDP works for this address's IP version; IPv6 needs Linux 5.8. */
+  public static boolean encapsulates(Xfrm xfrm, InetAddress local, int vxlanPort) {
+    String nowhere = local instanceof Inet6Address ? NOWHERE_V6 : NOWHERE;
+    return probe(xfrm, nowhere, vxlanPort, new UdpEncapsulation(vxlanPort, vxlanPort), null)
+        .usable();
+  }
+
   private static Result probe(Xfrm xfrm, int vxlanPort, @Nullable Integer sender) {
-    InetAddress address = InetAddress.ofLiteral(NOWHERE);
+    return probe(xfrm, NOWHERE, vxlanPort, null, sender);
+  }
+
+  private static Result probe(
+      Xfrm xfrm,
+      String nowhere,
+      int vxlanPort,
+      @Nullable UdpEncapsulation udp,
+      @Nullable Integer sender) {
+    InetAddress address = InetAddress.ofLiteral(nowhere);
     SecurityAssociation keys = new SecurityAssociation(PROBE_SPI, new byte[32], new byte[4]);
     try {
       xfrm.removeAssociation(address, PROBE_SPI); // of a probe that was cut off
-      xfrm.add(new SaSpec(address, address, vxlanPort, keys, null, sender));
+      xfrm.add(new SaSpec(address, address, vxlanPort, keys, udp, sender));
       xfrm.removeAssociation(address, PROBE_SPI);
       return new Result(true, "the kernel has ESP with AES-GCM");
     } catch (KernelException e) {

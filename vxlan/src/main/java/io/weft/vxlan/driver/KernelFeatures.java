@@ -1,0 +1,58 @@
+package io.weft.vxlan.driver;
+
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.PolicyRouting;
+import io.weft.vxlan.nftables.FeatureProbe;
+import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.xfrm.LinuxXfrm;
+import io.weft.vxlan.xfrm.Xfrm;
+import io.weft.vxlan.xfrm.XfrmProbe;
+import java.util.Optional;
+
+/** What the {@code kernel} driver needs besides plain ESP. Probing leaves nothing behind. */
+final class KernelFeatures {
+  private static final String PROBE = "weft-probe";
+
+  private KernelFeatures() {}
+
+  /** The first feature that the calling thread's network namespace lacks. */
+  static Optional<String> missing(DataPlaneConfig config) {
+    try (Xfrm xfrm = LinuxXfrm.open()) {
+      if (!XfrmProbe.encapsulates(xfrm, config.local(), config.vxlanPort())) {
+        return Optional.of("ESP in UDP for the underlay's IP version");
+      }
+    }
+    try (PolicyRouting routing = new PolicyRouting()) {
+      if (!routing.isSupported(config.local())) {
+        return Optional.of("policy routing");
+      }
+    }
+    try (NftConnection nft = new NftConnection(PROBE)) {
+      if (!FeatureProbe.accepts(nft, guardAndPaths())) {
+        return Optional.of("nf_tables with nft_xfrm and nft_objref");
+      }
+      return FeatureProbe.accepts(nft, hold())
+          ? Optional.empty()
+          : Optional.of("the nf_tables bridge family with nft_queue and nft_limit");
+    } catch (LibcException _) {
+      return Optional.of("nf_tables");
+    }
+  }
+
+  private static TableChange guardAndPaths() {
+    TableChange change = new TableChange(PROBE);
+    change.counter(PROBE);
+    change.routingChain(PROBE, 0);
+    change.rule(PROBE).toBeSealedBy(Xfrm.REQUEST_ID).count(PROBE).accept();
+    return change;
+  }
+
+  private static TableChange hold() {
+    TableChange change = new TableChange(Table.bridge(PROBE));
+    change.chain(PROBE);
+    change.rule(PROBE).limit(1, 1).queue(0);
+    return change;
+  }
+}
