@@ -26,6 +26,7 @@ import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tokens.TokenResource;
 import io.weft.node.resource.tunnels.PingResource;
 import io.weft.node.resource.tunnels.TunnelResource;
+import io.weft.node.resource.verify.VerifyResource;
 import io.weft.node.resource.voters.VoterResource;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.consensus.EngineStatus;
@@ -65,6 +66,9 @@ public record AgentApi(
           new Resource<>(TunnelResource.class, a -> new TunnelResource(a.calls, a.plane, a.paths)),
           new Resource<>(PingResource.class, a -> new PingResource(a.calls, a.paths)),
           new Resource<>(ExplainResource.class, a -> new ExplainResource(a.calls, a.paths)),
+          new Resource<>(
+              VerifyResource.class,
+              a -> new VerifyResource(a.calls, a.health, a.resource(ExplainResource.class))),
           new Resource<>(NetworkResource.class, a -> new NetworkResource(a.calls, a.docker)),
           new Resource<>(IpamResource.class, a -> new IpamResource(a.calls)),
           new Resource<>(

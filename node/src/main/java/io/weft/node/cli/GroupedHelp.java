@@ -23,7 +23,7 @@ final class GroupedHelp {
               "network networks endpoints attach detach expose unexpose route service policy flows leases ipam"),
           new Group(
               "Troubleshooting",
-              "status top explain ping doctor tunnels peers rtt flows events report"),
+              "status top verify explain ping doctor tunnels peers rtt flows events report"),
           new Group("Cluster", "members node labels event query voters registry keys ca"),
           new Group("Testing", "demo lab sim chaos"));
 

@@ -131,6 +131,7 @@ public final class WeftMain extends CommandGroup {
     Collections.addAll(
         all,
         new EventsCommand(),
+        new VerifyCommand(),
         new ExplainCommand(),
         new PingCommand(),
         new TopCommand(),

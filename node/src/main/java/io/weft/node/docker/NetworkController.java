@@ -10,6 +10,7 @@ import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.TemporaryNetwork;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
@@ -217,7 +218,9 @@ final class NetworkController {
         bindings.all().values().stream().map(Binding::networkId).collect(Collectors.toSet());
     boolean created = false;
     for (Network network : control.look(core -> core.registry().networks())) {
-      if (network.kind() == NetworkKind.POOL || present.contains(network.id())) {
+      if (network.kind() == NetworkKind.POOL
+          || TemporaryNetwork.matches(network.name())
+          || present.contains(network.id())) {
         continue;
       }
       String name = network.name();

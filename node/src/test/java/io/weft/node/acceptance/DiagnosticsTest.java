@@ -274,6 +274,9 @@ final class DiagnosticsTest {
     Map<String, String> queries =
         Map.of("getRtt", "?from=host1", "ping", "?host=host1", "getService", "sql");
     for (String id : api.reads()) {
+      if (id.equals("getVerification")) {
+        continue; // VerifyTest validates it, on a running test
+      }
       api.call(
           id,
           id.startsWith("explain") ? "?from=web&to=db&port=tcp/80" : queries.getOrDefault(id, ""));

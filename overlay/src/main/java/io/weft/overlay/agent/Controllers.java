@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.endpoints.LeaseRecovery;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.endpoints.RangeExchange;
+import io.weft.overlay.agent.endpoints.TemporaryNetworkController;
 import io.weft.overlay.agent.hosts.EvictionController;
 import io.weft.overlay.agent.hosts.HostAdminController;
 import io.weft.overlay.agent.hosts.HostRecordPublisher;
@@ -133,6 +134,7 @@ final class Controllers {
         local,
         ranges,
         new LeaseRecovery(cluster, endpoints, ranges),
+        new TemporaryNetworkController(cluster, endpoints),
         departure,
         new RejoinController(cluster, endpoints, departure),
         admin,

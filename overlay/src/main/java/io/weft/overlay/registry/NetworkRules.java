@@ -188,7 +188,11 @@ final class NetworkRules {
     PolicyRules.removeAllOf(data, network);
     data.networks.retire(network, data.timeMillis + data.quarantineMillis);
     for (Lease lease : data.leases.of(network.id(), LeaseState.LEASED)) {
-      data.rest(lease, LeaseState.QUARANTINED);
+      if (data.featureLevel >= TemporaryNetwork.LEVEL && TemporaryNetwork.matches(c.name())) {
+        data.leases.release(lease); // no workload ever had these addresses
+      } else {
+        data.rest(lease, LeaseState.QUARANTINED);
+      }
     }
     ServiceRules.removeAll(data, network);
     return new Done(new NetworkAnswer(network));

@@ -18,6 +18,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.TemporaryNetwork;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,10 @@ public final class NetworkResource {
       summary = "Create a network",
       description = "Idempotent: the same request returns the existing network.")
   public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
+    if (TemporaryNetwork.matches(request.name())) {
+      throw new ApiException(
+          ErrorKind.USAGE, "this name is reserved for 'weft verify'; choose another");
+    }
     NetworkCommands.CreateNetwork command =
         new NetworkCommands.CreateNetwork(
                 request.name(),

@@ -16,6 +16,8 @@ import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -26,20 +28,32 @@ public final class RpcController implements Controller {
   public static final long TIMEOUT_MILLIS = 20_000;
 
   private static final int FEATURE_LEVEL = 2;
+  private static final String DEFAULT_TOPIC = "";
+  private static final Refusal OLDER =
+      new Refusal(Refusal.Kind.NOT_FOUND, "it runs an older version");
 
-  /** Sends a request. It is refused as NOT_FOUND if the peer's version has no RPC. */
-  public record Call(NodeId peer, byte[] payload, Reply<byte[]> reply) implements HostInput {}
+  /** Sends a request. It is refused as NOT_FOUND if the peer's version has no RPC or no topics. */
+  public record Call(NodeId peer, String topic, byte[] payload, Reply<byte[]> reply)
+      implements HostInput {
+    public Call(NodeId peer, byte[] payload, Reply<byte[]> reply) {
+      this(peer, DEFAULT_TOPIC, payload, reply);
+    }
+  }
 
-  /** Sets the handler of peers' requests. It must not block, and responds with {@link Respond}. */
-  public record Serve(Consumer<Request> handler) implements HostInput {}
+  /** Sets a topic's handler. It must not block, and responds with {@link Respond}. */
+  public record Serve(String topic, Consumer<Request> handler) implements HostInput {
+    public Serve(Consumer<Request> handler) {
+      this(DEFAULT_TOPIC, handler);
+    }
+  }
 
   /** A peer's request. */
-  public record Request(NodeId peer, long id, byte[] payload) {}
+  public record Request(NodeId peer, long id, String topic, byte[] payload) {}
 
   /** Completes a peer's request. */
   public record Respond(Request request, byte[] payload) implements HostInput {}
 
-  private record Pending(NodeId peer, long deadlineNanos, Reply<byte[]> reply) {}
+  private record Pending(NodeId peer, String topic, long deadlineNanos, Reply<byte[]> reply) {}
 
   private final HostContext context;
   private final Links links;
@@ -48,7 +62,7 @@ public final class RpcController implements Controller {
   /** In deadline order. */
   private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
 
-  private Consumer<Request> handler = _ -> {};
+  private final Map<String, Consumer<Request>> handlers = new TreeMap<>();
 
   public RpcController(HostContext context, Links links, Topology topology) {
     this.context = context;
@@ -59,13 +73,16 @@ public final class RpcController implements Controller {
   @Override
   public void subscribe(Bus bus) {
     bus.on(Call.class, this::call);
-    bus.on(Serve.class, serve -> handler = serve.handler());
+    bus.on(Serve.class, serve -> handlers.put(serve.topic(), serve.handler()));
     bus.on(
         Respond.class,
         r ->
             send(
                 r.request().peer(),
-                Rpc.newBuilder().setId(r.request().id()).setResponse(true),
+                Rpc.newBuilder()
+                    .setId(r.request().id())
+                    .setTopic(r.request().topic())
+                    .setResponse(true),
                 r.payload()));
     bus.on(
         Signal.LinkDown.class,
@@ -77,11 +94,14 @@ public final class RpcController implements Controller {
     // Random, so that a response to this agent's predecessor matches nothing.
     long id = context.random.nextLong();
     if (links.featureLevel(call.peer()).orElse(FEATURE_LEVEL) < FEATURE_LEVEL) {
-      call.reply().refused(new Refusal(Refusal.Kind.NOT_FOUND, "it runs an older version"));
+      call.reply().refused(OLDER);
     } else if (pending.size() >= MAX_PENDING) {
       call.reply().refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
-    } else if (send(call.peer(), Rpc.newBuilder().setId(id), call.payload())) {
-      pending.put(id, new Pending(call.peer(), context.inMillis(TIMEOUT_MILLIS), call.reply()));
+    } else if (send(
+        call.peer(), Rpc.newBuilder().setId(id).setTopic(call.topic()), call.payload())) {
+      pending.put(
+          id,
+          new Pending(call.peer(), call.topic(), context.inMillis(TIMEOUT_MILLIS), call.reply()));
     } else {
       call.reply().refused(new Refusal(Refusal.Kind.FAILED, "there is no link to it"));
     }
@@ -97,10 +117,16 @@ public final class RpcController implements Controller {
     byte[] payload = rpc.getPayload().toByteArray();
     Pending call = pending.get(id);
     if (!rpc.getResponse()) {
-      handler.accept(new Request(peer, id, payload));
+      handlers
+          .getOrDefault(rpc.getTopic(), _ -> {})
+          .accept(new Request(peer, id, rpc.getTopic(), payload));
     } else if (call != null && call.peer().equals(peer)) {
       pending.remove(id);
-      call.reply().done(payload);
+      if (rpc.getTopic().equals(call.topic())) {
+        call.reply().done(payload);
+      } else {
+        call.reply().refused(OLDER);
+      }
     }
   }
 
