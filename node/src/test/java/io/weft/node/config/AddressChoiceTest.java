@@ -9,6 +9,7 @@ import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,16 @@ final class AddressChoiceTest {
   private static final String LAN = nic("eth1", "192.168.56.11/24");
   private static final String NAT = nic("eth0", "10.0.2.15/24");
   private static final String DEFAULT_ROUTE = "ip route add default via 10.0.2.2";
+
+  // Not inside a test, where an expected exception would swallow the skip.
+  @BeforeAll
+  static void requireNamespaces() {
+    try {
+      NetworkNamespace.createPrivate().close();
+    } catch (MissingCapabilityException e) {
+      throw Netns.skipOrFail(e);
+    }
+  }
 
   @Test
   void theOnlyAddressNeedsNoDefaultRoute() {
@@ -58,8 +69,6 @@ final class AddressChoiceTest {
     try (NetworkNamespace host = NetworkNamespace.createPrivate()) {
       Netns.sh(host, setup);
       return host.call(() -> AddressChoice.detect(List.of(peers)));
-    } catch (MissingCapabilityException e) {
-      throw Netns.skipOrFail(e);
     }
   }
 }
