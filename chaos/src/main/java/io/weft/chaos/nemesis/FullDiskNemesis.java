@@ -1,7 +1,6 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.LiveCluster.State;
 import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -9,13 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/**
- * Lets agents write no file any more, as a full disk does. One that cannot go on without ends, and
- * is started again once there is room.
- */
+/** Makes writes fail, as a full disk does. Agents must keep running and recover unaided. */
 record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
-  /** An agent that is about to end for want of room has mostly done so within this time. */
-  private static final int LAST_MILLIS = 1_000;
+  private static final Set<String> PROBLEMS = Set.of("disk-write-failed", "raft-log-failed");
 
   @Override
   public String name() {
@@ -24,7 +19,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
 
   @Override
   public String description() {
-    return shortage.text + " " + ANY + "; agents that exit are restarted";
+    return shortage.text + " " + ANY;
   }
 
   @Override
@@ -71,11 +66,6 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     }
 
     @Override
-    public List<String> mayEnd() {
-      return hosts;
-    }
-
-    @Override
     public void strike() {
       fill(true);
     }
@@ -84,7 +74,6 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
       hosts.forEach(host -> shortage.set(cluster, host, full));
     }
 
-    /** Who has ended of it proves it as well. */
     @Override
     public void prove() {
       for (String host : cluster.alive(hosts)) {
@@ -94,36 +83,19 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
       }
     }
 
-    /** What is lifted next may need all agents, and one that is ending is still there. */
     @Override
     public void lift() {
       fill(false);
-      Pause.millis(LAST_MILLIS);
-      startEnded(); // not insisted on: a start that fails is the cluster's failure
-      awaitMended();
     }
 
-    private void startEnded() {
-      List<String> alive = cluster.alive(hosts);
-      List<String> ended = hosts.stream().filter(host -> !alive.contains(host)).toList();
-      if (!ended.isEmpty()) {
-        cluster.start(ended);
-      }
-    }
-
-    /** Again in the end, for those that another fault had frozen. */
     @Override
     public void awaitMended() {
-      Insistence.until("all agents respond after disk space is freed", this::allAnswer);
-    }
-
-    private boolean allAnswer() {
-      startEnded();
-      List<String> frozen = cluster.in(hosts, Set.of(State.FROZEN));
-      hosts.stream()
-          .filter(host -> !frozen.contains(host))
-          .forEach(host -> cluster.client(host).status());
-      return true;
+      Insistence.until(
+          "all agents recover after disk space is freed",
+          () ->
+              hosts.stream()
+                  .flatMap(host -> cluster.client(host).status().warnings().stream())
+                  .noneMatch(warning -> PROBLEMS.contains(warning.code())));
     }
   }
 }

@@ -24,7 +24,7 @@ enum Shortage {
         if (runs(cluster, host)) {
           throw new ClusterException(
               "cannot change the free space of " + host + ": " + e.getMessage(), e);
-        } // else it has ended meanwhile, as it may
+        } // else another fault has ended it
       }
     }
 
@@ -41,7 +41,7 @@ enum Shortage {
 
   /**
    * The file system is full: what has its blocks already can be written, and nothing else. That
-   * outlives the agent, so it is lifted first: no other fault could start one on that disk.
+   * outlives the agent, so it is lifted first: other faults may need to write there.
    */
   BALLAST(
       "enospc", "no free space (ENOSPC) on the disk of", Outfit.of(Outfit.Part.DISKS), Turn.ROOM) {

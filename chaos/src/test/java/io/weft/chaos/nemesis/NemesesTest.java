@@ -29,7 +29,6 @@ final class NemesesTest {
         .containsExactly("full", "kill", "enospc");
   }
 
-  /** Or an agent that is slow to end of its full disk would not be started again. */
   @Test
   void starvationIsLiftedBeforeABallast() {
     assertThat(Nemeses.named("starve+enospc").getFirst())

@@ -73,6 +73,7 @@ import io.weft.vxlan.netns.NamespaceClaim;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
 import io.weft.vxlan.service.KernelBalancer;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -171,17 +172,20 @@ final class AgentProcess implements AutoCloseable {
                         "another agent is running in this network namespace: stop it first, or start this agent"
                             + " in a separate namespace")));
     Seeds seeds = Seeds.of(settings, files);
-    Underlay underlay = Underlay.of(settings, seeds.addresses());
+    UnderlayStart network = UnderlayStart.choose(settings, seeds.addresses());
+    Underlay underlay = network.underlay();
     InetAddress local = underlay.local();
     PeerAddress address = new PeerAddress(local, settings.gossip().port());
 
-    int linkMtu = underlay.linkMtu();
+    int linkMtu = network.link().mtu();
     Instance instance =
         IdentityCheck.run(
             files,
             identity,
             new PeerAddress(underlay.advertised(), address.port()),
-            seeds.addresses());
+            seeds.addresses(),
+            network.offline());
+    Closeable binding = opened(network.allowBinding());
     DataPlane plane =
         Preload.during(
             identity,
@@ -196,10 +200,13 @@ final class AgentProcess implements AutoCloseable {
     // The last port, taken before anything is written: a start that is refused changes no file.
     PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     AdminServer admin = opened(new AdminServer(settings.admin()));
+    open.remove(binding);
+    binding.close();
     RaftMetrics raft = new RaftMetrics(metrics);
 
     InstanceFile record = new InstanceFile(files.directory());
     files.pending().attempt("instance", () -> record.save(instance));
+    files.pending().attempt("underlay", () -> network.link().save(files.directory()));
     open.push(
         () -> record.save(record.load().stopped())); // after the engine and the loop have closed
     AgentStart start = new AgentStart(settings, files, identity);
@@ -314,11 +321,14 @@ final class AgentProcess implements AutoCloseable {
     monitor.start();
     health.add(monitor::problems);
     opened(new SeedResolver(settings, options.address(), seeds.configured(), loop::put));
-    LOG.info("event=address-chosen why=\"{}\"", Underlay.explain(settings, seeds.addresses()));
+    LOG.info("event=address-chosen why=\"{}\"", network.explain(settings, seeds.addresses()));
     if (settings.advertise().isEmpty()) {
       opened(
           new AddressMonitor(
-              local, () -> Seeds.of(settings, files).addresses(), next -> finish(End.MOVED)));
+              local,
+              network.link().device(),
+              () -> Seeds.of(settings, files).addresses(),
+              next -> finish(End.MOVED)));
     }
     watch.onChange(docker::registryChanged);
     opened(docker)

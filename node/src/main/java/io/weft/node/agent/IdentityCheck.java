@@ -55,11 +55,16 @@ final class IdentityCheck {
   /**
    * Changes nothing on disk.
    *
+   * @param offline whether the host does not have its address yet
    * @return the record to save for this start
    * @throws ApiException if this directory must not act as the host
    */
   static Instance run(
-      HostFiles files, NodeIdentity identity, PeerAddress own, List<PeerAddress> seeds)
+      HostFiles files,
+      NodeIdentity identity,
+      PeerAddress own,
+      List<PeerAddress> seeds,
+      boolean offline)
       throws IOException {
     InstanceFile file = new InstanceFile(files.directory());
     Instance stored = file.load();
@@ -72,6 +77,14 @@ final class IdentityCheck {
             seeds.stream().distinct().filter(a -> !a.equals(own) && !a.equals(former)).toList());
     StartCheck check =
         new StartCheck(stored, file.here(own), files.lastGeneration(), !peers.isEmpty());
+    if (offline && check.needsSightings()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "%s was moved or restored, and this host does not have its last address: bring the network up, or correct 'advertise'"
+              .formatted(files.directory()));
+    } else if (offline) {
+      return stored.in(Instance.State.RUNNING); // with the old boot, so a new address is checked
+    }
     if (check.needsSightings()) {
       LOG.info(
           "event=identity-check cause=\"asking peers whether this host is running elsewhere\"");

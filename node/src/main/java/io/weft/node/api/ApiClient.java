@@ -17,6 +17,7 @@ import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.KeysView;
 import io.weft.node.api.view.LabelsRequest;
 import io.weft.node.api.view.LabelsView;
+import io.weft.node.api.view.LeaseRequest;
 import io.weft.node.api.view.LeasesView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
@@ -152,6 +153,11 @@ public final class ApiClient {
   /** The address blocks. */
   public LeasesView leases() {
     return read("/v1/leases", LeasesView.class);
+  }
+
+  /** Leases a block to this host unless it has one, and returns its leases in that network. */
+  public LeasesView createLease(LeaseRequest request) {
+    return call("POST", "/v1/leases", request, LeasesView.class);
   }
 
   /** How it stands with the addresses. */

@@ -26,7 +26,7 @@ public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
    * Reads both. What is no use of them is said in the log, and nothing more, as long as there is
    * another way to the others.
    *
-   * @throws ApiException when a configured name has no address, and no member is known
+   * @throws ApiException when a configured name has no address, and a new host knows no member
    */
   public static Seeds of(WeftConfig settings, HostFiles files) {
     List<KnownPeer> former = readFormer(files);
@@ -35,7 +35,7 @@ public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
       try {
         configured.addAll(Underlay.resolve(seed, settings.gossip().port()));
       } catch (ApiException e) {
-        if (e.kind() != ErrorKind.UNREACHABLE || former.isEmpty()) {
+        if (e.kind() != ErrorKind.UNREACHABLE || (former.isEmpty() && !files.ranBefore())) {
           throw e;
         }
         LOG.warn("event=seed-unknown seed={} cause=\"{}\"", seed, e.getMessage());

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * ca-key.wrapped  only on the host that founds the cluster, until it has
  * generation      the number of the last start
  * instance        where this directory was last used (docs/internals/identity.md)
+ * underlay        the address and link of the last start
  * peers.json      where the other members were, under a checksum
  * aliased-peers   the peers that have a tunnel alias (docs/internals/paths.md)
  * endpoints.json  the endpoints attached here, under a checksum
@@ -71,6 +72,7 @@ public final class HostFiles {
           "generation",
           InstanceFile.NAME,
           AliasFile.NAME,
+          LastUnderlay.NAME,
           "peers.json",
           "endpoints.json",
           "docker.json",

@@ -35,19 +35,24 @@ public final class AddressMonitor implements AutoCloseable {
   private final Supplier<List<PeerAddress>> peers;
   private final Consumer<InetAddress> moved;
   private final Thread thread;
-  private String device = "";
+  private String device;
 
   /**
    * Watches the calling thread's network namespace.
    *
    * @param local the address to watch
+   * @param device the interface that had it last
    * @param peers the new address is the one on the way to them
    * @param moved hears of the new address, once
    */
   public AddressMonitor(
-      InetAddress local, Supplier<List<PeerAddress>> peers, Consumer<InetAddress> moved) {
+      InetAddress local,
+      String device,
+      Supplier<List<PeerAddress>> peers,
+      Consumer<InetAddress> moved) {
 
     this.local = local;
+    this.device = device;
     this.peers = peers;
     this.moved = moved;
     thread = Thread.ofPlatform().name("weft-address-watch").daemon(true).start(this::work);

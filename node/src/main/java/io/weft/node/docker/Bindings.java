@@ -3,9 +3,13 @@ package io.weft.node.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.control.Storage;
 import io.weft.security.files.SecretFiles;
 import io.weft.vxlan.ip.IpAddress;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +84,17 @@ final class Bindings {
                   .putArray("excluded");
           one.excluded().forEach(ip -> excluded.add(ip.toString()));
         });
-    SecretFiles.write(file, Engine.JSON.writeValueAsBytes(json));
+    try {
+      SecretFiles.write(file, Engine.JSON.writeValueAsBytes(json));
+    } catch (FileSystemException e) {
+      // Only this network fails: the pass must go on to the running containers.
+      if (binding != null) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "cannot write %s: %s; %s".formatted(file, e.getReason(), Storage.REMEDY),
+            e);
+      }
+    }
     byDockerId = next;
   }
 }

@@ -54,15 +54,17 @@ public final class DockerService implements AutoCloseable {
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
     this.control = control;
     engine = new Engine(config.socket());
+    Releases releases = new Releases(control, engine);
     Bindings bindings = new Bindings(stateFile);
     Containers descriptions = new Containers(engine, () -> events != null);
     networks = new NetworkController(control, engine, bindings);
-    ipam = new IpamDriver(control, networks, bindings);
+    ipam = new IpamDriver(control, releases, networks, bindings);
     sandboxes = new Sandboxes(control, descriptions, dns);
     containers = new ContainerController(control, engine, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
     names = new ContainerNames(engine, dns::describe);
-    NetworkDriver driver = new NetworkDriver(control, networks, bindings, ipam, sandboxes);
+    NetworkDriver driver =
+        new NetworkDriver(control, releases, networks, bindings, ipam, sandboxes);
     try {
       server =
           ApiServer.serve(

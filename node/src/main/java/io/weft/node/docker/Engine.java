@@ -23,6 +23,7 @@ final class Engine {
   private static final int PREFERRED_MINOR = 44;
 
   private static final int NOT_FOUND = 404;
+  private static final int PING_MILLIS = 2_000;
 
   private final Path socket;
   private volatile String version = "";
@@ -39,6 +40,16 @@ final class Engine {
             || !Files.exists(Path.of("/run/systemd/system"))
             || !Files.exists(Path.of("/lib/systemd/system/docker.socket"))
             || Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:docker.service")));
+  }
+
+  /** False while the engine shuts down, since it closes its API before it stops containers. */
+  boolean responds() {
+    try {
+      var _ = get("/networks/none", PING_MILLIS);
+      return true;
+    } catch (IOException | ApiException _) {
+      return false;
+    }
   }
 
   /** Negotiates the API version and opens the event stream, one event per line. */

@@ -38,6 +38,7 @@ final class IpamDriver {
   private static final int ID_BYTES = 16;
 
   private final ControlPlane control;
+  private final Releases releases;
   private final NetworkController networks;
   private final Bindings bindings;
   private final SecureRandom random = new SecureRandom();
@@ -45,8 +46,10 @@ final class IpamDriver {
   /** Pools that no container has used, whose network the engine may still be creating. */
   private final Set<Pool> unused = ConcurrentHashMap.newKeySet();
 
-  IpamDriver(ControlPlane control, NetworkController networks, Bindings bindings) {
+  IpamDriver(
+      ControlPlane control, Releases releases, NetworkController networks, Bindings bindings) {
     this.control = control;
+    this.releases = releases;
     this.networks = networks;
     this.bindings = bindings;
   }
@@ -216,7 +219,7 @@ final class IpamDriver {
     InetAddress address = Pool.address(request.path("Address").asText()).toInetAddress();
     held(Pool.parse(request.path("PoolID").asText())).stream()
         .filter(e -> e.record().ips().contains(address))
-        .forEach(e -> control.release(e.owner(), false));
+        .forEach(e -> releases.release(e.owner()));
   }
 
   private List<LocalEndpoint> held(Pool pool) {

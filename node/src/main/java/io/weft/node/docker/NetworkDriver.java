@@ -35,6 +35,7 @@ final class NetworkDriver {
   private static final List<String> ADDRESS_KEYS = List.of("Address", "AddressIPv6");
 
   private final ControlPlane control;
+  private final Releases releases;
   private final NetworkController networks;
   private final Bindings bindings;
   private final IpamDriver ipam;
@@ -42,11 +43,13 @@ final class NetworkDriver {
 
   NetworkDriver(
       ControlPlane control,
+      Releases releases,
       NetworkController networks,
       Bindings bindings,
       IpamDriver ipam,
       Sandboxes sandboxes) {
     this.control = control;
+    this.releases = releases;
     this.networks = networks;
     this.bindings = bindings;
     this.ipam = ipam;
@@ -191,7 +194,7 @@ final class NetworkDriver {
   }
 
   void deleteEndpoint(JsonNode request) {
-    control.release(owner(request), false);
+    releases.release(owner(request));
   }
 
   private static Owner owner(JsonNode request) {

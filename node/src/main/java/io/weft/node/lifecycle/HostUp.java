@@ -4,6 +4,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.LeaseRequest;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
@@ -84,6 +85,9 @@ public final class HostUp {
     boolean created =
         (firstRun || network != null || subnet != null) && ensureNetwork(name, subnet);
     boolean exists = findNetwork(name).isPresent();
+    if (exists && quorum) {
+      leaseBlock(name);
+    }
     if (exists) {
       awaitDocker(name);
     }
@@ -212,6 +216,15 @@ public final class HostUp {
               .formatted(name, existing.get().subnet()));
     }
     return existing.isEmpty();
+  }
+
+  /** With a block, even the host's first container starts without a quorum. */
+  private void leaseBlock(String network) {
+    try {
+      agent.createLease(new LeaseRequest(network));
+    } catch (ApiException e) {
+      notes.accept("warning: this host's first container will need a quorum: " + e.line());
+    }
   }
 
   private void awaitDocker(String network) throws InterruptedException {

@@ -7,6 +7,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.LeaseRequest;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
@@ -166,6 +167,38 @@ class AgentStartTest {
     leavesOneInterface("aabbccddeeff0011");
     try (AgentProcess _ = started()) {
       assertThat(devices()).doesNotContain(DeviceNames.port("aabbccddeeff0011"));
+    }
+  }
+
+  @Test
+  void withoutItsLastAddressItStartsOfflineAndAttaches() throws Exception {
+    ApiClient client = new ApiClient(directory.resolve("weft.sock"));
+    try (AgentProcess _ = started()) {
+      until("the cluster is founded", () -> client.status().state().equals("alive"));
+      client.createNetwork(
+          new CreateNetworkRequest("blue", "10.42.0.0/16", null, null, null, null, null));
+      assertThat(client.createLease(new LeaseRequest("blue")).leases())
+          .hasSize(1)
+          .isEqualTo(client.createLease(new LeaseRequest("blue")).leases());
+    }
+    namespace(host).close();
+    host = NetworkNamespace.createPrivate();
+    try (LinuxKernel kernel = LinuxKernel.open(host)) {
+      kernel.change(new KernelChange.SetUp("lo", true));
+    }
+
+    SortedMap<String, String> mistyped = overrides();
+    mistyped.put("advertise", "10.98.0.2");
+    assertThatThrownBy(() -> started(mistyped)).hasMessageContaining("correct 'advertise'");
+    try (AgentProcess _ = started()) {
+      client.attach(
+          new AttachRequest(
+              "blue", "/proc/self/fd/" + namespace(container).fd(), null, "a", null, null));
+      until(
+          "the address is reported missing",
+          () -> client.status().warnings().stream().anyMatch(w -> w.code().equals("address-lost")));
+      Path sysctl = Path.of("/proc/sys/net/ipv4/ip_nonlocal_bind");
+      assertThat(namespace(host).call(() -> Files.readAllLines(sysctl))).containsExactly("0");
     }
   }
 

@@ -3,6 +3,7 @@ package io.weft.security.files;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -59,6 +60,11 @@ public final class SecretFiles {
       }
       Files.move(
           temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      // A failed write(2) reports only its errno.
+      throw e instanceof FileSystemException
+          ? e
+          : new FileSystemException(target.toString(), null, e.getMessage());
     } finally {
       Files.deleteIfExists(temporary);
     }

@@ -69,7 +69,7 @@ final class ClearDataPlane implements DataPlane {
   public ApplyReport apply(DesiredState planned) {
     DesiredState desired = Setting.local(config, planned);
     last = desired;
-    mtu = innerMtu(networks.underlayMtu(config.local()));
+    networks.underlay(config.local()).ifPresent(link -> mtu = innerMtu(link.mtu()));
     return networks.apply(desired).and(probes.apply(desired.tunnels()));
   }
 

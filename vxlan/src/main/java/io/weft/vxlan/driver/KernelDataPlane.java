@@ -25,10 +25,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,23 +178,28 @@ final class KernelDataPlane implements DataPlane {
   public synchronized ApplyReport apply(DesiredState planned) {
     DesiredState desired = Setting.local(config, planned);
     boolean wasGuarded = last != null && !isNothing(last);
-    if (wasGuarded && !isNothing(desired)) {
-      guard(); // first, as the next line throws while the host has lost its address
+    LinkState underlay = networks.underlay(config.local()).orElse(null);
+    if (underlay != null) {
+      mtu = innerMtu(underlay.mtu());
     }
-    LinkState underlay = networks.underlay(config.local());
-    mtu = innerMtu(underlay.mtu());
     last = desired;
     if (isNothing(desired)) {
       return removeAll(desired)
-          .and(forwarding.beforeKeys(desired, List.of(), underlay.index()))
+          .and(forwarding.beforeKeys(desired, List.of(), underlay == null ? 0 : underlay.index()))
           .and(forwarding.afterKeys(desired, Set.of()));
     }
-    if (!wasGuarded) {
-      guard(); // an exception here leaves no device up that was not guarded before
-    }
+    guard(); // an exception here leaves no device up that was not guarded before
+
     List<String> found = new ArrayList<>(guarded);
     guarded.clear();
     List<String> damage = new ArrayList<>(wasGuarded ? found : List.of());
+    if (underlay == null) {
+      // Local endpoints need no underlay. The keys stay as they are until it returns.
+      Set<InetAddress> peers =
+          desired.tunnels().stream().map(DesiredTunnel::peer).collect(Collectors.toSet());
+      return new ApplyReport(found, damage, table.failures(), Map.of(), peers)
+          .and(networks.apply(desired));
+    }
     List<SaState> installed = xfrm.associations();
     remember(desired, installed);
     // Devices before keys: what a key opens for a port without a socket, the kernel sends back in

@@ -18,6 +18,7 @@ import io.weft.vxlan.xfrm.XfrmReconciler;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,24 +92,12 @@ final class NetworkApplier implements AutoCloseable {
     }
   }
 
-  /**
-   * The MTU of the link that carries an address, in the namespace of this object.
-   *
-   * @throws DriverUnavailableException when no link carries it
-   */
-  int underlayMtu(InetAddress local) {
-    return underlay(local).mtu();
-  }
-
-  LinkState underlay(InetAddress local) {
+  /** The link that has this address; empty while the host is offline. */
+  Optional<LinkState> underlay(InetAddress local) {
     return host.addresses().stream()
         .filter(address -> address.prefix().address().equals(local))
         .findFirst()
-        .flatMap(address -> host.link(address.device()))
-        .orElseThrow(
-            () ->
-                new DriverUnavailableException(
-                    "no interface on this host has the address " + local.getHostAddress()));
+        .flatMap(address -> host.link(address.device()));
   }
 
   /**

@@ -167,7 +167,7 @@ final class UserDataPlane implements DataPlane {
     // Keys first: when a device comes up, its peers can be heard and answered at once.
     encryptor.apply(desired);
     last = desired;
-    mtu = innerMtu(networks.underlayMtu(config.local()));
+    networks.underlay(config.local()).ifPresent(link -> mtu = innerMtu(link.mtu()));
     return networks.apply(desired).and(probes.apply(desired.tunnels()));
   }
 

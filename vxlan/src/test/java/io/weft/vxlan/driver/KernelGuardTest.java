@@ -88,8 +88,7 @@ class KernelGuardTest {
     try (TwoHosts hosts = new TwoHosts(false)) {
       TwoHosts.Host host = start(hosts);
       sh(host.namespace, "ip address flush dev " + TwoHosts.CABLE + "; nft flush ruleset");
-      assertThatThrownBy(() -> host.plane().apply(keyless(hosts)))
-          .hasMessageContaining("no interface on this host has the address");
+      assertThat(host.plane().apply(keyless(hosts)).damage()).isNotEmpty();
       assertThat(sh(host.namespace, "nft list tables")).contains("weft-guard");
     }
   }
@@ -100,8 +99,9 @@ class KernelGuardTest {
       TwoHosts.Host host = hosts.two;
       open(host, 7942);
       sh(host.namespace, "ip address flush dev " + TwoHosts.CABLE);
-      assertThatThrownBy(() -> host.plane().apply(keyless(hosts)))
-          .hasMessageContaining("no interface on this host has the address");
+      assertThat(host.plane().apply(keyless(hosts)).failures()).isEmpty();
+      assertThat(sh(host.namespace, "ip link show up type vxlan")).isNotBlank();
+      assertThat(sh(host.namespace, "nft list tables")).contains("weft-guard");
       sh(
           host.namespace,
           "ip address add %s/24 dev %s".formatted(host.vtep().getHostAddress(), TwoHosts.CABLE));

@@ -4,13 +4,17 @@ import io.weft.node.api.Param;
 import io.weft.node.api.Route;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.IpamCheckView;
+import io.weft.node.api.view.LeaseRequest;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.LeasesView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseCommands;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Serves address block leases and their consistency check. */
 public final class IpamResource {
@@ -29,6 +33,22 @@ public final class IpamResource {
     FreshnessView freshness = calls.freshness(local);
     return new LeasesView(
         calls.look(IpamResource::leases), freshness.stale(), freshness.ageSeconds());
+  }
+
+  @Route(
+      value = "POST /v1/leases",
+      summary = "Lease an address block to this host",
+      description =
+          "Idempotent. Returns this host's leases in the network, which it uses without a quorum.")
+  public CompletableFuture<LeasesView> createLease(LeaseRequest request) {
+    String network = calls.network(request.network()).name();
+    return calls
+        .submit(
+            new LeaseCommands.LeaseBlock(
+                network, calls.look(HostCore::self).id(), List.of(), false))
+        .thenApply(answer -> ((CommandResult.LeaseAnswer) answer).leases())
+        .thenApply(
+            held -> new LeasesView(held.stream().map(IpamResource::view).toList(), false, 0));
   }
 
   @Route(
