@@ -18,6 +18,7 @@ import io.weft.node.resource.keys.KeyResource;
 import io.weft.node.resource.members.MemberResource;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.resource.routes.RouteResource;
@@ -49,6 +50,7 @@ public record AgentApi(
     DockerSupport docker,
     DnsService dns,
     PolicyResource policies,
+    RecoveryResource recovery,
     Runnable purge) {
   private record Resource<T>(Class<T> type, Function<AgentApi, T> factory) {}
 
@@ -78,6 +80,7 @@ public record AgentApi(
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),
           new Resource<>(
               RegistryResource.class, a -> new RegistryResource(a.calls, a.options, a.watch)),
+          new Resource<>(RecoveryResource.class, AgentApi::recovery),
           new Resource<>(EventResource.class, a -> new EventResource(a.calls, a.events)));
 
   /** Every operation of the API. */

@@ -2,6 +2,7 @@ package io.weft.node.agent;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.bootstrap.OnlineRecovery;
 import io.weft.node.config.LogLevels;
 import io.weft.node.config.Settings;
 import io.weft.node.datadir.HostFiles;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /** {@code weft agent}: runs until a signal, or until the host has left its cluster. */
 public final class AgentMain implements AgentLauncher {
   private final List<AgentExtension> extensions;
+  private final OnlineRecovery recovery = new OnlineRecovery();
 
   /** For {@link java.util.ServiceLoader}. */
   public AgentMain() {
@@ -57,17 +59,21 @@ public final class AgentMain implements AgentLauncher {
     Runtime.getRuntime().addShutdownHook(onSignal);
     AgentProcess process;
     AgentProcess.End end;
-    boolean moved = false;
+    boolean restart = false;
     do {
-      process = start(effective, moved);
+      process = start(effective, restart);
       running.set(process);
       SystemdNotify.ready();
       end = process.await();
-      moved = end == AgentProcess.End.MOVED;
-      if (moved) {
-        process.close();
+      if (end == AgentProcess.End.RECOVERING) {
+        Thread.sleep(LINGER_MILLIS); // for the response
       }
-    } while (moved);
+      restart = end == AgentProcess.End.MOVED || end == AgentProcess.End.RECOVERING;
+      if (restart) {
+        process.close();
+        recovery.runScheduled(settings);
+      }
+    } while (restart);
     if (end == AgentProcess.End.STOPPED) {
       return 0;
     }
@@ -80,7 +86,7 @@ public final class AgentMain implements AgentLauncher {
     }
     process.close();
     return switch (end) {
-      case STOPPED, MOVED -> 0;
+      case STOPPED, MOVED, RECOVERING -> 0;
       case LEFT -> {
         if (process.purgeWanted()) {
           new HostFiles(settings.dataDir()).purge();
@@ -106,7 +112,7 @@ public final class AgentMain implements AgentLauncher {
   private AgentProcess start(EffectiveConfig settings, boolean again) throws InterruptedException {
     for (int left = again ? STARTS : 1; ; left--) {
       try {
-        return AgentProcess.start(settings, extensions);
+        return AgentProcess.start(settings, extensions, recovery);
       } catch (ApiException e) {
         if (left == 1 || e.kind() != ErrorKind.REFUSED) {
           throw e;

@@ -9,6 +9,8 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ApiServer;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Router;
+import io.weft.node.backup.AutomaticBackups;
+import io.weft.node.bootstrap.OnlineRecovery;
 import io.weft.node.cni.RuntimePlugins;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
@@ -42,6 +44,7 @@ import io.weft.node.resource.diagnostics.RecentLog;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.FlowMonitor;
 import io.weft.node.resource.policies.PolicyResource;
+import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.services.BalancerWorker;
 import io.weft.node.underlay.HostMonitor;
@@ -103,6 +106,8 @@ final class AgentProcess implements AutoCloseable {
 
     /** The host has another address: what was open is closed and opened there. */
     MOVED,
+    /** The agent is closed for a recovery of the registry, and opened again. */
+    RECOVERING,
     FAILED
   }
 
@@ -115,11 +120,20 @@ final class AgentProcess implements AutoCloseable {
   private volatile String failure = "see the log above for the cause";
   private volatile Runnable kernelCleaner = () -> {};
 
-  private AgentProcess() {}
+  private final OnlineRecovery recovery;
+
+  private AgentProcess(OnlineRecovery recovery) {
+    this.recovery = recovery;
+  }
 
   /** Starts an agent from a data directory that {@code init} or {@code join} has filled. */
   static AgentProcess start(EffectiveConfig settings, List<AgentExtension> extensions) {
-    AgentProcess process = new AgentProcess();
+    return start(settings, extensions, new OnlineRecovery());
+  }
+
+  static AgentProcess start(
+      EffectiveConfig settings, List<AgentExtension> extensions, OnlineRecovery recovery) {
+    AgentProcess process = new AgentProcess(recovery);
     try {
       process.run(settings, extensions);
       return process;
@@ -292,6 +306,7 @@ final class AgentProcess implements AutoCloseable {
             docker,
             dns,
             policies,
+            new RecoveryResource(calls, recovery, () -> finish(End.RECOVERING)),
             () -> purge.set(true));
 
     tunnels.states(paths::statuses);
@@ -317,6 +332,7 @@ final class AgentProcess implements AutoCloseable {
     opened(health).start();
     admin.serve(AgentAdmin.of(api, meters));
     flows.start(emit);
+    health.add(opened(AutomaticBackups.start(calls, files.backups()))::problems);
     transport.start(carrier);
     monitor.start();
     health.add(monitor::problems);

@@ -6,6 +6,7 @@ import io.weft.node.WeftVersion;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.config.Seeds;
+import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.AliasFile;
 import io.weft.node.datadir.HostFiles;
@@ -28,7 +29,6 @@ import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryMachine;
 import io.weft.overlay.registry.RegistryState;
-import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EraLogs;
 import io.weft.security.audit.AuditLog;
 import io.weft.security.identity.NodeIdentity;
@@ -62,11 +62,6 @@ public final class AgentStart {
     this.identity = identity;
   }
 
-  public EngineConfig engineConfig() {
-    return EngineConfig.defaults(files.raft(), identity.id())
-        .withElectionTimeout(settings.raft().electionTimeoutMillis());
-  }
-
   /** The consensus engine, on the log of the era that this host knows of. */
   public EraEngine engine(ConsensusListener listener) {
     return engine(listener, _ -> {});
@@ -75,7 +70,9 @@ public final class AgentStart {
   EraEngine engine(ConsensusListener listener, LongConsumer fsyncNanos) {
     EraEngine engine =
         new EraEngine(
-            new EraLogs(engineConfig()).timingFsyncs(fsyncNanos), RegistryMachine::new, listener);
+            new EraLogs(Settings.engine(settings, identity.id())).timingFsyncs(fsyncNanos),
+            RegistryMachine::new,
+            listener);
     Copy copy = registry();
     if (copy != null) {
       // A crash came between hearing of a later era and giving up the log of the earlier one.

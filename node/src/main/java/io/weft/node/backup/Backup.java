@@ -62,7 +62,7 @@ public final class Backup {
     }
   }
 
-  private static Backup of(RegistryCopyView copy, byte[] bytes) throws IOException {
+  static Backup of(RegistryCopyView copy, byte[] bytes) throws IOException {
     try {
       return new Backup(
           new RegistryCopyView(
@@ -95,6 +95,22 @@ public final class Backup {
    * @throws FileAlreadyExistsException when there is a file of that name: none is overwritten
    */
   public void write(Path file) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(
+            file,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      try {
+        write(channel, encode());
+        channel.force(true);
+      } catch (IOException e) {
+        Files.deleteIfExists(file); // half a backup is none
+        throw e;
+      }
+    }
+  }
+
+  byte[] encode() {
     byte[] json = Json.bytes(head);
     byte[] body =
         ByteBuffer.allocate(json.length + 1 + bytes.length)
@@ -102,21 +118,8 @@ public final class Backup {
             .put(LINE_END)
             .put(bytes)
             .array();
-    String top = MAGIC + FORMAT + "\n" + digest(body) + "\n";
-    try (FileChannel channel =
-        FileChannel.open(
-            file,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      try {
-        write(channel, top.getBytes(StandardCharsets.US_ASCII));
-        write(channel, body);
-        channel.force(true);
-      } catch (IOException e) {
-        Files.deleteIfExists(file); // half a backup is none
-        throw e;
-      }
-    }
+    byte[] top = (MAGIC + FORMAT + "\n" + digest(body) + "\n").getBytes(StandardCharsets.US_ASCII);
+    return ByteBuffer.allocate(top.length + body.length).put(top).put(body).array();
   }
 
   private static void write(FileChannel channel, byte[] content) throws IOException {

@@ -21,6 +21,10 @@ public interface Recovery {
   RecoveryView recover(@Nullable Path config, SortedMap<String, String> overrides, boolean doIt)
       throws Exception;
 
+  /** As {@link #recover}, and replaces a CA whose key is lost. */
+  RecoveryView recoverWithNewCa(
+      @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws Exception;
+
   /** Goes on with the registry as a backup has it. */
   RecoveryView restore(
       @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)

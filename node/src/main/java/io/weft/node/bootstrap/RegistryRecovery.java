@@ -1,6 +1,5 @@
 package io.weft.node.bootstrap;
 
-import io.weft.node.agent.AgentStart;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.RecoveryView;
@@ -20,12 +19,15 @@ import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.NewEra;
 import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.atomix.EraFounder;
 import io.weft.overlay.registry.atomix.EraFounder.Founded;
 import io.weft.overlay.registry.atomix.EraLogs;
 import io.weft.security.custody.CaCustody;
+import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
+import io.weft.security.identity.Pem;
 import io.weft.security.keyring.GossipKeys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -53,7 +56,16 @@ import org.slf4j.LoggerFactory;
  * one that the CA cannot vouch for.
  */
 public final class RegistryRecovery implements Recovery {
+  static final String NO_REPLICA =
+      "this host has no replica of the registry: recover on another host, or restore a backup";
+
   private static final long WRITE_SECONDS = 60;
+
+  enum Mode {
+    KEEP_CA,
+    NEW_CA,
+    FOLLOW
+  }
 
   private final SecureRandom random = new SecureRandom();
 
@@ -63,26 +75,32 @@ public final class RegistryRecovery implements Recovery {
   @Override
   public RecoveryView recover(
       @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
-    return goOn(Settings.load(config, overrides), null, false, doIt);
+    return goOn(Settings.load(config, overrides), null, Mode.KEEP_CA, doIt);
+  }
+
+  @Override
+  public RecoveryView recoverWithNewCa(
+      @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
+    return goOn(Settings.load(config, overrides), null, Mode.NEW_CA, doIt);
   }
 
   @Override
   public RecoveryView restore(
       @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
       throws IOException {
-    return goOn(Settings.load(config, overrides), Backup.read(backup), false, doIt);
+    return goOn(Settings.load(config, overrides), Backup.read(backup), Mode.KEEP_CA, doIt);
   }
 
   @Override
   public RecoveryView follow(
       @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
       throws IOException {
-    return goOn(Settings.load(config, overrides), Backup.read(backup), true, doIt);
+    return goOn(Settings.load(config, overrides), Backup.read(backup), Mode.FOLLOW, doIt);
   }
 
-  private RecoveryView goOn(
-      WeftConfig settings, @Nullable Backup given, boolean follows, boolean doIt)
+  RecoveryView goOn(WeftConfig settings, @Nullable Backup given, Mode mode, boolean doIt)
       throws IOException {
+    boolean follows = mode == Mode.FOLLOW;
     HostFiles files = new HostFiles(settings.dataDir());
     if (!files.initialised()) {
       throw new ApiException(
@@ -92,14 +110,12 @@ public final class RegistryRecovery implements Recovery {
     }
     NodeIdentity identity = files.loadIdentity();
     try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
-      EraLogs logs = new EraLogs(new AgentStart(settings, files, identity).engineConfig());
+      EraLogs logs = new EraLogs(Settings.engine(settings, identity.id()));
       LogReplay replay = new LogReplay(logs);
       Backup own = own(files, replay, identity, given != null);
       Backup from = given != null ? given : own;
       if (from == null) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            "this host has no replica of the registry: recover on another host, or restore a backup");
+        throw new ApiException(ErrorKind.REFUSED, NO_REPLICA);
       }
       if (own != null && from.state().caRotation().number() < own.state().caRotation().number()) {
         throw new ApiException(
@@ -117,6 +133,9 @@ public final class RegistryRecovery implements Recovery {
       if (caKey.isEmpty() && own != null) {
         caKey = own.state().wrappedCaKey(identity.id());
       }
+      if (mode == Mode.NEW_CA) {
+        checkKeyIsLost(caKey, identity);
+      }
       long last = Math.max(logs.era(), own == null ? 0 : own.head().index());
       long era = Math.max(logs.era(), own == null ? 0 : own.state().era());
       if (follows && from.state().era() <= era) {
@@ -132,9 +151,15 @@ public final class RegistryRecovery implements Recovery {
         // Its next start gives up the log of the era before, if it has one.
         files.saveRegistry(from.head().index(), from.bytes());
       } else if (doIt) {
-        write(logs, last, files, identity, from, own, caKey);
+        ClusterCa newCa = null;
+        if (mode == Mode.NEW_CA) {
+          newCa = ClusterCa.successor(identity.caCertificate(), Instant.now());
+          caKey =
+              Optional.of(Blob.of(CaCustody.wrap(newCa, identity.certificate().getPublicKey())));
+        }
+        write(logs, last, files, identity, from, own, caKey, newCa);
       }
-      if (!follows
+      if (mode == Mode.KEEP_CA
           && (from.state().caExposed()
               || (own != null
                   && !revoked(own.state(), from.state()).stream()
@@ -157,13 +182,29 @@ public final class RegistryRecovery implements Recovery {
           given == null ? replay.term() : 0,
           from.head().time(),
           kept == null ? null : kept.toString(),
-          from.state().wantedVoters().stream()
-              .filter(id -> !id.equals(identity.id()))
-              .map(id -> HostLookup.name(from.state(), id))
-              .sorted()
-              .toList(),
+          otherVoters(from.state(), identity.id()),
           caKey.isPresent());
     }
+  }
+
+  static List<String> otherVoters(RegistryView view, NodeId self) {
+    return view.wantedVoters().stream()
+        .filter(id -> !id.equals(self))
+        .map(id -> HostLookup.name(view, id))
+        .sorted()
+        .toList();
+  }
+
+  /** A new CA disconnects every other host, so it is only a last resort. */
+  static void checkKeyIsLost(Optional<Blob> caKey, NodeIdentity identity) {
+    try {
+      CaCustody.unwrap(caKey.orElse(Blob.EMPTY).toByteArray(), identity);
+    } catch (GeneralSecurityException _) {
+      return;
+    }
+    throw new ApiException(
+        ErrorKind.REFUSED,
+        "this host has the CA key: omit --new-ca, and use 'weft ca rotate' to replace the CA");
   }
 
   /**
@@ -218,9 +259,11 @@ public final class RegistryRecovery implements Recovery {
       NodeIdentity identity,
       Backup from,
       @Nullable Backup own,
-      Optional<Blob> caKey)
+      Optional<Blob> caKey,
+      @Nullable ClusterCa newCa)
       throws IOException {
-    caKey.ifPresent(key -> checkOpens(key, identity));
+    NodeIdentity trusting = newCa == null ? identity : identity.believing(newCa.certificate());
+    caKey.ifPresent(key -> checkOpens(key, trusting));
     long era = NewEra.after(Math.max(last, from.head().index()), random.nextInt(NewEra.CHOICES));
     NewEra begin =
         new NewEra(
@@ -229,15 +272,23 @@ public final class RegistryRecovery implements Recovery {
             identity.name(),
             caKey.orElse(Blob.EMPTY),
             epochs(files.loadGossipKeys(), from.state().gossipEpochs(), era),
-            own == null ? new TreeSet<>() : revoked(own.state(), from.state()));
+            own == null ? new TreeSet<>() : revoked(own.state(), from.state()),
+            newCa == null
+                ? null
+                : new NewEra.NewCa(
+                    Blob.of(Pem.der(identity.caCertificate())),
+                    Blob.of(Pem.der(newCa.certificate()))));
     Founded founded;
     try (EraFounder founder = new EraFounder(logs, era, random)) {
       byte[] state = own == null ? from.bytes() : own.state().addTombstonesTo(from.bytes());
       founded = founder.found(begin, state).get(WRITE_SECONDS, TimeUnit.SECONDS);
+      if (newCa != null) {
+        trusting.save(files.identity()); // the agent finishes the rotation when it starts
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(ErrorKind.REFUSED, "interrupted; nothing was changed", e);
-    } catch (ExecutionException | TimeoutException | MalformedRegistryException e) {
+    } catch (IOException | ExecutionException | TimeoutException | MalformedRegistryException e) {
       logs.discard(era);
       throw new ApiException(
           ErrorKind.REFUSED,

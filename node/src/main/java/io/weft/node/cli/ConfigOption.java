@@ -61,6 +61,10 @@ final class ConfigOption {
     return named;
   }
 
+  boolean isGiven() {
+    return file != null || !overrides.isEmpty();
+  }
+
   SortedMap<String, String> overrides() {
     return new TreeMap<>(overrides);
   }

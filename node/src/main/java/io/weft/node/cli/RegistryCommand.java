@@ -12,12 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code weft registry backup|show|recover|restore|follow|watch}. */
 @Command(
@@ -126,7 +131,7 @@ final class RegistryCommand extends CommandGroup {
     }
   }
 
-  /** What the commands for a host whose agent is stopped have in common. */
+  /** What the commands that replace the registry have in common. */
   abstract static class Begin implements Callable<Integer> {
     @Mixin private final ConfigOption config = new ConfigOption();
     @Mixin private final OutputOption output = new OutputOption();
@@ -172,7 +177,7 @@ final class RegistryCommand extends CommandGroup {
     }
 
     /** Of a host that becomes the only voter. */
-    static List<String> ofNewEra(RecoveryView view, String loss) {
+    static List<String> ofNewEra(RecoveryView view, boolean newCa, String loss) {
       List<String> lines = new ArrayList<>();
       lines.add(
           "WARNING: %s %s the only voter of the registry of cluster '%s',"
@@ -190,15 +195,20 @@ final class RegistryCommand extends CommandGroup {
       lines.add(
           "- Start all surviving agents first: an address that moved since is detached if its former holder is down.");
       lines.add("- No host can lease a new address block until the quarantine ends.");
-      if (!view.holdsCaKey()) {
+      if (newCa) {
+        lines.add(
+            "- A NEW CA replaces the lost one, and earlier backups become invalid. Every other host is");
+        lines.add(
+            "  cut off until you stop its agent and run 'weft join --renew' there with a new token.");
+      } else if (!view.holdsCaKey()) {
         lines.add(
             "- THE CA KEY IS NOT ON THIS HOST: no new host will be able to join, and you must");
         lines.add(
-            "  run 'weft registry follow' on every other host. If a former voter still has its");
-        lines.add("  disk, run this command there instead:");
-        lines.add("  " + String.join(", ", view.formerVoters()) + ".");
+            "  run 'weft registry follow' on every other host. If a former voter or the standby still");
+        lines.add(
+            "  has its disk, run this command there instead. If not, use 'weft registry recover --new-ca'.");
       }
-      if (!view.formerVoters().isEmpty()) {
+      if (!newCa && !view.formerVoters().isEmpty()) {
         lines.add(
             "- Former voters discard their registry when they contact this host. Never start several");
         lines.add(
@@ -214,20 +224,50 @@ final class RegistryCommand extends CommandGroup {
       name = "recover",
       description = {
         "Recover the registry from this host's replica after a permanent loss of quorum.",
-        "Stop this host's agent first. Never run this if a quorum of the voters may still return;",
+        "The agent may be running or stopped. Never run this if a quorum of the voters may still return;",
         "wait for them instead. A backup is taken before anything changes."
       },
       footer = {"", "Example:", "  weft registry recover --yes"})
   static final class Recover extends Begin {
+    @Mixin private final SocketOption socket = new SocketOption();
+    @Spec private @Nullable CommandSpec spec;
+
+    @Option(
+        names = "--new-ca",
+        description =
+            "Create a new CA because every copy of its key is lost. All other hosts then need 'weft join --renew'.")
+    private boolean newCa;
+
+    private boolean online;
+
     @Override
     RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
-      return rescue.recover(settings.file(), settings.overrides(), doIt);
+      Optional<RecoveryClient> agent =
+          Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--socket")
+              ? Optional.of(new RecoveryClient(socket.client()))
+              : RecoveryClient.find(settings, socket);
+      online = agent.isPresent();
+      if (agent.isPresent()) {
+        return agent.get().recover(doIt, newCa);
+      }
+      return newCa
+          ? rescue.recoverWithNewCa(settings.file(), settings.overrides(), doIt)
+          : rescue.recover(settings.file(), settings.overrides(), doIt);
+    }
+
+    @Override
+    String done(RecoveryView view) {
+      return online || newCa
+          ? "the registry of %s now continues from this host; %srevoke the lost hosts with 'weft node revoke'%n"
+              .formatted(view.cluster(), online ? "" : "start its agent and ")
+          : super.done(view);
     }
 
     @Override
     List<String> warnings(RecoveryView view) {
       return ofNewEra(
           view,
+          newCa,
           "- Later writes are LOST, even if acknowledged. After a crash, that may include this"
               + " host's last 2 s.");
     }
@@ -253,6 +293,7 @@ final class RegistryCommand extends CommandGroup {
     List<String> warnings(RecoveryView view) {
       return ofNewEra(
           view,
+          false,
           "- All later changes are LOST: newer networks disappear, and removed networks return.");
     }
   }

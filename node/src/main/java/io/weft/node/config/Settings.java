@@ -2,12 +2,15 @@ package io.weft.node.config;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.ConfigError;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.Origin;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.registry.atomix.EngineConfig;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.driver.DataPlaneConfig;
 import io.weft.vxlan.driver.DriverChoice;
 import io.weft.vxlan.user.Offloads;
@@ -58,6 +61,12 @@ public final class Settings {
   public static WeftConfig load(@Nullable Path file, SortedMap<String, String> flags)
       throws IOException {
     return effective(file, flags).config();
+  }
+
+  /** The configuration of this host's Raft engine. */
+  public static EngineConfig engine(WeftConfig settings, NodeId self) {
+    return EngineConfig.defaults(new HostFiles(settings.dataDir()).raft(), self)
+        .withElectionTimeout(settings.raft().electionTimeoutMillis());
   }
 
   /** What the data plane of a host with that underlay address is opened with. */

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * registry        the registry as this host last knew it
  * raft/           the registry's log, vote and snapshot (docs/internals/registry.md); raft-N/ and raft.era
  *                 after a recovery; raft-clock, the log's time for the next process
+ * backups/        automatic backups of the registry
  * audit.log       joins, refusals, changes, each line chained to the one before
  * </pre>
  */
@@ -84,6 +85,7 @@ public final class HostFiles {
           "registry",
           "raft",
           "audit.log",
+          "backups",
           DirectoryLock.FILE);
 
   /** Where a data directory is filled before anything of it counts. */
@@ -141,6 +143,11 @@ public final class HostFiles {
   /** The consensus engine's directory. */
   public Path raft() {
     return directory.resolve("raft");
+  }
+
+  /** The directory of automatic backups. */
+  public Path backups() {
+    return directory.resolve("backups");
   }
 
   /** The audit log. */

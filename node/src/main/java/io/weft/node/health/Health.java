@@ -36,6 +36,8 @@ public record Health(Quorum quorum, TunnelCountsView tunnels, List<Problem> prob
         quorum.available(),
         quorum.voters().size(),
         quorum.reachable(),
-        leader == null ? null : leader.name());
+        leader == null ? null : leader.name(),
+        quorum.toleratedFailures(),
+        quorum.caKeyHolders());
   }
 }

@@ -23,6 +23,7 @@ public final class StatusTable {
             .row("members", s.alive() + " of " + s.members() + " alive")
             .row("tunnels", tunnels(s.tunnels()))
             .row("quorum", quorum(s.quorum()))
+            .row("tolerates", tolerance(s.quorum()))
             .row(
                 "registry",
                 s.raftRole()
@@ -76,6 +77,21 @@ public final class StatusTable {
                 quorum.reachable(),
                 quorum.voters(),
                 quorum.leader() == null ? "" : ", leader " + quorum.leader());
+  }
+
+  private static String tolerance(@Nullable QuorumView quorum) {
+    if (quorum == null || quorum.toleratedFailures() == null) {
+      return UNKNOWN;
+    }
+    int failures = quorum.toleratedFailures();
+    List<String> holders = quorum.caKeyHolders();
+    int recoverable = holders.size() - 1;
+    return "%d host failure%s%s (CA key on %s)"
+        .formatted(
+            failures,
+            failures == 1 ? "" : "s",
+            recoverable > failures ? ", or " + recoverable + " with 'weft registry recover'" : "",
+            holders.isEmpty() ? "no live host" : String.join(", ", holders));
   }
 
   private static String warnings(List<WarningView> warnings) {

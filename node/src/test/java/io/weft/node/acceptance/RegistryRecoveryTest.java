@@ -112,8 +112,8 @@ final class RegistryRecoveryTest {
 
   @Test
   @Order(3)
-  void theLastVoterGoesOnOnlyWhenThatIsSaidAndItsAgentIsStopped() throws Exception {
-    Outcome running = registry(3, "recover", "--yes");
+  void aRestoreNeedsAStoppedAgentAndARecoveryNeedsConfirmation() throws Exception {
+    Outcome running = registry(3, "restore", backup().toString(), "--yes");
     assertThat(running.code()).isEqualTo(5);
     assertThat(running.errorLines()).singleElement().asString().contains("stop it first");
     lab.lab().kill(3);

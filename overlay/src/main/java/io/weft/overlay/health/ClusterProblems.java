@@ -6,6 +6,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,7 @@ public final class ClusterProblems {
 
   public static void find(HostCore core, Quorum quorum, Consumer<Problem> report) {
     registry(core, quorum, report);
+    caKey(core.registry(), quorum, report);
     List<Member> members = core.members();
     List<String> failed = unreachable(core).stream().map(Host::name).toList();
     if (!failed.isEmpty()) {
@@ -75,7 +77,7 @@ public final class ClusterProblems {
               "no registry quorum ("
                   + voters
                   + "): networks, policies and address blocks cannot change",
-              "start or reconnect the voters that 'weft voters' lists; existing endpoints keep working"));
+              "start or reconnect the voters that 'weft voters' lists, or run 'weft registry recover' if they are permanently lost; existing endpoints keep working"));
     } else if (quorum.reachable() < quorum.voters().size()
         && (quorum.reachable() - 1) * 2 <= quorum.voters().size()) {
       report.accept(
@@ -91,6 +93,33 @@ public final class ClusterProblems {
               "this replica of the registry differs from the leader's",
               "follow 'Replica checks' in the upgrade guide"));
     }
+  }
+
+  private static void caKey(RegistryView view, Quorum quorum, Consumer<Problem> report) {
+    List<Host> holders = view.caKeyHolders();
+    if (quorum.leader() != null && quorum.caKeyHolders().isEmpty()) {
+      report.accept(
+          Problem.fail(
+              "ca-key-missing",
+              "no live host has the CA key, so no host can join",
+              "recover the registry on a host that has it; if every copy is lost, run 'weft registry recover --new-ca'"));
+    } else if (holders.size() == 1
+        && view.hosts().stream().filter(host -> host.state() == HostState.ACTIVE).count() > 1) {
+      report.accept(
+          Problem.warn(
+              "ca-key-single-copy",
+              "only " + holders.getFirst().name() + " has the CA key",
+              secondCopyRemedy(view)));
+    }
+  }
+
+  private static String secondCopyRemedy(RegistryView view) {
+    if (view.wantsStandby() || view.wantedVoters().size() > 1) {
+      return "start or join another host, which then receives a copy";
+    }
+    return view.voterPolicy().pinned().isEmpty()
+        ? "upgrade all hosts to feature level 3, which keeps a standby copy, or use three voters"
+        : "pin three voters, or run 'weft voters auto' to allow a standby copy";
   }
 
   /** A list short enough for one line. */

@@ -17,9 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param available whether this host is in contact with a leader, directly or through a voter
  * @param reachable how many voters are alive, this host included
  * @param leader null without a quorum, or while it is unknown
+ * @param caKeyHolders the names of the live hosts that hold the CA key
  */
 public record Quorum(
-    boolean available, SortedSet<NodeId> voters, int reachable, @Nullable Member leader) {
+    boolean available,
+    SortedSet<NodeId> voters,
+    int reachable,
+    @Nullable Member leader,
+    List<String> caKeyHolders) {
+
+  /** How many more hosts can fail, whichever they are, before the quorum is lost. */
+  public int toleratedFailures() {
+    return available ? Math.max(0, reachable - (voters.size() / 2 + 1)) : 0;
+  }
+
   public static Quorum of(HostCore core) {
     SortedSet<NodeId> voters = new TreeSet<>(core.engine().voterIds());
     SortedMap<NodeId, String> roles = core.voterRoles();
@@ -28,8 +39,9 @@ public record Quorum(
       voters.addAll(roles.keySet());
       voters.addAll(core.registry().wantedVoters());
     }
+    List<Member> members = core.members();
     List<Member> alive =
-        core.members().stream()
+        members.stream()
             .filter(m -> m.state() == MemberState.ALIVE && voters.contains(m.id()))
             .toList();
     boolean available = core.registryInReach() && core.registryAgeMillis().isEmpty();
@@ -38,6 +50,13 @@ public record Quorum(
         alive.stream()
             .filter(m -> elected.map(m.id()::equals).orElse("leader".equals(roles.get(m.id()))))
             .findFirst();
-    return new Quorum(available, voters, alive.size(), available ? leader.orElse(null) : null);
+    List<String> holders =
+        members.stream()
+            .filter(m -> m.present() && core.registry().wrappedCaKey(m.id()).isPresent())
+            .map(Member::name)
+            .sorted()
+            .toList();
+    return new Quorum(
+        available, voters, alive.size(), available ? leader.orElse(null) : null, holders);
   }
 }

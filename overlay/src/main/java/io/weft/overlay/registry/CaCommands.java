@@ -40,7 +40,7 @@ public final class CaCommands {
 
     @Override
     public void announce(CommandOutcome outcome) {
-      outcome.event("ca-key-shared", voter.shortForm(), "it is a voter");
+      outcome.event("ca-key-shared", voter.shortForm(), "it is a voter or the standby");
     }
   }
 
@@ -48,7 +48,7 @@ public final class CaCommands {
    * Begins a {@link CaRotation}: from now on this is the CA. Join tokens are void.
    *
    * @param certificate DER
-   * @param keys its private key, sealed to each wanted voter
+   * @param keys its private key, sealed to each wanted voter and the standby
    */
   public record RotateCa(
       int number, Blob certificate, Blob endorsement, SortedMap<NodeId, Blob> keys)

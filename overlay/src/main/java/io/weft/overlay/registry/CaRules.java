@@ -37,7 +37,8 @@ final class CaRules {
             .toList();
     if (!hosts.containsAll(data.wantedVoters)
         || c.number() != data.caRotation.number() + 1
-        || !c.keys().keySet().equals(data.wantedVoters)) {
+        || !c.keys().keySet().containsAll(data.wantedVoters)
+        || !VoterRules.custodians(data).containsAll(c.keys().keySet())) {
       return new Refused(RefusalCode.CONFLICT, "the CA or the voters changed concurrently; retry");
     }
     data.caRotation =

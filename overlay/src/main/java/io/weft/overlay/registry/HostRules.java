@@ -143,6 +143,7 @@ final class HostRules {
       throw new AssertionError("checked before: " + id);
     }
     put(data, id, known.name(), hostState);
+    VoterRules.reviewStandby(data);
     CaRules.advance(data, id, true); // it is waited for no more
     List<Lease> given = new ArrayList<>();
     for (Lease lease : data.heldBy(id, null)) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the registry goes on where its voters are lost for good, or what they hold is not wanted any
@@ -17,6 +18,7 @@ import java.util.TreeSet;
  * @param caKey the CA's key, sealed to it; empty where it has none
  * @param gossipEpochs the gossip keys that this host has
  * @param revoked who was shut out since the state was kept, as far as is known
+ * @param newCa the CA that {@code caKey} belongs to, if it replaces a lost one
  */
 public record NewEra(
     long era,
@@ -24,7 +26,10 @@ public record NewEra(
     String voterName,
     Blob caKey,
     GossipEpochs gossipEpochs,
-    SortedSet<NodeId> revoked) {
+    SortedSet<NodeId> revoked,
+    @Nullable NewCa newCa) {
+  /** The DER certificates of a CA whose key is lost, and of its replacement. */
+  public record NewCa(Blob former, Blob certificate) {}
 
   /**
    * Eras begin at multiples of this, so that the indexes of two never meet: a log grows by this in
@@ -44,6 +49,17 @@ public record NewEra(
   /** Copies the set. */
   public NewEra {
     revoked = Collections.unmodifiableSortedSet(new TreeSet<>(revoked));
+  }
+
+  /** Keeps the CA. */
+  public NewEra(
+      long era,
+      NodeId voter,
+      String voterName,
+      Blob caKey,
+      GossipEpochs gossipEpochs,
+      SortedSet<NodeId> revoked) {
+    this(era, voter, voterName, caKey, gossipEpochs, revoked, null);
   }
 
   /**
@@ -112,6 +128,14 @@ public record NewEra(
       data.wrappedCaKeys.put(voter, caKey);
     }
 
+    if (newCa != null) {
+      // A rotation of this host alone. It has no endorsement, so no other host follows (INV-SEC-4).
+      data.caRotation =
+          new CaRotation(
+              data.caRotation.number() + 1, newCa.former(), Blob.EMPTY, List.of(), List.of(voter));
+      data.caCertificate = newCa.certificate();
+      data.revocations.caRotationBegan();
+    }
     return parts(Blob.of(SnapshotCodec.encode(data)));
   }
 

@@ -277,6 +277,24 @@ public final class RegistryState implements RegistryView {
   }
 
   @Override
+  public boolean wantsStandby() {
+    return VoterRules.wantsStandby(data);
+  }
+
+  @Override
+  public Optional<NodeId> standby() {
+    return VoterRules.standby(data);
+  }
+
+  @Override
+  public List<Host> caKeyHolders() {
+    return data.wrappedCaKeys.keySet().stream()
+        .filter(this::active)
+        .flatMap(id -> host(id).stream())
+        .toList();
+  }
+
+  @Override
   public GossipEpochs gossipEpochs() {
     return data.gossipEpochs;
   }

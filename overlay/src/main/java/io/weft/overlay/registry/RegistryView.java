@@ -104,6 +104,19 @@ public interface RegistryView {
   /** The CA's private key, sealed to this voter. */
   Optional<Blob> wrappedCaKey(NodeId voter);
 
+  /** Whether a non-voter should hold the CA key too, because there is only one voter. */
+  boolean wantsStandby();
+
+  /** The non-voter that holds the CA key for a recovery. */
+  Optional<NodeId> standby();
+
+  default boolean isStandby(NodeId id) {
+    return standby().filter(id::equals).isPresent();
+  }
+
+  /** The active hosts that hold the CA key, by ID. */
+  List<Host> caKeyHolders();
+
   /** Which gossip keys are accepted, and which one seals. */
   GossipEpochs gossipEpochs();
 

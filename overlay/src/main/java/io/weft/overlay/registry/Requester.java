@@ -18,6 +18,7 @@ public record Requester(RegistryView registry, NodeId id) {
 
   /** Includes a former voter that still has the CA key, because it may be the only holder. */
   boolean canSign() {
-    return isVoter() || (isActive() && registry.wrappedCaKey(id).isPresent());
+    return isVoter()
+        || (isActive() && registry.wrappedCaKey(id).isPresent() && !registry.isStandby(id));
   }
 }

@@ -8,11 +8,15 @@ import io.weft.overlay.registry.VoterCommands.SetVoterPolicy;
 import io.weft.overlay.registry.VoterCommands.SetWantedVoters;
 import io.weft.security.identity.NodeId;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for voters and the CA's custody, which is theirs. */
 final class VoterRules {
+  private static final int STANDBY_LEVEL = 3;
+
   private VoterRules() {}
 
   static CommandResult setVoters(RegistryData data, SetWantedVoters c) {
@@ -60,6 +64,7 @@ final class VoterRules {
       return bad;
     }
     data.voterPolicy = policy;
+    reviewStandby(data);
     return new Done(new Nothing());
   }
 
@@ -90,11 +95,41 @@ final class VoterRules {
 
   /**
    * Takes the CA's key from those that are voters no more, but only when every voter holds it:
-   * until then a former voter may be the only one that can pass it on.
+   * until then a former voter may be the only one that can pass it on. A standby keeps it.
    */
   static void withdrawCaKeys(RegistryData data) {
     if (data.wrappedCaKeys.keySet().containsAll(data.wantedVoters)) {
-      data.wrappedCaKeys.keySet().retainAll(data.wantedVoters);
+      data.wrappedCaKeys.keySet().retainAll(custodians(data));
     }
+  }
+
+  /** Withdraws the key from a standby that has departed or is no longer wanted. */
+  static void reviewStandby(RegistryData data) {
+    if (data.featureLevel >= STANDBY_LEVEL) {
+      withdrawCaKeys(data);
+    }
+  }
+
+  /** An operator who pins the voters has also decided which hosts are trusted with the key. */
+  static boolean wantsStandby(RegistryData data) {
+    return data.featureLevel >= STANDBY_LEVEL
+        && data.wantedVoters.size() == 1
+        && data.voterPolicy.pinned().isEmpty();
+  }
+
+  static Optional<NodeId> standby(RegistryData data) {
+    if (!wantsStandby(data) || !data.wrappedCaKeys.keySet().containsAll(data.wantedVoters)) {
+      return Optional.empty();
+    }
+    return data.wrappedCaKeys.keySet().stream()
+        .filter(id -> !data.wantedVoters.contains(id) && Refusals.activeHost(data, id) == null)
+        .findFirst();
+  }
+
+  /** The voters and the standby. */
+  static SortedSet<NodeId> custodians(RegistryData data) {
+    TreeSet<NodeId> custodians = new TreeSet<>(data.wantedVoters);
+    standby(data).ifPresent(custodians::add);
+    return custodians;
   }
 }

@@ -78,8 +78,8 @@ class AutomaticRotationTest {
 
   @Test
   void revokingANonVoterKeepsTheCa() {
-    world.grown(2);
-    revoke(2);
+    world.grown(3).joined(4, 1);
+    revoke(4);
     untilRotated();
     assertThat(caReplaced()).isFalse();
   }

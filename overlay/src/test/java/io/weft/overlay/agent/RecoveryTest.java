@@ -22,12 +22,16 @@ import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EraFounder;
 import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.security.custody.CaCustody;
+import io.weft.security.identity.ClusterCa;
 import io.weft.vxlan.ip.IpPrefix;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,10 @@ class RecoveryTest {
 
   /** What the command does on a host whose agent is stopped, with a state of this host's choice. */
   private void recover(SimHost host, Blob state) throws Exception {
+    recover(host, state, null);
+  }
+
+  private void recover(SimHost host, Blob state, @Nullable ClusterCa newCa) throws Exception {
     long index = java.util.Objects.requireNonNull(host.savedRegistry).index();
     long era = NewEra.after(index, 7);
     EraLogs logs =
@@ -63,6 +71,15 @@ class RecoveryTest {
             new EngineConfig(host.engineDirectory, host.id, 1_000, 250, 5_000, 30_000, 1 << 20),
             world.clock.engineRuntime());
     RegistryState read = RegistryState.restore(state.toByteArray());
+    Blob key = read.wrappedCaKey(host.id).orElse(Blob.EMPTY);
+    NewEra.NewCa replacement = null;
+    if (newCa != null) {
+      key = Blob.of(CaCustody.wrap(newCa, host.identity.certificate().getPublicKey()));
+      replacement =
+          new NewEra.NewCa(
+              read.caCertificate().orElseThrow(), Blob.of(newCa.certificate().getEncoded()));
+      host.identity = host.identity.believing(newCa.certificate());
+    }
     try (EraFounder founder = new EraFounder(logs, era, world.clock.random())) {
       var founded =
           founder.found(
@@ -70,9 +87,10 @@ class RecoveryTest {
                   era,
                   host.id,
                   host.identity.name(),
-                  read.wrappedCaKey(host.id).orElse(Blob.EMPTY),
+                  key,
                   read.gossipEpochs(),
-                  new TreeSet<>()),
+                  new TreeSet<>(),
+                  replacement),
               state.toByteArray());
       world.until("the new era's log is written", founded::isDone);
       host.savedRegistry =
@@ -440,6 +458,44 @@ class RecoveryTest {
     world.until(
         "the leader has the key", () -> client.registry().wrappedCaKey(client.id).isPresent());
     world.joined(5, client.number);
+  }
+
+  @Test
+  void theStandbyRecoversAndTheReturningVoterFollows() throws Exception {
+    world.grown(2).run(5_000);
+    world.live().forEach(SimHost::crash);
+    recover(world.get(2), copy(world.get(2)));
+    world.get(2).restart();
+    world.until("2 leads", () -> world.leader() != null);
+    world.get(1).restart();
+    sameRegistryEverywhere();
+    world.until("1 is the standby", () -> world.get(1).registry().isStandby(world.get(1).id));
+    assertThat(world.joined(3, 1).identity.caCertificate()).isEqualTo(Keys.CA.certificate());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMemberThatCreatesANewCaTakesOverNobodyINVSEC4(boolean votersAreLost) throws Exception {
+    SimHost member = world.grown(3).joined(4, 1);
+    world.joined(5, 1);
+    world.run(2_000);
+    if (votersAreLost) {
+      world.voters().forEach(voter -> world.get(voter).crash());
+    }
+    member.crash();
+    List<SimHost> others = world.live();
+    ClusterCa newCa = ClusterCa.successor(Keys.CA.certificate(), Instant.EPOCH);
+    recover(member, copy(member), newCa);
+    member.restart();
+    world.run(30_000);
+
+    assertThat(member.identity.believed()).containsExactly(newCa.certificate());
+    assertThat(others)
+        .isNotEmpty()
+        .allMatch(h -> h.registry().era() == 0 && !h.identity.believes(newCa.fingerprint()));
+    if (!votersAreLost) {
+      assertThat(world.submit(5, RED)).isInstanceOf(CommandResult.NetworkAnswer.class);
+    }
   }
 
   private void tell(long index, byte[] state, byte[] proof) {

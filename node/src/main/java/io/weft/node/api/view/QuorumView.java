@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,5 +8,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reachable how many voters are alive
  * @param leader the leader's name; null if none is known
+ * @param toleratedFailures how many more hosts can fail, whichever they are, before the quorum is
+ *     lost; null from an older agent
+ * @param caKeyHolders the names of the live hosts that hold the CA key
  */
-public record QuorumView(boolean available, int voters, int reachable, @Nullable String leader) {}
+public record QuorumView(
+    boolean available,
+    int voters,
+    int reachable,
+    @Nullable String leader,
+    @Nullable Integer toleratedFailures,
+    List<String> caKeyHolders) {
+  /** Older agents omit the holders. */
+  public QuorumView {
+    caKeyHolders = caKeyHolders == null ? List.of() : List.copyOf(caKeyHolders);
+  }
+
+  /** As 0.2.0 reports it. */
+  public QuorumView(boolean available, int voters, int reachable, @Nullable String leader) {
+    this(available, voters, reachable, leader, null, List.of());
+  }
+}

@@ -132,6 +132,7 @@ public final class HostAdminController implements Controller {
     TreeMap<NodeId, Blob> keys = new TreeMap<>();
     view.wantedVoters()
         .forEach(voter -> keys.computeIfAbsent(voter, id -> localCa.sealed(next, id)));
+    view.standby().ifPresent(host -> keys.computeIfAbsent(host, id -> localCa.sealed(next, id)));
     proposer.submit(
         new CaCommands.RotateCa(
             view.caRotation().number() + 1,

@@ -308,6 +308,10 @@ public final class JoinController implements Controller {
 
   private void forward(JoinRequest request, String from, Consumer<JoinReply> reply) {
     NodeId voter = voters.reachableVoter(1);
+    if (voter == null && voters.leads()) {
+      reply.accept(refusal("the only voter does not have the CA key; see 'weft status' on it"));
+      return;
+    }
     if (voter == null || forwarded.size() >= MAX_PENDING) {
       reply.accept(refusal("no voter of the cluster can be reached from here; try another host"));
       return;

@@ -78,10 +78,8 @@ public final class RotationScheduler implements Controller {
 
   /** Why the CA cannot be rotated soon, or null. */
   public @Nullable String caBlocker() {
-    if (view().hosts().stream()
-        .noneMatch(
-            host -> view().active(host.id()) && view().wrappedCaKey(host.id()).isPresent())) {
-      return "no active host has the CA key; create a new cluster";
+    if (view().caKeyHolders().isEmpty()) {
+      return "no active host has the CA key; run 'weft registry recover --new-ca'";
     }
     return view().isYoung()
         ? "the registry was just recovered; wait for one quarantine period"

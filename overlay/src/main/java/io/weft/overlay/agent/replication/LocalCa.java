@@ -35,9 +35,12 @@ public final class LocalCa {
     return Instant.ofEpochMilli(Math.max(context.out().wallMillis(), replica.view().timeMillis()));
   }
 
-  /** Null where this host holds no key. */
+  /** Null where this host holds no key, or only keeps it for a recovery. */
   public @Nullable ClusterCa ca() {
-    Blob wrapped = replica.view().wrappedCaKey(context.self).orElse(null);
+    Blob wrapped =
+        replica.view().isStandby(context.self)
+            ? null
+            : replica.view().wrappedCaKey(context.self).orElse(null);
     if (wrapped == null || !wrapped.equals(opened)) {
       ca = null; // another votes in this host's place and signs, or the CA was replaced
     }

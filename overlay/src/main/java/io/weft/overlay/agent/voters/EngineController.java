@@ -27,6 +27,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.Pem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -342,19 +343,21 @@ public final class EngineController implements Controller {
             .isPresent();
   }
 
-  /** Gives the CA's key to every voter that should hold it and does not yet. */
+  /** Gives the CA's key to every voter that lacks it, and to a standby. */
   private void shareCaKey() {
     RegistryView view = replica.view();
     ClusterCa ca = localCa.ca();
     if (ca == null || asked) {
       return;
     }
-    for (NodeId voter : view.wantedVoters()) {
-      Blob key = view.wrappedCaKey(voter).isPresent() ? null : localCa.sealed(ca, voter);
+    List<NodeId> custodians = new ArrayList<>(view.wantedVoters());
+    controller.nextStandby().ifPresent(custodians::add);
+    for (NodeId host : custodians) {
+      Blob key = view.wrappedCaKey(host).isPresent() ? null : localCa.sealed(ca, host);
       if (key != null) {
         asked = true;
         proposer.submit(
-            new CaCommands.StoreWrappedCaKey(voter, key, view.caRotation().number()),
+            new CaCommands.StoreWrappedCaKey(host, key, view.caRotation().number()),
             new Ignored<>(() -> asked = false));
         return;
       }

@@ -21,7 +21,9 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.VoterCommands;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -88,6 +90,19 @@ public final class VoterController implements Controller {
       proposer.submit(
           new VoterCommands.SetWantedVoters(chosen), new Ignored<>(() -> asked = false));
     }
+  }
+
+  /** The longest-standing live host, if a standby is needed and the voters are not changing. */
+  Optional<NodeId> nextStandby() {
+    RegistryView view = replica.view();
+    if (asked || !view.wantsStandby() || view.standby().isPresent() || !settled(view)) {
+      return Optional.empty();
+    }
+    return view.hosts().stream()
+        .filter(host -> view.active(host.id()) && !host.id().equals(context.self))
+        .filter(host -> standing(host, directory.member(host.id()).orElse(null)) == Standing.FIT)
+        .min(Comparator.comparingLong(Host::sinceMillis))
+        .map(Host::id);
   }
 
   /** Whether those who should vote do, and each could stand in for the others altogether. */
