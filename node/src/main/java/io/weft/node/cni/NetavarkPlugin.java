@@ -1,5 +1,6 @@
 package io.weft.node.cni;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -35,7 +36,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
       return PluginCall.success(
           switch (call.command()) {
             case "create" -> plugin.create();
-            case "setup" -> plugin.setup(call.netns());
+            case "setup" -> plugin.setup(call.netns(), hasOwnDns(call.args()));
             case "teardown" -> {
               containers.release(plugin.owner(), false);
               yield null;
@@ -53,12 +54,13 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
         .fieldNames()
         .forEachRemaining(
             key -> {
-              if (!key.equals("network") && !key.equals("socket") && !key.startsWith(LABEL)) {
+              if (!List.of("network", "socket", "resolver").contains(key) && !key.startsWith(LABEL)) {
                 throw invalid(
-                    "unknown option '%s'; use network, socket or label.KEY"
+                    "unknown option '%s'; use network, socket, resolver or label.KEY"
                         .formatted(InputText.excerpt(key)));
               }
             });
+    var _ = usesResolver(input);
     Network network = network(input);
     List<String> subnets =
         Stream.of(network.subnet(), network.subnet6())
@@ -86,7 +88,33 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             input.path("internal").asBoolean() || network.kind() == NetworkKind.INTERNAL);
   }
 
-  private JsonNode setup(String netns) {
+  /** Whether the container was created with {@code --dns}; its own arguments do not count. */
+  private static boolean hasOwnDns(String podmanSpec) {
+    try {
+      JsonNode spec = PluginCall.JSON.readTree(podmanSpec);
+      List<String> words = new ArrayList<>(PluginCall.texts(spec.path("containerCreateCommand")));
+      for (String argument : PluginCall.texts(spec.path("command")).reversed()) {
+        if (words.isEmpty() || !words.getLast().equals(argument)) {
+          break;
+        }
+        words.removeLast();
+      }
+      return words.stream().anyMatch(word -> word.equals("--dns") || word.startsWith("--dns="));
+    } catch (JsonProcessingException _) {
+      return false;
+    }
+  }
+
+  private static boolean usesResolver(JsonNode config) {
+    return switch (config.at("/options/resolver").asText("true")) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw invalid("the option resolver must be true or false");
+    };
+  }
+
+  private JsonNode setup(String netns, boolean ownDns) {
+    boolean resolver = usesResolver(input.path("network"));
     JsonNode options = input.path("network_options");
 
     Network network = network(input.path("network"));
@@ -116,12 +144,14 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 metadata,
                 PluginCall.texts(options.path("static_ips")),
                 options.path("static_mac").asText(""),
-                true,
+                resolver,
                 !input.at("/network/internal").asBoolean()));
     publish(attached, ports);
     ObjectNode status = PluginCall.JSON.createObjectNode();
+    if (resolver && !ownDns) { // given a name server, podman drops the user's
     status.putArray("dns_server_ips").add(Containers.NAMESERVER);
     status.putArray("dns_search_domains").add(network.name() + ".weft");
+}
     ArrayNode subnets =
         status
             .putObject("interfaces")
