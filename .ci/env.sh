@@ -7,6 +7,7 @@ export WEFT_CACHE=${WEFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/weft}
 export WEFT_RELEASED=$WEFT_CACHE/release-$RELEASE/weft
 export WEFT_FIRST_RELEASE=$WEFT_CACHE/release-$FIRST_RELEASE/weft
 export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
+export HOST_SOFTWARE=$WEFT_CACHE/host-software
 export PODMAN5_ROOT=$WEFT_CACHE/podman5
 export PATH="$WEFT_CACHE/bin:$PATH:/usr/sbin:/sbin"
 

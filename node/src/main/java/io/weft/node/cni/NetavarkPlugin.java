@@ -54,7 +54,8 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
         .fieldNames()
         .forEachRemaining(
             key -> {
-              if (!List.of("network", "socket", "resolver").contains(key) && !key.startsWith(LABEL)) {
+              if (!List.of("network", "socket", "resolver").contains(key)
+                  && !key.startsWith(LABEL)) {
                 throw invalid(
                     "unknown option '%s'; use network, socket, resolver or label.KEY"
                         .formatted(InputText.excerpt(key)));
@@ -149,9 +150,9 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     publish(attached, ports);
     ObjectNode status = PluginCall.JSON.createObjectNode();
     if (resolver && !ownDns) { // given a name server, podman drops the user's
-    status.putArray("dns_server_ips").add(Containers.NAMESERVER);
-    status.putArray("dns_search_domains").add(network.name() + ".weft");
-}
+      status.putArray("dns_server_ips").add(Containers.NAMESERVER);
+      status.putArray("dns_search_domains").add(network.name() + ".weft");
+    }
     ArrayNode subnets =
         status
             .putObject("interfaces")

@@ -3,6 +3,7 @@ package io.weft.node.doctor;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
@@ -95,7 +96,14 @@ public record AgentProbe(
   /** The host's checks, followed by the agent's. */
   public Diagnosis diagnose(WeftConfig config) {
     HostFiles files = new HostFiles(config.dataDir());
-    List<Check> all = new ArrayList<>(Doctor.examine(config, running).checks());
+    List<Check> all = new ArrayList<>();
+    List<NetworkView> networks = List.of();
+    try {
+      networks = responsive ? promptly(client::networks).networks() : networks;
+    } catch (ApiException e) {
+      all.add(Check.warn("networks", "not checked against the firewall", e.line()));
+    }
+    all.addAll(Doctor.examine(config, running, networks).checks());
     if (!running && files.ranBefore()) {
       all.add(
           Check.fail(

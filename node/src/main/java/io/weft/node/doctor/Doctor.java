@@ -2,11 +2,13 @@ package io.weft.node.doctor;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.node.api.ApiException;
+import io.weft.node.api.view.NetworkView;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.driver.DriverKind;
+import io.weft.vxlan.ip.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -25,16 +27,29 @@ public final class Doctor {
    *     it
    */
   public static Diagnosis examine(WeftConfig config, boolean agentRuns) {
+    return examine(config, agentRuns, List.of());
+  }
+
+  static Diagnosis examine(WeftConfig config, boolean agentRuns, List<NetworkView> networks) {
     Permissions permissions = new Permissions();
     List<Check> checks = new ArrayList<>(List.of(permissions.capabilities()));
     Optional<DriverKind> kind = Optional.empty();
     try {
-      InetAddress local = Underlay.of(config, knownPeers(config)).local();
+      List<PeerAddress> peers = knownPeers(config);
+      InetAddress local = Underlay.of(config, peers).local();
       checks.addAll(new Wire(config, local).examine());
       if (permissions.allowDevices()) {
         Devices devices = new Devices(config, local);
         checks.addAll(devices.examine(agentRuns));
         kind = devices.kind();
+        FirewallChecks firewall = new FirewallChecks(local);
+        checks.add(
+            firewall.ports(
+                config,
+                peers.stream().map(peer -> IpAddress.of(peer.ip())).toList(),
+                kind.equals(Optional.of(DriverKind.KERNEL))));
+        checks.add(firewall.bridged(networks));
+        checks.addAll(firewall.outbound());
         checks.add(PolicyCheck.examine());
       }
       checks.add(

@@ -5,18 +5,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks host settings that only matter once there are endpoints. */
 final class HostServices {
 
-  private record Manager(String name, String runsIf, String file) {}
+  private record Manager(
+      String name, String runsIf, List<String> directories, List<String> files) {}
 
   private static final List<Manager> MANAGERS =
       List.of(
-          new Manager("NetworkManager", "run/NetworkManager", "NetworkManager/conf.d/50-weft.conf"),
-          new Manager("networkd", "run/systemd/netif/state", "systemd/network/05-weft.network"),
-          new Manager("firewalld", "run/firewalld", "firewalld/zones/weft.xml"));
+          new Manager(
+              "NetworkManager",
+              "run/NetworkManager",
+              List.of("etc", "run", "usr/lib"),
+              List.of("NetworkManager/conf.d/50-weft.conf")),
+          new Manager(
+              "networkd",
+              "run/systemd/netif/state",
+              List.of("etc", "run", "usr/local/lib", "usr/lib"),
+              List.of("systemd/network/05-weft.network")),
+          new Manager(
+              "firewalld",
+              "run/firewalld",
+              List.of("etc", "usr/lib"),
+              List.of(
+                  "firewalld/zones/weft.xml",
+                  "firewalld/policies/weft-outbound.xml",
+                  "firewalld/policies/weft-inbound.xml")));
 
   private HostServices() {}
 
@@ -29,15 +44,21 @@ final class HostServices {
   }
 
   private static Check check(Path root, Manager manager) {
-    return Stream.of("etc", "run", "usr/local/lib", "usr/lib")
-            .anyMatch(
-                directory -> !Files.notExists(root.resolve(directory).resolve(manager.file())))
-        ? Check.ok(manager.name(), "configured for Weft's devices")
+    List<String> missing =
+        manager.files().stream()
+            .filter(
+                file ->
+                    manager.directories().stream()
+                        .allMatch(
+                            directory -> Files.notExists(root.resolve(directory).resolve(file))))
+            .toList();
+    return missing.isEmpty()
+        ? Check.ok(manager.name(), "Weft's configuration is installed")
         : Check.warn(
             manager.name(),
             "may interfere with Weft's devices",
-            "install the package, or copy packaging/lib/%1$s to /etc/%1$s"
-                .formatted(manager.file()));
+            "install the package, or copy these from Weft's lib directory to /etc and reload: "
+                + String.join(" ", missing));
   }
 
   /** The running agent compares the limit with its endpoints and reports a shortfall. */

@@ -1,6 +1,5 @@
 package io.weft.node.doctor;
 
-import io.weft.vxlan.driver.BridgeFirewall;
 import io.weft.vxlan.ffi.Clocks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +23,7 @@ final class Kernel {
   }
 
   static List<Check> examine() {
-    return List.of(forwarding(), bridgedFrames(), clock());
+    return List.of(forwarding(), clock());
   }
 
   private static Check forwarding() {
@@ -34,16 +33,6 @@ final class Kernel {
             "ip_forward",
             "off: endpoints cannot reach anything outside their network",
             "sysctl -w net.ipv4.ip_forward=1, if endpoints need external access through this host");
-  }
-
-  private static Check bridgedFrames() {
-    return BridgeFirewall.isOutOfReach()
-        ? Check.fail(
-            "br_netfilter",
-            "bridged frames pass through the firewall, and Weft cannot add a rule to accept its"
-                + " traffic",
-            "install iptables, or sysctl -w net.bridge.bridge-nf-call-iptables=0")
-        : Check.ok("br_netfilter", "bridged traffic is allowed within Weft networks");
   }
 
   private static Check clock() {

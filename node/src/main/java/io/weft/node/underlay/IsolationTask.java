@@ -4,16 +4,19 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.gateway.ReversePaths;
 import io.weft.vxlan.netlink.NetlinkException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the {@link HostIsolation}. */
+/** Maintains the {@link HostIsolation}, and the {@link ReversePaths} that relax it. */
 final class IsolationTask implements HostTask {
 
   /** A kernel that lacks a module runs modprobe at each attempt. */
@@ -22,6 +25,7 @@ final class IsolationTask implements HostTask {
   private static final int WARNING_RUNS = 60;
 
   private final HostIsolation isolation;
+  private final ReversePaths reversePaths = new ReversePaths();
   private final int floodLimit;
   private final Consumer<HostInput> inputs;
   private @Nullable Problem failure;
@@ -39,6 +43,31 @@ final class IsolationTask implements HostTask {
 
   @Override
   public List<Problem> run(Snapshot state) {
+    List<Problem> problems = new ArrayList<>(installed ? routeIpv6(state) : List.of());
+    problems.addAll(isolate(state));
+    return problems;
+  }
+
+  private List<Problem> routeIpv6(Snapshot state) {
+    List<Integer> ipv6 =
+        state.networks().stream().filter(n -> n.subnet6() != null).map(Network::vni).toList();
+    List<Integer> present =
+        state.present().stream().map(DesiredNetwork::vni).filter(ipv6::contains).toList();
+    try {
+      if (state.settled() || !present.isEmpty()) {
+        reversePaths.reconcile(present);
+      }
+      return List.of();
+    } catch (LibcException | NetlinkException | UncheckedIOException e) {
+      return List.of(
+          Problem.warn(
+              "host-check-failed",
+              "firewalld may drop IPv6 between endpoints: " + e.getMessage(),
+              "set IPv6_rpfilter=no in firewalld.conf"));
+    }
+  }
+
+  private List<Problem> isolate(Snapshot state) {
     runs++;
     if (installed || runs % RETRY_RUNS == 0) {
       reconcile(
@@ -57,7 +86,9 @@ final class IsolationTask implements HostTask {
               .toList();
       state.present().stream()
           .filter(network -> !routed.contains(network.vni()))
-          .forEach(network -> HostIsolation.harden(network.bridgeName()));
+          .forEach(
+              network ->
+                  HostIsolation.harden(network.bridgeName(), reversePaths.serves(network.vni())));
     } catch (UncheckedIOException _) {
       // /proc/sys is read-only in a container; the tables are enough.
     }

@@ -93,12 +93,15 @@ final class PodmanTest {
     String show = " localhost/busybox sh -c 'grep nameserver /etc/resolv.conf'";
     String own = flags + "--network blue --dns 192.0.2.254" + show;
     assertThat(host.sh(podman + " run" + own)).isEqualTo("nameserver 192.0.2.254");
-    assertThat(host.sh("%1$s start -a $(%1$s create %2$s)".formatted(podman, own))).isEqualTo("nameserver 192.0.2.254");
-    assertThat(host.sh(podman + " run" + flags + "--network blue" + show + " --dns 192.0.2.254")).isEqualTo("nameserver 127.0.0.11");
+    assertThat(host.sh("%1$s start -a $(%1$s create %2$s)".formatted(podman, own)))
+        .isEqualTo("nameserver 192.0.2.254");
+    assertThat(host.sh(podman + " run" + flags + "--network blue" + show + " --dns 192.0.2.254"))
+        .isEqualTo("nameserver 127.0.0.11");
     String create = podman + " network create bare -d weft -o network=blue -o resolver=";
     assertThat(host.run(create + "maybe").err()).contains("true or false");
     host.sh(create + "false");
-    assertThat(host.sh(podman + " run" + flags + "--network bare" + show)).doesNotContain("127.0.0.11");
+    assertThat(host.sh(podman + " run" + flags + "--network bare" + show))
+        .doesNotContain("127.0.0.11");
   }
 
   private static void configure(Host host, String podman, String backend, String root)

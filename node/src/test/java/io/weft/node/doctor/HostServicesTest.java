@@ -18,6 +18,14 @@ final class HostServicesTest {
       Files.createDirectories(root.resolve("run").resolve(running));
     }
     assertThat(HostServices.managers(root)).hasSize(3).allMatch(check -> check.hint() != null);
+    Path local = Files.createDirectory(root.resolve("usr")).resolve("local");
+    Files.createSymbolicLink(local, Path.of("src/main/packaging").toAbsolutePath());
+    assertThat(HostServices.managers(root))
+        .filteredOn(check -> check.hint() == null)
+        .extracting(Check::name)
+        .containsExactly("networkd");
+    Files.delete(local);
+    Files.delete(root.resolve("usr"));
     Files.createSymbolicLink(root.resolve("usr"), Path.of("src/main/packaging").toAbsolutePath());
     assertThat(HostServices.managers(root)).hasSize(3).allMatch(check -> check.hint() == null);
   }

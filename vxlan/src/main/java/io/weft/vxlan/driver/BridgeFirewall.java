@@ -3,18 +3,17 @@ package io.weft.vxlan.driver;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkNews;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.netns.NetworkNamespace;
-import java.io.File;
+import io.weft.vxlan.nftables.Table;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is one rule for each family, about frames from one port of a bridge to another: nothing
  * that is routed passes by it. It is only there where iptables has rules at all, and stays when the
- * agent ends, as the networks do. It is set by iptables itself, which knows where this host keeps
- * its rules; who changes them is noticed by what the kernel tells or by a {@link LegacyFilter}, or
- * else within half a minute.
+ * agent ends, as the networks do. It is set in each backend that is in use; who changes the rules
+ * is noticed by what the kernel tells or by a {@link LegacyFilter}, or else within half a minute.
  *
  * <p>{@link #forGateway} maintains the rules for endpoints' default routes in the same way.
  */
@@ -63,13 +61,29 @@ public final class BridgeFirewall implements AutoCloseable {
   private static final Path SWITCHES = Path.of("/proc/sys/net/bridge");
 
   private enum Family {
-    IPV4("iptables"),
-    IPV6("ip6tables");
+    IPV4("iptables", LegacyFilter.IPV4),
+    IPV6("ip6tables", LegacyFilter.IPV6);
 
     private final String program;
+    private final LegacyFilter legacy;
 
-    Family(String program) {
+    Family(String program, LegacyFilter legacy) {
       this.program = program;
+      this.legacy = legacy;
+    }
+
+    /** Either backend can drop a packet, and an image's default need not be the host's. */
+    List<FirewallProgram> backends() {
+      return Stream.concat(
+              FirewallProgram.find(program + "-nft")
+                  .or(() -> FirewallProgram.find(program))
+                  .filter(_ -> hasNftFilter())
+                  .stream(),
+              FirewallProgram.find(program + "-legacy")
+                  .or(() -> FirewallProgram.find(program))
+                  .filter(_ -> legacy.exists())
+                  .stream())
+          .toList();
     }
   }
 
@@ -81,11 +95,8 @@ public final class BridgeFirewall implements AutoCloseable {
     }
   }
 
-  private record Ended(int code, List<String> lines) {}
-
   private final NetworkNamespace host = NetworkNamespace.current();
   private final @Nullable NetlinkNews rules;
-  private final String variant;
   private final List<Rule> accepted;
   private String legacy = "";
   private List<ApplyFailure> failures = List.of();
@@ -101,7 +112,7 @@ public final class BridgeFirewall implements AutoCloseable {
   public static boolean isOutOfReach() {
     for (Family family : Family.values()) {
       try {
-        if (isAsked(family) && find(family.program).isEmpty()) {
+        if (isAsked(family) && FirewallProgram.find(family.program).isEmpty()) {
           return true;
         }
       } catch (IOException e) {
@@ -113,17 +124,11 @@ public final class BridgeFirewall implements AutoCloseable {
 
   /** For the calling thread's network namespace. */
   BridgeFirewall() {
-    this("");
+    this(List.of(new Rule(MARK, true, RULE)));
   }
 
-  /** With other programs than the host's own, whose names end so: "-legacy". */
-  BridgeFirewall(String variant) {
-    this(variant, List.of(new Rule(MARK, true, RULE)));
-  }
-
-  private BridgeFirewall(String variant, List<Rule> accepted) {
+  private BridgeFirewall(List<Rule> accepted) {
     this.accepted = accepted;
-    this.variant = variant;
     rules = watch();
   }
 
@@ -137,7 +142,6 @@ public final class BridgeFirewall implements AutoCloseable {
   /** Accepts what the host routes for its networks; the table weft-access filters that. */
   public static BridgeFirewall forRoutedBridges() {
     return new BridgeFirewall(
-        "",
         List.of(
             Rule.routed("weft-routed-out", "-i " + DeviceNames.ALL_BRIDGES),
             Rule.routed("weft-routed-in", "-o " + DeviceNames.ALL_BRIDGES)));
@@ -147,7 +151,6 @@ public final class BridgeFirewall implements AutoCloseable {
   public static BridgeFirewall forGateway() {
     String links = DeviceNames.GATEWAY + "+";
     return new BridgeFirewall(
-        "",
         List.of(
             Rule.routed("weft-outbound", "-i " + links),
             Rule.routed(
@@ -193,10 +196,11 @@ public final class BridgeFirewall implements AutoCloseable {
     List<ApplyFailure> failed = new ArrayList<>();
     host.run(
         () -> {
-          for (Family family : Family.values()) {
+          for (FirewallProgram program :
+              Stream.of(Family.values()).flatMap(family -> family.backends().stream()).toList()) {
             try {
               synchronized (BridgeFirewall.class) { // or two threads could add the same rule
-                see(family, networks, found);
+                see(program, networks, found);
               }
             } catch (IOException e) {
               failed.add(
@@ -217,22 +221,24 @@ public final class BridgeFirewall implements AutoCloseable {
     return notification.attributes(NFGENMSG_BYTES).string(NFTA_TABLE, "").equals("filter");
   }
 
-  private void see(Family family, boolean networks, List<String> found) throws IOException {
-    Optional<String> program = find(family.program + variant);
+  private void see(FirewallProgram program, boolean networks, List<String> found)
+      throws IOException {
     // Whatever the sysctl says, since policy may enable br_netfilter on single bridges.
-    if (program.isEmpty()
-        || (accepted.stream().allMatch(Rule::bridged) && !Files.exists(SWITCHES))) {
+    if (accepted.stream().allMatch(Rule::bridged) && !Files.exists(SWITCHES)) {
       return;
     }
-    List<String> present = run(program.get(), "-S", List.of("FORWARD"));
+    List<String> present = run(program, "-S", List.of("FORWARD"));
     for (Rule rule : accepted) {
       boolean there = present.stream().anyMatch(line -> line.contains(rule.mark()));
       if (networks && !there && !present.equals(NO_RULES)) {
         // Routed traffic stays subject to the operator's rules, such as those in DOCKER-USER.
-        run(program.get(), rule.bridged() ? "-I" : "-A", rule.words());
-        found.add(family.program + " lacked the FORWARD rule " + rule.mark());
+        run(program, rule.bridged() ? "-I" : "-A", rule.words());
+        found.add(
+            program.path().getFileName().toString().replace("-nft", "")
+                + " lacked the FORWARD rule "
+                + rule.mark());
       } else if (!networks && there) {
-        run(program.get(), "-D", rule.words());
+        run(program, "-D", rule.words());
       }
     }
   }
@@ -243,39 +249,18 @@ public final class BridgeFirewall implements AutoCloseable {
     return Files.exists(file) && Files.readString(file).strip().equals("1");
   }
 
-  private static Optional<String> find(String program) {
-    String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
-    return Stream.concat(
-            Stream.of(path.split(File.pathSeparator, -1)), Stream.of("/usr/sbin", "/sbin"))
-        .filter(directory -> !directory.isEmpty())
-        .map(directory -> Path.of(directory, program))
-        .filter(Files::isExecutable)
-        .map(Path::toString)
-        .findFirst();
+  private static boolean hasNftFilter() {
+    try {
+      return Table.all().stream()
+          .anyMatch(table -> table.name().equals("filter") && !table.equals(Table.inet("filter")));
+    } catch (LibcException | NetlinkException _) {
+      return true; // iptables will report what is wrong
+    }
   }
 
-  private static List<String> run(String program, String action, List<String> rule)
+  private static List<String> run(FirewallProgram program, String action, List<String> rule)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(program, "-w", PATIENCE, action));
-    command.addAll(rule);
-    Ended ended = run(command);
-    if (ended.code() != 0) {
-      throw new IOException(String.join(" ", command) + " says " + String.join(" ", ended.lines()));
-    }
-    return ended.lines();
-  }
-
-  private static Ended run(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try (var in = process.getInputStream()) {
-      process.getOutputStream().close();
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return new Ended(process.waitFor(), text.lines().toList());
-    } catch (InterruptedException e) {
-      process.destroy();
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
+    return program.run(Stream.concat(Stream.of("-w", PATIENCE, action), rule.stream()).toList());
   }
 
   @Override

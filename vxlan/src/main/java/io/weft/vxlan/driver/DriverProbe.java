@@ -45,7 +45,7 @@ public final class DriverProbe {
             ? KernelFeatures.missing(config)
                 .map(feature -> new Result(DriverKind.USER, "the kernel lacks " + feature))
                 .orElse(new Result(DriverKind.KERNEL, found.reason()))
-            : new Result(DriverKind.USER, "no kernel ESP: " + found.reason());
+            : new Result(DriverKind.USER, "no kernel ESP with AES-GCM");
       }
     };
   }

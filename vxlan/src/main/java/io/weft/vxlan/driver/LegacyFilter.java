@@ -44,6 +44,10 @@ enum LegacyFilter {
     return IPV4.outline() + "/" + IPV6.outline();
   }
 
+  boolean exists() {
+    return !outline().isEmpty();
+  }
+
   private String outline() {
     try {
       // To ask for a table that is not there would make it.

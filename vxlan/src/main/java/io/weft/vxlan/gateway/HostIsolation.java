@@ -128,11 +128,11 @@ public final class HostIsolation {
   }
 
   /** A second barrier on a bridge, for the time after a firewall flush. */
-  public static void harden(String bridge) {
+  public static void harden(String bridge, boolean keepIpv6) {
     new Sysctl(true, bridge, "accept_ra").set(false);
     int vni = DeviceNames.vniOfBridge(bridge).orElseThrow();
     boolean balances = new Sysctl(false, DeviceNames.SERVICES + vni, "forwarding").exists();
-    if (!balances) { // services need an IPv6 route on the bridge
+    if (!balances && !keepIpv6) { // services need an IPv6 route on the bridge
       new Sysctl(true, bridge, "disable_ipv6").set(true);
     }
     new Sysctl(false, bridge, "route_localnet").set(false);
@@ -150,5 +150,6 @@ public final class HostIsolation {
   public static void remove() {
     OwnTable.remove(Table.bridge(TABLE));
     OwnTable.remove(TABLE);
+    ReversePaths.remove();
   }
 }

@@ -67,7 +67,7 @@ public final class PathRoutes {
       for (InetAddress peer : missing) {
         PolicyRouting.ensure(
             socket,
-            rule(PolicyRouting.RTM_NEWRULE, peer.getAddress())
+            PolicyRouting.protect(rule(PolicyRouting.RTM_NEWRULE, peer.getAddress()))
                 .attributeU8(FRA_IP_PROTO, UDP)
                 .attribute(FRA_DPORT_RANGE, portRange));
       }
@@ -90,11 +90,7 @@ public final class PathRoutes {
 
   /** Deletes unwanted rules, and removes the peers that have theirs from the set. */
   private void prune(NetlinkSocket socket, Set<InetAddress> wanted) {
-    for (NetlinkMessage message :
-        socket.dump(
-            new MessageWriter(PolicyRouting.RTM_GETRULE, Netlink.DUMP)
-                .u8(family)
-                .zeros(Rtnetlink.RTMSG_BYTES - 1))) {
+    for (NetlinkMessage message : PolicyRouting.rules(socket, family)) {
       Attributes rule = message.attributes(Rtnetlink.RTMSG_BYTES);
       byte[] peer = rule.octets(Rtnetlink.RTA_DST);
       if (peer == null || rule.u32(PolicyRouting.RTA_TABLE, 0) != TABLE) {
@@ -112,13 +108,7 @@ public final class PathRoutes {
   }
 
   private MessageWriter message(int type, int flags, int prefixLength) {
-    return new MessageWriter(type, Netlink.ACK | flags)
-        .u8(family)
-        .u8(prefixLength)
-        .zeros(5)
-        .u8(Rtnetlink.RTN_UNICAST) // in a rule: FR_ACT_TO_TBL
-        .u32(0)
-        .attributeU32(PolicyRouting.RTA_TABLE, TABLE)
+    return PolicyRouting.message(type, flags, family, prefixLength, TABLE)
         .attributeU32(Rtnetlink.RTA_PRIORITY, PRIORITY);
   }
 }

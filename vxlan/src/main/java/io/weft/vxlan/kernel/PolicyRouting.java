@@ -10,6 +10,7 @@ import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import java.net.InetAddress;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,9 @@ public final class PolicyRouting implements AutoCloseable {
 
   static final int RTM_NEWRULE = 32;
   static final int RTM_DELRULE = 33;
-  static final int RTM_GETRULE = 34;
+  private static final int RTM_GETRULE = 34;
+  private static final int RTPROT_KERNEL = 2;
+  private static final int FRA_PROTOCOL = 21;
   private static final int RTA_PREFSRC = 7;
   static final int RTA_TABLE = 15;
   private static final int FRA_SRC = 2;
@@ -126,6 +129,29 @@ public final class PolicyRouting implements AutoCloseable {
         .attribute(FRA_SRC, source.getAddress())
         .attributeU32(FRA_PRIORITY, priority)
         .attributeU32(FRA_TABLE, table);
+  }
+
+  /** Keeps systemd-networkd from deleting a new rule: it spares only the kernel's. */
+  public static MessageWriter protect(MessageWriter rule) {
+    return rule.attributeU8(FRA_PROTOCOL, RTPROT_KERNEL);
+  }
+
+  /** Starts a route or a rule, which have the same header. A new route is protected like a rule. */
+  static MessageWriter message(int type, int flags, int family, int prefixLength, int table) {
+    return new MessageWriter(type, Netlink.ACK | flags)
+        .u8(family)
+        .u8(prefixLength)
+        .zeros(3)
+        .u8(type == Rtnetlink.RTM_NEWROUTE ? RTPROT_KERNEL : 0)
+        .u8(0)
+        .u8(Rtnetlink.RTN_UNICAST) // in a rule: FR_ACT_TO_TBL
+        .u32(0)
+        .attributeU32(RTA_TABLE, table);
+  }
+
+  static List<NetlinkMessage> rules(NetlinkSocket socket, int family) {
+    return socket.dump(
+        new MessageWriter(RTM_GETRULE, Netlink.DUMP).u8(family).zeros(Rtnetlink.RTMSG_BYTES - 1));
   }
 
   private void ensure(MessageWriter request) {

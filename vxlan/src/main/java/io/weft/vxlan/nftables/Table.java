@@ -1,14 +1,22 @@
 package io.weft.vxlan.nftables;
 
+import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.netlink.MessageWriter;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.netlink.NetlinkSocket;
+import java.util.List;
 
 /**
  * Identifies a table.
  *
- * @param family NFPROTO_INET, NFPROTO_IPV4 or NFPROTO_BRIDGE
+ * @param family an NFPROTO_ constant
  */
 public record Table(int family, String name) {
   static final int SUBSYSTEM = 10;
+  private static final int GETTABLE = 1;
+  private static final int FLAGS = 2;
+  private static final int DORMANT = 1;
   private static final int INET = 1;
   private static final int IPV4 = 2;
   private static final int BRIDGE = 7;
@@ -26,6 +34,31 @@ public record Table(int family, String name) {
   /** A table that sees the frames of all bridges. Its devices are their ports. */
   public static Table bridge(String name) {
     return new Table(BRIDGE, name);
+  }
+
+  /**
+   * The active tables of every family in the calling thread's namespace; none without nf_tables.
+   */
+  public static List<Table> all() {
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
+      return socket.dump(new MessageWriter(SUBSYSTEM << 8 | GETTABLE, Netlink.DUMP).u32(0)).stream()
+          .filter(
+              table ->
+                  (Integer.reverseBytes(table.attributes(TableState.FIXED_BYTES).u32(FLAGS, 0))
+                          & DORMANT)
+                      == 0)
+          .map(
+              table ->
+                  new Table(
+                      table.payload().get(0),
+                      table.attributes(TableState.FIXED_BYTES).string(1, "")))
+          .toList();
+    } catch (NetlinkException e) {
+      if (e.errno() == Errno.EINVAL || e.errno() == Errno.EOPNOTSUPP) {
+        return List.of();
+      }
+      throw e;
+    }
   }
 
   /** Whether it is of the bridge family. */

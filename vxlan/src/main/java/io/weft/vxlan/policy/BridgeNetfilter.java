@@ -55,13 +55,18 @@ public final class BridgeNetfilter {
 
   /** Turns it on for a bridge, without causing a notification if it is on already. */
   public static void enable(int index) {
+    if (!isEnabled(index)) {
+      set(index, 1);
+    }
+  }
+
+  /** Whether it is on for this bridge, whatever the sysctl says. */
+  public static boolean isEnabled(int index) {
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
       NetlinkMessage link =
           socket.get(new MessageWriter(RTM_GETLINK, Netlink.ACK).u32(0).u32(index).u64(0));
-      if (link.attributes(IFINFO_BYTES).nested(IFLA_LINKINFO).nested(2).u8(NF_CALL_IPTABLES, 0)
-          == 0) {
-        set(index, 1);
-      }
+      return link.attributes(IFINFO_BYTES).nested(IFLA_LINKINFO).nested(2).u8(NF_CALL_IPTABLES, 0)
+          != 0;
     }
   }
 

@@ -8,6 +8,7 @@ import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.PolicyRouting;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkException;
@@ -132,7 +133,9 @@ final class BridgeRequests implements AutoCloseable {
             .attribute(RTA_DST, subnet.base().toBytes())
             .attributeU32(RTA_OIF, bridge.index()));
     try {
-      socket.execute(rule(RTM_NEWRULE, create | Netlink.EXCLUSIVE, bridge.name(), subnet.isIpv6()));
+      socket.execute(
+          PolicyRouting.protect(
+              rule(RTM_NEWRULE, create | Netlink.EXCLUSIVE, bridge.name(), subnet.isIpv6())));
     } catch (NetlinkException e) {
       if (e.errno() != Errno.EEXIST) {
         throw e;
@@ -142,11 +145,13 @@ final class BridgeRequests implements AutoCloseable {
 
   /** Removes whichever of the bridge's rules exist. Its routes are then unused, and go with it. */
   void removeRules(String bridge) {
-    var _ =
-        socket.execute(
-            List.of(
-                rule(RTM_DELRULE, Netlink.ACK, bridge, false),
-                rule(RTM_DELRULE, Netlink.ACK, bridge, true)));
+    for (int copy = 0; copy < 2; copy++) { // 0.2.0 leaves one without a protocol
+      var _ =
+          socket.execute(
+              List.of(
+                  rule(RTM_DELRULE, Netlink.ACK, bridge, false),
+                  rule(RTM_DELRULE, Netlink.ACK, bridge, true)));
+    }
   }
 
   private static MessageWriter rule(int type, int flags, String bridge, boolean ipv6) {

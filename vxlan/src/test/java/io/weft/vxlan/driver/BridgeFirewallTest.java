@@ -18,7 +18,7 @@ class BridgeFirewallTest {
   void aFlushIsMendedByTheNextApply(String iptables) throws Exception {
     assumeTrue(Files.exists(Path.of("/proc/sys/net/bridge")), "br_netfilter is not loaded");
     try (NetworkNamespace host = Namespaces.create();
-        BridgeFirewall firewall = host.call(() -> new BridgeFirewall("-legacy"))) {
+        BridgeFirewall firewall = host.call(BridgeFirewall::new)) {
       assumeTrue(
           sh(host, iptables + " -w -P FORWARD DROP && echo done || true").contains("done"),
           "this machine has no " + iptables);

@@ -69,7 +69,7 @@ class HostIsolationTest {
 
   @Test
   void sysctlsProtectHostsWithoutTheTables() throws Exception {
-    both().forEach(host -> host.namespace.run(() -> HostIsolation.harden("wfb77")));
+    both().forEach(host -> host.namespace.run(() -> HostIsolation.harden("wfb77", false)));
     assertHostsAffected(both(), false);
     roundTrip();
   }

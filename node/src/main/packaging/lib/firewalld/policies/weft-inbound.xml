@@ -1,0 +1,7 @@
+<?xml version="1.0" encoding="utf-8"?>
+<policy target="ACCEPT" priority="1000">
+  <short>Weft inbound</short>
+  <description>Leaves traffic that is routed to endpoints to the nftables table weft-access. Policies of the default priority come first.</description>
+  <ingress-zone name="ANY"/>
+  <egress-zone name="weft"/>
+</policy>
