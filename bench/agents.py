@@ -16,6 +16,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 WEFT = os.environ.get("WEFT_LAUNCHER") or os.path.join(ROOT, "weft")
 LAB = f"be{os.getpid()}"
 PATIENCE_SECONDS = 60
+SMOKE = bool(os.environ.get("BENCH_SMOKE"))  # set by bench/smoke
 
 
 class Agent(http.client.HTTPConnection):
