@@ -1,0 +1,99 @@
+# shellcheck shell=bash
+# Checks shared by the stock-host tests. HOST is a number of testing/docker/hosts, or "vm" for the
+# guest itself. The caller sets hosts_dir and cni_plugin. Timeouts run on the guest's instruction
+# clock, so load outside the guest does not use them up.
+
+hosts_script=$(realpath "${BASH_SOURCE[0]%/*}/../docker/hosts")
+passed=0
+failed=0
+
+hosts() { "$hosts_script" "${hosts_dir:?}" "$@" 3>&-; }
+
+on() { # HOST COMMAND...
+  if [[ $1 == vm ]]; then "${@:2}"; else hosts run "$@"; fi
+}
+
+check() { # DESCRIPTION COMMAND...: a failure is counted, and the test continues
+  local output
+  if output=$("${@:2}" 2>&1); then
+    passed=$((passed + 1))
+    echo "ok: $1"
+  else
+    failed=$((failed + 1))
+    printf 'FAILED: %s\n%s\n' "$1" "$output"
+    return 1
+  fi
+}
+
+# Shows a checked command's output as it comes, even if it passes.
+exec 3>&1
+shown() { "$@" >&3 2>&1; }
+
+require() { check "$@" || finish; }
+
+finish() {
+  if ((failed > 0)); then
+    tail -n 40 "$hosts_dir"/logs/*
+    [[ ! -d /run/systemd/system ]] || journalctl -b -n 80 -o cat --no-pager -u weft -u docker
+  fi
+  echo "checks: $passed ok, $failed failed"
+  exit $((failed > 0))
+}
+
+eventually() { # COMMAND...
+  local output deadline=$((SECONDS + 40))
+  until output=$("$@" 2>&1); do
+    ((SECONDS < deadline)) || { echo "$output" && return 1; }
+    sleep 1
+  done
+}
+
+prints() { # REGEX COMMAND...
+  local output
+  output=$("${@:2}") && [[ $output =~ $1 ]] && return
+  echo "expected /$1/ from '${*:2}', got: $output"
+  return 1
+}
+
+# Under emulation, curl is about 30 times cheaper than the CLI.
+api() { # HOST PATH [CURL_OPTION...]
+  on "$1" curl -sS -m 60 --fail-with-body --unix-socket /run/weft/weft.sock "${@:3}" "http://localhost/v1/$2"
+}
+
+uses_driver() { prints "\"driver\": ?\"$2\"" api "$1" status; } # HOST DRIVER
+
+is_healthy() { prints '"health": ?"ok"' api "$1" status; }
+
+cni() { # HOST VERB NAME APP_LABEL
+  on "$1" env "CNI_COMMAND=$2" "CNI_CONTAINERID=$3" "CNI_NETNS=/run/netns/$3" CNI_IFNAME=eth0 "${cni_plugin:?}" <<JSON
+{"cniVersion": "1.0.0", "name": "weft", "type": "weft", "args": {"cni": {"labels": [{"key": "app", "value": "$4"}]}}}
+JSON
+}
+
+# Pods and containers serve /bin over HTTP.
+start_pod() { # HOST NAME APP_LABEL
+  on "$1" sh -ec "ip netns add $2; ip -n $2 link set lo up; mkdir -p /etc/netns/$2
+    echo nameserver 127.0.0.11 >/etc/netns/$2/resolv.conf; ip netns exec $2 busybox httpd -h /bin" &&
+    eventually cni "$1" ADD "$2" "$3"
+}
+
+start_container() { # HOST NAME APP_LABEL [DOCKER_OPTION...]
+  eventually on "$1" docker network inspect weft &&
+    on "$1" docker run -d --name "$2" --label "app=$3" --network weft --stop-signal KILL "${@:4}" \
+      busybox httpd -f -h /bin
+}
+
+pod() { on "$1" ip netns exec "${@:2}"; } # HOST NAME COMMAND...
+
+container() { on "$1" docker exec "${@:2}"; } # HOST NAME COMMAND...
+
+# The file is large enough to need full-size packets.
+fetches() { # SERVER CLIENT...: the client is a command prefix, such as "pod 2 db"
+  eventually "${@:2}" busybox sh -c "timeout 10 wget -O- http://$1/busybox | cmp - /bin/busybox"
+}
+
+# The name must resolve and the connection must time out: any other failure is no denial.
+is_denied() { # SERVER CLIENT...
+  eventually prints 'Connecting to.*status 143' \
+    "${@:2}" busybox sh -c "timeout 3 wget --spider http://$1/busybox 2>&1; echo status \$?"
+}
