@@ -32,8 +32,14 @@ final class BalancerOptions {
   @Option(
       names = "--publish",
       paramLabel = "PORT",
-      description = "HOSTPORT[:PORT][/udp]: also serve a port on every host; may be repeated.")
+      description =
+          "[ADDRESS:]HOSTPORT[:PORT][/udp]: also serve a port on every host; may be repeated.")
   private @Nullable List<String> publish;
+
+  @Option(
+      names = "--preserve-client",
+      description = "Show backends the real addresses of a published port's clients.")
+  private @Nullable Boolean preserveClient;
 
   @Option(
       names = "--algorithm",
@@ -87,10 +93,12 @@ final class BalancerOptions {
           millis(interval),
           millis(timeout),
           maxFails,
-          millis(ejectTime));
+          millis(ejectTime),
+          preserveClient);
     }
     if (!ports.isEmpty()
-        || Stream.of(publish, algorithm, health, interval, timeout, maxFails, ejectTime)
+        || Stream.of(
+                publish, preserveClient, algorithm, health, interval, timeout, maxFails, ejectTime)
             .anyMatch(Objects::nonNull)) {
       throw new ApiException(
           ErrorKind.USAGE, "load balancing needs a selector; add one, such as --select app=web");

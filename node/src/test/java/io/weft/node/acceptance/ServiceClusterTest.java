@@ -205,6 +205,24 @@ final class ServiceClusterTest {
   }
 
   @Test
+  void backendsOnEveryHostSeeAPreservedClient() throws Exception {
+    rig.create("lb-real", "--publish 9081 --publish 127.0.0.1:9082 --preserve-client");
+    var hosts = lab.lab().status().hosts();
+    Path one = Path.of(hosts.get(0).netns());
+    String two = hosts.get(1).address();
+    String seen = " " + hosts.get(0).address();
+    untilRound(one, two, 9081, "b1", "b2", "b3");
+    for (int i = 0; i < hosts.size(); i++) {
+      assertThat(ask(one, two, 9081)).endsWith(seen);
+      try (DatagramSocket flow = flow(one, two, 9081)) {
+        until("UDP keeps its client", () -> ask(flow).endsWith(seen));
+      }
+    }
+    untilRound(one, "127.0.0.1", 9082, "b1", "b2", "b3");
+    assertThat(ask(one, two, 9082)).isEqualTo("ConnectException");
+  }
+
+  @Test
   void aPublishedPortWithoutBackendsRefusesAheadOfALocalProgram() throws Exception {
     var hosts = lab.lab().status().hosts();
     Path one = Path.of(hosts.get(0).netns());

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -223,7 +224,8 @@ class ModuleOrderCases {
               !rig.registry.policies().isEmpty(),
               clients,
               neighbours,
-              VIRTUAL.stream().map(this::frontend).toList());
+              VIRTUAL.stream().map(this::frontend).toList(),
+              Optional.empty());
       node.namespace.call(() -> balancer.apply(List.of(network)));
     }
 
@@ -232,7 +234,8 @@ class ModuleOrderCases {
           "db",
           PortRange.Protocol.TCP,
           new IpPort(InetAddress.ofLiteral(ip), 80),
-          0,
+          List.of(),
+          false,
           List.of(),
           Frontend.Algorithm.ROUND_ROBIN,
           List.of(new IpPort(db.ip(ip.contains(":")), TestBackend.PORT)),

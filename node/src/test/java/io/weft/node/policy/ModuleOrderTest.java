@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ModuleOrderTest {
   @Test
+  void publishedPortsOnDebiansKernel() throws Exception {
+    EspKernel.run(false, 30, EspKernel.Clock.REAL, PublishedPortsTest.class);
+  }
+
+  @Test
   void onDebiansKernel() throws Exception {
     EspKernel.run(false, 30, EspKernel.Clock.REAL, ModuleOrderCases.class);
   }

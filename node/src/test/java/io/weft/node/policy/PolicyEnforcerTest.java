@@ -7,6 +7,7 @@ import io.weft.node.policy.PolicyRig.Pod;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkNews;
@@ -18,6 +19,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,6 +60,33 @@ class PolicyEnforcerTest {
     assertDelivery(db, web, 53, true);
     rig.enforce("{}");
     assertDelivery(web, db, 53, false);
+  }
+
+  /** Other software, such as Cilium, uses the same mark bits. */
+  @Test
+  void aMarkFromTheTunnelIsNoReply() {
+    rig.enforce(DB);
+    String tunnel = DeviceNames.vxlan(rig.network.vni());
+    host.sh(
+        ("nft 'add table bridge foreign { chain c { type filter hook prerouting priority -500;"
+                + " iifname %s meta mark set 0x1000; }; }'")
+            .formatted(tunnel));
+    byte[] frame =
+        ByteBuffer.allocate(60)
+            .put(db.record().mac().octets())
+            .put(web.record().mac().octets())
+            .putShort((short) 0x88b5)
+            .array();
+    try (RawSocket sender = RawSocket.frames(web);
+        RawSocket receiver = RawSocket.frames(db)) {
+      sender.send(frame, null);
+      assertThat(receiver.received(frame, false)).isFalse();
+      rig.enforce();
+      sender.send(frame, null);
+      assertThat(receiver.received(frame, true)).isTrue();
+    } finally {
+      host.sh("nft delete table bridge foreign");
+    }
   }
 
   @Test
@@ -182,7 +211,8 @@ class PolicyEnforcerTest {
         new DesiredPolicy(
             99,
             List.of(
-                new FilterNetwork(n.vni(), false, List.of(), n.ports(), n.addresses(), List.of())),
+                new FilterNetwork(
+                    n.vni(), false, List.of(), n.ports(), n.addresses(), List.of(), n.preserved())),
             false,
             false),
         true);

@@ -15,6 +15,7 @@ import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
@@ -53,6 +54,8 @@ final class NetworkGroups {
   private PersistentMap<InetAddress, FilterNetwork.Identity> addresses =
       PersistentMap.empty(AddressOrder.BY_OCTETS);
 
+  private PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
+
   /** A network that has left the registry keeps its last policies. */
   FilterNetwork plan(
       RegistryView registry,
@@ -73,7 +76,7 @@ final class NetworkGroups {
     changed.forEach(id -> updatePort(id, namespaces));
     matches = new LinkedHashMap<>();
     return new FilterNetwork(
-        network.vni(), revision != UNKNOWN, policies, ports, addresses, gateway);
+        network.vni(), revision != UNKNOWN, policies, ports, addresses, gateway, preserved);
   }
 
   Stream<String> selectedWithoutNamespace() {
@@ -88,7 +91,7 @@ final class NetworkGroups {
 
   private boolean isOutdated(RegistryView registry, Network network) {
     return revision != registry.policyRevision()
-        || (!policies.isEmpty() && !published.equals(PublishedAccess.targets(registry, network)));
+        || !published.equals(PublishedAccess.targets(registry, network));
   }
 
   /** Returns whether the endpoints' identities may have changed. */
@@ -146,10 +149,15 @@ final class NetworkGroups {
 
   private void updatePort(String id, UnaryOperator<String> namespaces) {
     withoutNamespace.remove(id);
+    preserved = preserved.without(id);
     EndpointRecord endpoint = local.get(id);
     if (endpoint == null || endpoint.gateway() != null) {
       ports = ports.without(id);
       return;
+    }
+    List<PortRange> targets = PublishedAccess.preservedPorts(endpoint, published);
+    if (!targets.isEmpty()) {
+      preserved = preserved.with(id, targets);
     }
     String netns = namespaces.apply(id);
     if (netns.isEmpty()) {

@@ -20,15 +20,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Policy for published ports. A backend's host sees only the gateway that masquerades the client.
- * So the gateway's host checks the client's address, and the backend's host admits gateways.
+ * Policy for published ports. A backend's host may see only the gateway that masquerades the
+ * client. So the gateway's host checks the client's address, and the backend's host admits
+ * gateways.
  */
 public final class PublishedAccess {
   /** The group of the gateways that publish ports. */
   static final String GATEWAYS = "publishers";
 
   /** A published port, and the backends that it leads to. */
-  record Target(LabelSelector backends, ServicePort port) {
+  public record Target(LabelSelector backends, ServicePort port, boolean preserveClient) {
     /** Only backends define this name, so a rule for it opens no other endpoint. */
     NamedPort name() {
       return new NamedPort(
@@ -60,15 +61,15 @@ public final class PublishedAccess {
   }
 
   /** The backend ports that a network's published ports lead to. */
-  static List<Target> targets(RegistryView registry, Network network) {
+  public static List<Target> targets(RegistryView registry, Network network) {
     return registry.services().stream()
         .filter(service -> service.isBalanced() && service.network().equals(network.name()))
         .map(Service::balancing)
         .flatMap(
             spec ->
                 spec.ports().stream()
-                    .filter(port -> port.published() != 0)
-                    .map(port -> new Target(spec.selector(), port)))
+                    .filter(port -> !port.published().isEmpty())
+                    .map(port -> new Target(spec.selector(), port, spec.preserveClient())))
         .distinct()
         .toList();
   }
@@ -97,6 +98,15 @@ public final class PublishedAccess {
       }
     }
     return named;
+  }
+
+  /** The ports on which an endpoint sees the addresses of outside clients. */
+  public static List<PortRange> preservedPorts(EndpointRecord endpoint, List<Target> targets) {
+    return targets.stream()
+        .filter(t -> t.preserveClient() && t.backends().matches(endpoint.labels()))
+        .map(t -> target(t.port()))
+        .distinct()
+        .toList();
   }
 
   private static PortRange target(ServicePort port) {

@@ -5,6 +5,7 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.ServiceCommands.CreateService;
 import io.weft.overlay.registry.ServiceCommands.SetBackend;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
@@ -36,9 +37,13 @@ final class BalancerRules {
                   network.kind().text(),
                   spec.publishes() ? "publish ports" : "balance services"));
     }
-    Refused bad = checkHostPorts(data, spec);
-    if (bad != null) {
-      return bad;
+    for (ServicePort port : spec.ports()) {
+      for (HostPort host : port.published()) {
+        Refused bad = checkHostPort(data, network, port, host);
+        if (bad != null) {
+          return bad;
+        }
+      }
     }
     if (data.isYoung()) {
       return Refusals.young(data, "an address that seems free may be in use: try again in %d s");
@@ -70,20 +75,23 @@ final class BalancerRules {
     return new Done(new CommandResult.ServiceAnswer(service));
   }
 
-  private static @Nullable Refused checkHostPorts(RegistryData data, ServiceSpec spec) {
-    for (ServicePort port : spec.ports().stream().filter(p -> p.published() != 0).toList()) {
-      if (port.published() >= FIRST_AGENT_PORT && port.published() <= LAST_AGENT_PORT) {
-        return Refusals.invalid(
-            "port %d is Weft's own; publish another".formatted(port.published()));
-      }
-      for (Service other : data.services.values()) {
-        if (other.isBalanced()
-            && other.balancing().ports().stream().anyMatch(port::sharesHostPort)) {
-          return new Refused(
-              RefusalCode.CONFLICT,
-              "service '%s' already publishes port %d; choose another"
-                  .formatted(other.name(), port.published()));
-        }
+  private static @Nullable Refused checkHostPort(
+      RegistryData data, Network network, ServicePort port, HostPort host) {
+    if (host.port() >= FIRST_AGENT_PORT && host.port() <= LAST_AGENT_PORT) {
+      return Refusals.invalid("port %d is Weft's own; publish another".formatted(host.port()));
+    }
+    if (!host.hasFamily(false) && network.subnet6() == null) {
+      return Refusals.invalid(
+          "network '%s' has no IPv6 subnet for %s; publish on an IPv4 address"
+              .formatted(network.name(), host));
+    }
+    for (Service other : data.services.values()) {
+      if (other.isBalanced()
+          && other.balancing().ports().stream().anyMatch(p -> p.occupies(port.protocol(), host))) {
+        return new Refused(
+            RefusalCode.CONFLICT,
+            "service '%s' already publishes port %d; choose another"
+                .formatted(other.name(), host.port()));
       }
     }
     return null;

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange.Protocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,14 +34,23 @@ final class ServiceCodec {
             .setIntervalMillis(health.intervalMillis())
             .setTimeoutMillis(health.timeoutMillis())
             .setMaxFails(health.maxFails())
-            .setEjectMillis(health.ejectMillis());
+            .setEjectMillis(health.ejectMillis())
+            .setPreserveClient(spec.preserveClient());
     for (ServicePort port : spec.ports()) {
-      proto
-          .addPortsBuilder()
-          .setUdp(port.protocol() == Protocol.UDP)
-          .setPort(port.port())
-          .setTarget(port.target())
-          .setPublished(port.published());
+      var entry =
+          proto
+              .addPortsBuilder()
+              .setUdp(port.protocol() == Protocol.UDP)
+              .setPort(port.port())
+              .setTarget(port.target());
+      for (HostPort host : port.published()) {
+        if (port.isPlain()) {
+          entry.setPublished(host.port());
+        } else {
+          var bound = entry.addHostPortsBuilder().setPort(host.port());
+          Optional.ofNullable(host.address()).map(ProtoValues::ip).ifPresent(bound::setIp);
+        }
+      }
     }
     return proto.build();
   }
@@ -71,27 +81,42 @@ final class ServiceCodec {
   static ServiceSpec decode(io.weft.overlay.registry.proto.ServiceSpec proto)
       throws MalformedRegistryException {
     try {
+      List<ServicePort> ports = new ArrayList<>();
+      for (var port : proto.getPortsList()) {
+        ports.add(decode(port));
+      }
       return new ServiceSpec(
           PolicyCodec.selector(proto.getSelector()),
-          proto.getPortsList().stream()
-              .map(
-                  p ->
-                      new ServicePort(
-                          p.getUdp() ? Protocol.UDP : Protocol.TCP,
-                          p.getPort(),
-                          p.getTarget(),
-                          p.getPublished()))
-              .toList(),
+          ports,
           ServiceSpec.algorithm(proto.getAlgorithm()),
           new HealthCheck(
               Probe.parse(proto.getProbe(), List.of()),
               proto.getIntervalMillis(),
               proto.getTimeoutMillis(),
               proto.getMaxFails(),
-              proto.getEjectMillis()));
+              proto.getEjectMillis()),
+          proto.getPreserveClient());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException("invalid service: " + e.getMessage());
     }
+  }
+
+  private static ServicePort decode(io.weft.overlay.registry.proto.ServiceSpec.Port proto)
+      throws MalformedRegistryException {
+    List<HostPort> published = new ArrayList<>();
+    if (proto.getPublished() != 0) {
+      published.add(new HostPort(null, proto.getPublished()));
+    }
+    for (var host : proto.getHostPortsList()) {
+      published.add(
+          new HostPort(
+              host.getIp().isEmpty() ? null : ProtoValues.ip(host.getIp()), host.getPort()));
+    }
+    return new ServicePort(
+        proto.getUdp() ? Protocol.UDP : Protocol.TCP,
+        proto.getPort(),
+        proto.getTarget(),
+        published);
   }
 
   static BackendSetting decode(io.weft.overlay.registry.proto.BackendSetting proto)

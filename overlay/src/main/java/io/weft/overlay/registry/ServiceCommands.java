@@ -28,7 +28,15 @@ public final class ServiceCommands {
 
     @Override
     public FeatureLevel.Requirement requirement() {
-      return spec == null ? FeatureLevel.NONE : BALANCING;
+      if (spec == null) {
+        return FeatureLevel.NONE;
+      }
+      if (spec.preserveClient()) {
+        return new FeatureLevel.Requirement(3, "--preserve-client");
+      }
+      return spec.ports().stream().allMatch(ServicePort::isPlain)
+          ? BALANCING
+          : new FeatureLevel.Requirement(3, "publishing on one address or on several ports");
     }
 
     @Override

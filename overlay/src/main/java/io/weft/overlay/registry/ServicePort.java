@@ -1,32 +1,48 @@
 package io.weft.overlay.registry;
 
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange.Protocol;
+import io.weft.vxlan.ip.IpAddress;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A port of a load-balanced service.
  *
  * @param target the backends' port
- * @param published its port on every host, or 0
+ * @param published its ports on the hosts
  */
-public record ServicePort(Protocol protocol, int port, int target, int published) {
+public record ServicePort(Protocol protocol, int port, int target, List<HostPort> published) {
   static final int MAX_PORT = 65_535;
+  private static final int MAX_HOST_PORTS = 8;
+  private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^\\]]*)\\]|([0-9]+\\.[0-9.]+)):");
   private static final Pattern TEXT =
       Pattern.compile("(?:(tcp|udp)/(?!.*/))?([0-9]{1,9})(?::([0-9]{1,9}))?(?:/(tcp|udp))?");
 
   public ServicePort {
     ServiceSpec.checkRange("a port", port, 1, MAX_PORT);
     ServiceSpec.checkRange("a port", target, 1, MAX_PORT);
-    ServiceSpec.checkRange("a port", published, 0, MAX_PORT);
+    published = List.copyOf(published);
+    ServiceSpec.checkRange("the number of host ports", published.size(), 0, MAX_HOST_PORTS);
+    for (HostPort host : published) {
+      ServiceSpec.checkRange("a port", host.port(), 1, MAX_PORT);
+      host.boundTo().ifPresent(ServicePort::checkAddress);
+      if (published.stream().filter(host::overlaps).count() > 1) {
+        throw new IllegalArgumentException(
+            "port %s is published twice; keep one --publish".formatted(host));
+      }
+    }
   }
 
   /**
    * Reads ports as {@code PORT[:TARGET][/PROTOCOL]} and published ports as {@code
-   * HOSTPORT[:PORT][/PROTOCOL]}.
+   * [ADDRESS:]HOSTPORT[:PORT][/PROTOCOL]}.
    */
   public static List<ServicePort> parse(List<String> ports, List<String> publish) {
     List<ServicePort> all = new ArrayList<>(ports.stream().map(ServicePort::parse).toList());
@@ -46,10 +62,16 @@ public record ServicePort(Protocol protocol, int port, int target, int published
         udp ? Protocol.UDP : Protocol.TCP,
         port,
         parts.group(3) == null ? port : Integer.parseInt(parts.group(3)),
-        0);
+        List.of());
   }
 
-  private static void publish(List<ServicePort> all, String text) {
+  private static void publish(List<ServicePort> all, String argument) {
+    Matcher bind = ADDRESS.matcher(argument);
+    IpAddress address =
+        bind.lookingAt()
+            ? IpAddress.parse(Objects.requireNonNullElse(bind.group(1), bind.group(2)))
+            : null;
+    String text = address == null ? argument : argument.substring(bind.end());
     ServicePort mapping = parse(text);
     List<ServicePort> candidates =
         all.stream().filter(p -> !text.contains("/") || p.protocol == mapping.protocol).toList();
@@ -60,32 +82,49 @@ public record ServicePort(Protocol protocol, int port, int target, int published
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException(
           "--publish %s names no port of the service: use HOSTPORT:PORT, with a PORT given in --port"
-              .formatted(text));
+              .formatted(argument));
     }
+    HostPort host = new HostPort(address, mapping.port);
     for (ServicePort p : chosen) {
-      if (p.published != 0) {
-        throw new IllegalArgumentException(
-            "port %s is published twice; keep one --publish".formatted(p));
-      }
-      all.set(all.indexOf(p), new ServicePort(p.protocol, p.port, p.target, mapping.port));
+      List<HostPort> published = Stream.concat(p.published.stream(), Stream.of(host)).toList();
+      all.set(all.indexOf(p), new ServicePort(p.protocol, p.port, p.target, published));
+    }
+  }
+
+  private static void checkAddress(IpAddress address) {
+    InetAddress ip = address.toInetAddress();
+    if (ip.isMulticastAddress()
+        || (address.isIpv6() && (ip.isLoopbackAddress() || ip.isLinkLocalAddress()))) {
+      throw new IllegalArgumentException(
+          "a port cannot be published on %s; use 127.0.0.1 or a host's routable address"
+              .formatted(address));
     }
   }
 
   boolean sharesHostPort(ServicePort other) {
-    return published != 0 && published == other.published && protocol == other.protocol;
+    return published.stream().anyMatch(host -> other.occupies(protocol, host));
   }
 
-  /** As {@code --publish} takes it. */
-  public String publishedText() {
-    return text(published, port);
+  boolean occupies(Protocol kind, HostPort host) {
+    return protocol == kind && published.stream().anyMatch(host::overlaps);
+  }
+
+  /** Whether feature level 2 can express it: at most one host port, on every address. */
+  boolean isPlain() {
+    return published.size() <= 1 && published.stream().allMatch(host -> host.address() == null);
+  }
+
+  /** As {@code --publish} takes them. */
+  public List<String> publishedText() {
+    return published.stream().map(host -> text(host.toString(), port)).toList();
   }
 
   @Override
   public String toString() {
-    return text(port, target);
+    return text(Integer.toString(port), target);
   }
 
-  private String text(int from, int to) {
+  private String text(String from, int to) {
     return from + ":" + to + (protocol == Protocol.UDP ? "/udp" : "/tcp");
   }
 }

@@ -7,7 +7,11 @@ import java.util.stream.Stream;
 
 /** What a load-balanced service selects, and how it balances. An invalid one cannot be built. */
 public record ServiceSpec(
-    LabelSelector selector, List<ServicePort> ports, Algorithm algorithm, HealthCheck health) {
+    LabelSelector selector,
+    List<ServicePort> ports,
+    Algorithm algorithm,
+    HealthCheck health,
+    boolean preserveClient) {
   /** The endpoint label that gives a backend its weight. */
   public static final String WEIGHT_LABEL = "weft.weight";
 
@@ -23,6 +27,10 @@ public record ServiceSpec(
     if (selector.labels().isEmpty() || selector.labels().containsKey("")) {
       throw new IllegalArgumentException("the selector needs a label, such as --select app=web");
     }
+    if (preserveClient && ports.stream().allMatch(port -> port.published().isEmpty())) {
+      throw new IllegalArgumentException(
+          "--preserve-client applies to published ports; add --publish");
+    }
     checkRange("the number of ports", ports.size(), 1, MAX_PORTS);
     checkRange("the selector's length", selector.toString().length(), 1, MAX_SELECTOR_LENGTH);
     for (int i = 0; i < ports.size(); i++) {
@@ -35,6 +43,11 @@ public record ServiceSpec(
         }
       }
     }
+  }
+
+  public ServiceSpec(
+      LabelSelector selector, List<ServicePort> ports, Algorithm algorithm, HealthCheck health) {
+    this(selector, ports, algorithm, health, false);
   }
 
   /** Reads an algorithm's label. */
@@ -60,7 +73,7 @@ public record ServiceSpec(
   }
 
   public boolean publishes() {
-    return ports.stream().anyMatch(port -> port.published() != 0);
+    return ports.stream().anyMatch(port -> !port.published().isEmpty());
   }
 
   static void checkRange(String what, long value, long min, long max) {

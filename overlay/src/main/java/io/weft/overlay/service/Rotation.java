@@ -90,7 +90,10 @@ public final class Rotation {
                 service.name(),
                 port.protocol(),
                 new IpPort(virtual.toInetAddress(), port.port()),
-                publish.test(port.published()) ? port.published() : 0,
+                port.published().stream()
+                    .filter(host -> host.hasFamily(virtual.isIpv6()) && publish.test(host.port()))
+                    .toList(),
+                spec.preserveClient(),
                 sources(policies, active, port),
                 spec.algorithm(),
                 slots.stream().map(target).toList(),
@@ -104,7 +107,7 @@ public final class Rotation {
 
   private static List<List<IpBlock>> sources(
       List<Policy> policies, List<Backend> active, ServicePort port) {
-    return port.published() == 0
+    return port.published().isEmpty()
         ? List.of()
         : active.stream()
             .map(backend -> PublishedAccess.sources(policies, backend.endpoint(), port))

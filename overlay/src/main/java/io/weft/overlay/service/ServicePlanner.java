@@ -2,6 +2,7 @@ package io.weft.overlay.service;
 
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.policy.PublishedAccess;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
@@ -10,15 +11,19 @@ import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Selections.Selection;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ReturnPaths;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -62,8 +67,7 @@ public final class ServicePlanner {
       List<Selection> own =
           all.stream().filter(s -> s.network().id().equals(network.id())).toList();
       if (!own.isEmpty()) {
-        result.add(
-            planNetwork(network, own, registry.policiesOf(own.getFirst().network()), before));
+        result.add(planNetwork(network, own, registry, before));
       }
     }
     return result;
@@ -72,8 +76,10 @@ public final class ServicePlanner {
   private ServiceNetwork planNetwork(
       NetworkEndpoints network,
       List<Selection> selections,
-      List<Policy> policies,
+      RegistryView registry,
       Map<String, Planned> before) {
+    Network known = selections.getFirst().network();
+    List<Policy> policies = registry.policiesOf(known);
     boolean gateway = network.local().values().stream().anyMatch(e -> e.gateway() != null);
     Map<InetAddress, String> clients = new LinkedHashMap<>();
     Map<InetAddress, MacAddress> neighbours = new LinkedHashMap<>();
@@ -114,11 +120,50 @@ public final class ServicePlanner {
       planned.put(service.name(), entry);
       frontends.addAll(entry.frontends());
     }
-    Network known = selections.getFirst().network();
     List<IpPrefix> subnets =
         Stream.concat(Stream.of(known.subnet()), Stream.ofNullable(known.subnet6())).toList();
     return new ServiceNetwork(
-        network.vni(), subnets, gateway, !policies.isEmpty(), clients, neighbours, frontends);
+        network.vni(),
+        subnets,
+        gateway,
+        !policies.isEmpty(),
+        clients,
+        neighbours,
+        frontends,
+        returnPaths(network, PublishedAccess.targets(registry, known)));
+  }
+
+  private static Optional<ReturnPaths> returnPaths(
+      NetworkEndpoints network, List<PublishedAccess.Target> targets) {
+    if (targets.stream().noneMatch(PublishedAccess.Target::preserveClient)) {
+      return Optional.empty();
+    }
+    Map<MacAddress, List<PortRange>> backends = new LinkedHashMap<>();
+    network
+        .local()
+        .values()
+        .forEach(e -> backends.put(e.mac(), PublishedAccess.preservedPorts(e, targets)));
+    backends.values().removeIf(List::isEmpty);
+    return network.local().values().stream()
+        .filter(e -> e.gateway() != null && !backends.isEmpty())
+        .findFirst()
+        .map(own -> new ReturnPaths(backends, own.mac(), remoteGateways(network)));
+  }
+
+  private static Map<InetAddress, MacAddress> remoteGateways(NetworkEndpoints network) {
+    Map<InetAddress, MacAddress> gateways = new LinkedHashMap<>();
+    network
+        .holders()
+        .forEach(
+            (ip, holder) -> {
+              EndpointRecord endpoint = holder.endpoint();
+              if (endpoint.gateway() != null
+                  && !(ip instanceof Inet6Address)
+                  && !network.local().containsKey(endpoint.id())) {
+                gateways.put(ip, endpoint.mac());
+              }
+            });
+    return gateways;
   }
 
   /** A failed host's address may have passed to an endpoint that is no backend. */

@@ -15,6 +15,8 @@ final class ServiceSpecTest {
   @ParameterizedTest
   @CsvSource({
     "80 53:5353/udp, 53:53/udp, udp, 53:53/udp, udp:5353",
+    "80, 1 2, tcp, 1:80/tcp 2:80/tcp, tcp:80",
+    "80 81, 127.0.0.1:1:80 [::]:1:81, tcp, 127.0.0.1:1:80/tcp [::]:1:81/tcp, tcp:80",
     "80:8080, 9000, tcp, 9000:80/tcp, tcp:8080",
     "53:5353/UDP 53, 53, http, 53:53/udp 53:53/tcp, http:53/",
     "80 443:8443, 443, http:/up?a=%20, 443:443/tcp, http:80/up?a=%20",
@@ -25,8 +27,7 @@ final class ServiceSpecTest {
       throws MalformedRegistryException {
     ServiceSpec spec = spec(ports, publish, check);
     assertThat(spec.ports())
-        .filteredOn(port -> port.published() != 0)
-        .map(ServicePort::publishedText)
+        .flatMap(ServicePort::publishedText)
         .containsExactly(published.split(" ", -1));
     assertThat(spec.health().probe()).hasToString(probe);
     assertThat(ServiceCodec.decode(ServiceCodec.encode(spec))).isEqualTo(spec);
@@ -40,7 +41,10 @@ final class ServiceSpecTest {
     "80:1 80:2, 1, tcp, the same port",
     "80 81, 1:80 1:81, tcp, the same port",
     "80 81, 9000, tcp, HOSTPORT:PORT",
-    "80, 1 2, tcp, published twice",
+    "80, 1 127.0.0.1:1, tcp, published twice",
+    "80 81, 0.0.0.0:1:80 10.0.0.1:1:81, tcp, the same port",
+    "80, [::1]:1, tcp, use 127.0.0.1",
+    "80, 10.0.0.256:1, tcp, 10.0.0.256",
     "80, 1, udp, no UDP port",
     "53/udp, 53, tcp, no TCP port",
     "80, 1, http:/a b, not a health check"
@@ -57,6 +61,22 @@ final class ServiceSpecTest {
             FeatureLevel.requiredBy(
                 new ServiceCommands.CreateService("web", "blue", null, spec("80", "80", "none"))))
         .isEqualTo(2);
+  }
+
+  @Test
+  void whatLevelTwoCannotStoreNeedsLevelThree() throws MalformedRegistryException {
+    ServiceSpec plain = spec("80", "81", "none");
+    assertThat(ServiceCodec.encode(plain).getPorts(0).getPublished()).isEqualTo(81);
+    assertThat(ServiceCodec.encode(plain).getPorts(0).getHostPortsList()).isEmpty();
+    ServiceSpec preserving =
+        new ServiceSpec(plain.selector(), plain.ports(), plain.algorithm(), plain.health(), true);
+    for (ServiceSpec spec :
+        List.of(preserving, spec("80", "1 2", "none"), spec("80", "0.0.0.0:1", "none"))) {
+      assertThat(
+              FeatureLevel.requiredBy(new ServiceCommands.CreateService("web", "blue", null, spec)))
+          .isEqualTo(3);
+      assertThat(ServiceCodec.decode(ServiceCodec.encode(spec))).isEqualTo(spec);
+    }
   }
 
   private static ServiceSpec spec(String ports, String publish, String check) {

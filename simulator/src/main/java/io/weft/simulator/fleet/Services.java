@@ -40,7 +40,7 @@ final class Services {
     ServiceSpec spec =
         new ServiceSpec(
             BACKENDS,
-            List.of(new ServicePort(PortRange.Protocol.TCP, PORT, PORT, 0)),
+            List.of(new ServicePort(PortRange.Protocol.TCP, PORT, PORT, List.of())),
             Frontend.Algorithm.ROUND_ROBIN,
             HealthCheck.of(new Probe.Tcp(PORT)));
     return new ServiceCommands.CreateService(work.name(), work.network(), null, spec);

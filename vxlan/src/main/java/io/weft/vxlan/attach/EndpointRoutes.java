@@ -5,6 +5,7 @@ import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
@@ -26,13 +27,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the routes to advertised subnets, and the return route of an exported network, in the
+ * Keeps the routes to advertised subnets, and the return route for outside clients, in the
  * endpoints' namespaces. It enters a namespace only after a change.
  */
 public final class EndpointRoutes {
@@ -40,15 +43,19 @@ public final class EndpointRoutes {
 
   /** Until it is settled, a restarted agent may not know all advertisements (INV-NET-4). */
   private record Target(
-      Map<IpPrefix, InetAddress> nextHops, List<IpPrefix> returnVia, boolean settled) {
+      Map<IpPrefix, InetAddress> nextHops,
+      List<IpPrefix> gateway,
+      boolean exported,
+      boolean settled) {
     boolean isEmpty() {
-      return nextHops.isEmpty() && returnVia.isEmpty();
+      return nextHops.isEmpty() && !exported;
     }
   }
 
   private static final class Progress {
-    Target target = new Target(Map.of(), List.of(), false);
+    Target target = new Target(Map.of(), List.of(), false, false);
     PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
+    PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
     final Set<String> pending = new TreeSet<>();
   }
 
@@ -70,10 +77,13 @@ public final class EndpointRoutes {
           network.vni(),
           new Target(
               network.routing().nextHops(),
-              gateway != null && gateway.exports() ? gateway.addresses() : List.of(),
+              gateway == null ? List.of() : gateway.addresses(),
+              gateway != null && gateway.exports(),
               desired.settled().byDefault()));
     }
-    boolean wanted = !targets.values().stream().allMatch(Target::isEmpty);
+    boolean wanted =
+        !targets.values().stream().allMatch(Target::isEmpty)
+            || desired.policy().networks().stream().anyMatch(n -> !n.preserved().isEmpty());
     if (!wanted && !inUse) {
       return;
     }
@@ -89,20 +99,26 @@ public final class EndpointRoutes {
     Progress progress = networks.computeIfAbsent(network.vni(), _ -> new Progress());
     if (!target.equals(progress.target)) {
       progress.pending.addAll(network.ports().keySet());
-    } else if (!target.isEmpty()) {
+    } else if (!target.isEmpty() || !network.preserved().isEmpty()) {
       network.ports().diff(progress.ports, (id, _, _) -> progress.pending.add(id));
     }
+    network.preserved().diff(progress.preserved, (id, _, _) -> progress.pending.add(id));
+    progress.preserved = network.preserved();
     progress.pending.removeIf(
         id -> {
           FilterNetwork.Port port = network.ports().get(id);
-          return port == null || port.netns().isEmpty() || update(port, progress.target, target);
+          return port == null
+              || port.netns().isEmpty()
+              || update(
+                  port, network.preserved().getOrDefault(id, List.of()), progress.target, target);
         });
     progress.target = target;
     progress.ports = network.ports();
   }
 
   /** Returns false if it must be repeated. */
-  private static boolean update(FilterNetwork.Port port, Target before, Target target) {
+  private static boolean update(
+      FilterNetwork.Port port, List<PortRange> preserved, Target before, Target target) {
     try (NetworkNamespace host = NetworkNamespace.current();
         NetworkNamespace namespace = NetworkNamespace.open(Path.of(port.netns()));
         Kernel inside = LinuxKernel.open(namespace)) {
@@ -131,7 +147,8 @@ public final class EndpointRoutes {
         }
       }
       boolean complete = inside.apply(changes).isEmpty();
-      setReturnRoutes(namespace, inside, link, target.returnVia());
+      List<IpPrefix> via = target.exported() || !preserved.isEmpty() ? target.gateway() : List.of();
+      namespace.run(() -> setReturnRoutes(inside, link, via, preserved));
       return complete;
     } catch (LibcException | KernelException | NetlinkException e) {
       LOG.warn(
@@ -144,21 +161,26 @@ public final class EndpointRoutes {
 
   /** Replies to routed clients must not follow a default route on another interface. */
   private static void setReturnRoutes(
-      NetworkNamespace namespace, Kernel inside, LinkState link, List<IpPrefix> gateway) {
-    try (PolicyRouting routing = namespace.visit(PolicyRouting::new)) {
-      for (InterfaceAddress own : inside.addresses()) {
-        if (own.device().equals(link.name())) {
-          routing.defaultRouteFrom(
-              own.prefix().address(),
-              link.index(),
-              gateway.stream()
-                  .filter(own.prefix()::overlaps)
-                  .map(IpPrefix::address)
-                  .findFirst()
-                  .orElse(null));
+      Kernel inside, LinkState link, List<IpPrefix> gateway, List<PortRange> preserved) {
+    List<Integer> udp =
+        preserved.stream()
+            .filter(p -> p.protocol() == PortRange.Protocol.UDP)
+            .map(PortRange::first)
+            .toList();
+    Map<Boolean, IpPrefix> routed = new TreeMap<>();
+    try (PolicyRouting routing = new PolicyRouting()) {
+      for (InterfaceAddress address : inside.addresses()) {
+        if (address.device().equals(link.name())) {
+          IpPrefix own = address.prefix();
+          Optional<InetAddress> via =
+              gateway.stream().filter(own::overlaps).map(IpPrefix::address).findFirst();
+          routing.defaultRouteFrom(own.address(), link.index(), via.orElse(null));
+          routing.lastResortForUdp(own.address(), link.index(), udp);
+          via.ifPresent(_ -> routed.putIfAbsent(own.isIpv6(), own));
         }
       }
     }
+    UdpReplies.apply(link.index(), List.copyOf(routed.values()), udp);
   }
 
   private void mark(boolean used) {

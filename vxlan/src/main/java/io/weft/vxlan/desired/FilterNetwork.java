@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ports this host's endpoints, by ID
  * @param addresses the owner of each address, on any host
  * @param gateway the addresses of the bridge, if this host routes for the network
+ * @param preserved the ports on which local backends see outside clients' addresses, by ID
  */
 public record FilterNetwork(
     int vni,
@@ -23,7 +24,8 @@ public record FilterNetwork(
     List<FilterPolicy> policies,
     PersistentMap<String, Port> ports,
     PersistentMap<InetAddress, Identity> addresses,
-    List<IpPrefix> gateway) {
+    List<IpPrefix> gateway,
+    PersistentMap<String, List<PortRange>> preserved) {
   /**
    * What policy knows of an endpoint.
    *
@@ -52,7 +54,8 @@ public record FilterNetwork(
         List.of(),
         PersistentMap.empty(),
         PersistentMap.empty(AddressOrder.BY_OCTETS),
-        List.of());
+        List.of(),
+        PersistentMap.empty());
   }
 
   /** The policies that isolate a local endpoint in one direction. */

@@ -8,7 +8,8 @@ import java.util.Locale;
 /**
  * One port of a virtual address, and where its new connections go.
  *
- * @param published a port on the host's own addresses that leads here too, or 0
+ * @param published the ports on the host's own addresses that lead here too
+ * @param preserveClient whether their outside clients are exempt from masquerading
  * @param sources a client of the published port must be in each of these lists
  * @param slots the backends, each as often as its weight asks; if empty, connections are refused
  * @param reportRefusals whether to report the connections that backends refuse
@@ -17,7 +18,8 @@ public record Frontend(
     String service,
     PortRange.Protocol protocol,
     IpPort address,
-    int published,
+    List<HostPort> published,
+    boolean preserveClient,
     List<List<IpBlock>> sources,
     Algorithm algorithm,
     List<IpPort> slots,

@@ -5,6 +5,7 @@ import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The load-balanced services of a network that is present on this host.
@@ -20,13 +21,14 @@ public record ServiceNetwork(
     boolean hasPolicy,
     Map<InetAddress, String> clients,
     Map<InetAddress, MacAddress> neighbours,
-    List<Frontend> frontends) {
+    List<Frontend> frontends,
+    Optional<ReturnPaths> returnPaths) {
 
   public String bridge() {
     return DeviceNames.bridge(vni);
   }
 
   public boolean publishes() {
-    return frontends.stream().anyMatch(frontend -> frontend.published() != 0);
+    return frontends.stream().anyMatch(frontend -> !frontend.published().isEmpty());
   }
 }

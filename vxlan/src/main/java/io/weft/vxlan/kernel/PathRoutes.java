@@ -31,9 +31,7 @@ public final class PathRoutes {
   private static final int PRIORITY = 7943;
 
   // linux/rtnetlink.h and linux/fib_rules.h. Rules and routes share a header layout and attributes.
-  private static final int FRA_IP_PROTO = 22;
   private static final int FRA_DPORT_RANGE = 24;
-  private static final int UDP = 17;
   private static final int LOOPBACK_INDEX = 1;
 
   private final int family;
@@ -68,7 +66,7 @@ public final class PathRoutes {
         PolicyRouting.ensure(
             socket,
             PolicyRouting.protect(rule(PolicyRouting.RTM_NEWRULE, peer.getAddress()))
-                .attributeU8(FRA_IP_PROTO, UDP)
+                .attributeU8(PolicyRouting.FRA_IP_PROTO, PolicyRouting.UDP)
                 .attribute(FRA_DPORT_RANGE, portRange));
       }
     }

@@ -30,6 +30,10 @@ public final class PolicyRouting implements AutoCloseable {
   private static final int FRA_PRIORITY = 6;
   private static final int FRA_SUPPRESS_PREFIXLEN = 14;
   private static final int FRA_TABLE = 15;
+  static final int FRA_IP_PROTO = 22;
+  private static final int FRA_SPORT_RANGE = 23;
+  static final int UDP = 17;
+  private static final int AFTER_MAIN_PRIORITY = 37_940;
   private static final int FR_ACT_TO_TBL = 1;
   private static final int RULE_PRIORITY = 7940;
   private static final int FIRST_REPLY_TABLE = 79_400_000;
@@ -100,6 +104,24 @@ public final class PolicyRouting implements AutoCloseable {
     ensure(rule(via != null, source, RULE_PRIORITY + 1, table));
   }
 
+  /**
+   * Lets UDP from these ports use {@link #defaultRouteFrom}'s route if it has no other, as it is
+   * routed before it has a source address. Without ports, removes all such rules.
+   */
+  public void lastResortForUdp(InetAddress family, int device, List<Integer> ports) {
+    int table = FIRST_REPLY_TABLE + device;
+    for (int port : ports) {
+      ensure(
+          rule(true, family, 0, AFTER_MAIN_PRIORITY, table)
+              .attributeU8(FRA_IP_PROTO, UDP)
+              .attributeU32(FRA_SPORT_RANGE, port << Short.SIZE | port));
+    }
+    boolean more = ports.isEmpty();
+    while (more) {
+      more = ensure(socket, rule(false, family, 0, AFTER_MAIN_PRIORITY, table));
+    }
+  }
+
   /** Makes packets from this address to its subnet leave through this device. */
   public void addSubnetRouteFrom(IpPrefix source, int device) {
     int table = FIRST_SUBNET_TABLE + device;
@@ -117,12 +139,17 @@ public final class PolicyRouting implements AutoCloseable {
   }
 
   private static MessageWriter rule(boolean add, InetAddress source, int priority, int table) {
+    return rule(add, source, IpPrefix.host(source).length(), priority, table);
+  }
+
+  private static MessageWriter rule(
+      boolean add, InetAddress source, int length, int priority, int table) {
     return new MessageWriter(
             add ? RTM_NEWRULE : RTM_DELRULE,
             Netlink.ACK | (add ? Netlink.CREATE | Netlink.EXCLUSIVE : 0))
         .u8(EntryCodec.family(source))
         .u8(0)
-        .u8(IpPrefix.host(source).length())
+        .u8(length)
         .zeros(4)
         .u8(FR_ACT_TO_TBL)
         .u32(0)
@@ -158,14 +185,16 @@ public final class PolicyRouting implements AutoCloseable {
     ensure(socket, request);
   }
 
-  /** Accepts that the change has already been made. */
-  static void ensure(NetlinkSocket socket, MessageWriter request) {
+  /** Accepts that the change has already been made, and then returns false. */
+  static boolean ensure(NetlinkSocket socket, MessageWriter request) {
     try {
       socket.execute(request);
+      return true;
     } catch (NetlinkException e) {
       if (e.errno() != Errno.EEXIST && e.errno() != Errno.ENOENT && e.errno() != Errno.ESRCH) {
         throw e;
       }
+      return false;
     }
   }
 

@@ -17,6 +17,9 @@ public final class NatWriter {
   private static final int CT_MARK = 3;
   private static final int CT_DST_IP = 20;
   private static final int CT_DST_IP6 = 22;
+  private static final int META_MARK = 3;
+  private static final int META_PKTTYPE = 19;
+  private static final byte PACKET_HOST = 0;
 
   /** Fixed, so that every host maps a client to the same slot. */
   private static final int HASH_SEED = 0x77656674;
@@ -39,6 +42,48 @@ public final class NatWriter {
     expressions.bitwise(REG, RuleWriter.hostOrder(~mask), RuleWriter.hostOrder(value));
     expressions.add("ct", () -> rule.attributeBe32(2, CT_MARK).attributeBe32(4, REG));
     return writer;
+  }
+
+  /** Sets the connection's mark to a map's value for the packet, if any. */
+  public void markConnectionFrom(NamedSet map) {
+    expressions.load(map.key());
+    lookup(map, REG);
+    expressions.add("ct", () -> rule.attributeBe32(2, CT_MARK).attributeBe32(4, REG));
+    writer.end();
+  }
+
+  /** Copies the connection's mark to the packet. */
+  public void restoreMark() {
+    expressions.load(List.of(Field.CONNECTION_MARK));
+    setMeta(META_MARK);
+  }
+
+  /** Readdresses a frame to a map's MAC for its masked mark, which may be the bridge's own. */
+  public void toMacOfMark(int mask, NamedSet map) {
+    expressions.load(List.of(Field.MARK));
+    expressions.bitwise(REG, RuleWriter.hostOrder(mask), RuleWriter.hostOrder(0));
+    lookup(map, REG);
+    int bytes = Field.DESTINATION_MAC.bytes();
+    expressions.add(
+        "payload",
+        () ->
+            rule.attributeBe32(2, 0)
+                .attributeBe32(3, 0)
+                .attributeBe32(4, bytes)
+                .attributeBe32(5, REG));
+    expressions.immediate(new byte[] {PACKET_HOST});
+    setMeta(META_PKTTYPE);
+  }
+
+  private void setMeta(int key) {
+    expressions.add("meta", () -> rule.attributeBe32(2, key).attributeBe32(3, REG));
+    writer.end();
+  }
+
+  /** SNAT to the same address, so that no later chain translates it. */
+  public void keepSource(boolean ipv6) {
+    expressions.load(List.of(Field.source(ipv6)));
+    translate(SNAT, ipv6, false);
   }
 
   /** Jumps to the chain that a verdict map has for the packet, if any. */

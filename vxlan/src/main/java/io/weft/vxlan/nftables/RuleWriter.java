@@ -549,7 +549,8 @@ public final class RuleWriter {
     return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
   }
 
-  static byte[] hostOrder(int... values) {
+  /** Numbers as the kernel stores marks and interface indexes. */
+  public static byte[] hostOrder(int... values) {
     ByteBuffer bytes =
         ByteBuffer.allocate(values.length * Integer.BYTES).order(ByteOrder.nativeOrder());
     bytes.asIntBuffer().put(values);

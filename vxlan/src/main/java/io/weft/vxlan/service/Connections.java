@@ -7,6 +7,7 @@ import static io.weft.vxlan.conntrack.ConntrackEntry.STATUS;
 import static io.weft.vxlan.conntrack.ConntrackEntry.dumpRequest;
 
 import io.weft.vxlan.conntrack.ConntrackEntry;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ffi.Sockets;
@@ -38,12 +39,14 @@ final class Connections implements AutoCloseable {
   private static final int UDP = PortRange.Protocol.UDP.number();
 
   /** Who may use a published port; see {@link Frontend#sources}. */
-  record Admission(boolean ipv6, int protocol, int port, List<List<IpBlock>> sources) {
+  record Admission(boolean ipv6, int protocol, List<HostPort> ports, List<List<IpBlock>> sources) {
     private boolean denies(ConntrackEntry entry) {
       IpAddress client = IpAddress.of(entry.source().ip());
+      IpPort called = entry.destination();
       return client.isIpv6() == ipv6
           && entry.protocol() == protocol
-          && entry.destination().port() == port
+          && ports.stream()
+              .anyMatch(p -> p.port() == called.port() && p.covers(IpAddress.of(called.ip())))
           && sources.stream()
               .anyMatch(blocks -> blocks.stream().noneMatch(b -> b.contains(client)));
     }
@@ -88,7 +91,7 @@ final class Connections implements AutoCloseable {
   /** Deletes the connections to these published ports from clients that are not allowed. */
   void deleteDenied(Set<Admission> ports) {
     delete(
-        marked(ServiceRuleset.MASQUERADE),
+        marked(ServiceRuleset.PUBLISHED),
         entry -> ports.stream().anyMatch(port -> port.denies(entry)));
   }
 

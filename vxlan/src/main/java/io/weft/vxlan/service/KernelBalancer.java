@@ -3,12 +3,12 @@ package io.weft.vxlan.service;
 import io.weft.vxlan.conntrack.ZoneMove;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.ServiceTraffic;
 import io.weft.vxlan.ip.IpPort;
 import io.weft.vxlan.kernel.CachedKernel;
-import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.nftables.SetElement;
@@ -136,11 +136,11 @@ public final class KernelBalancer implements AutoCloseable {
         frontends(networks).filter(f -> f.protocol() == PortRange.Protocol.UDP).toList()) {
       Set<IpPort> backends = Set.copyOf(frontend.slots());
       now.put(frontend.address(), backends);
-      if (frontend.published() != 0) {
-        host.addresses().stream()
-            .map(InterfaceAddress::prefix)
-            .filter(own -> own.isIpv6() == frontend.isIpv6())
-            .forEach(own -> now.put(new IpPort(own.address(), frontend.published()), backends));
+      for (HostPort port : frontend.published()) {
+        Stream.concat(
+                port.boundTo().stream(), host.addresses().stream().map(own -> own.prefix().ip()))
+            .filter(own -> own.isIpv6() == frontend.isIpv6() && port.covers(own))
+            .forEach(own -> now.put(new IpPort(own.toInetAddress(), port.port()), backends));
       }
     }
     if (!now.equals(udpBackends)) {
@@ -170,7 +170,7 @@ public final class KernelBalancer implements AutoCloseable {
 
   private static Set<Connections.Admission> admissions(List<ServiceNetwork> networks) {
     return frontends(networks)
-        .filter(f -> f.published() != 0 && !f.sources().isEmpty())
+        .filter(f -> !f.published().isEmpty() && !f.sources().isEmpty())
         .map(
             f ->
                 new Connections.Admission(

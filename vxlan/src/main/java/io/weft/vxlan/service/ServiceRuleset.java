@@ -11,11 +11,13 @@ import static io.weft.vxlan.nftables.Field.TCP_FLAGS;
 
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPort;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
 import io.weft.vxlan.nftables.RuleWriter;
@@ -58,7 +60,10 @@ final class ServiceRuleset {
   static final int OPEN = 0x0010_0000;
 
   /** Connection mark of a connection to a published port. */
-  static final int MASQUERADE = 0x0020_0000;
+  static final int PUBLISHED = 0x0020_0000;
+
+  /** Connection mark of one that keeps its client's address; see {@link ReturnRules}. */
+  static final int PRESERVED = 0x0040_0000;
 
   /** After policy, whose choice of a zone comes first, and before defragmentation. */
   private static final int EARLY = -440;
@@ -75,6 +80,7 @@ final class ServiceRuleset {
   private static final int REFUSALS_PER_SECOND = 200;
   private static final int OBSERVED_MILLIS = 600;
   private static final String VIRTUAL = "virtual";
+  private static final String LOCAL = "local";
   private static final List<Boolean> FAMILIES = List.of(false, true);
 
   private static final NamedSet SAME_PORT = NamedSet.of("same-port", IIFNAME, OIFNAME);
@@ -85,10 +91,11 @@ final class ServiceRuleset {
   private ServiceRuleset() {}
 
   /** Hairpin mode would also return an endpoint's broadcasts to it. */
-  static Ruleset bridge() {
+  static Ruleset bridge(List<ServiceNetwork> networks) {
     Ruleset rules = new Ruleset(BRIDGE);
     rules.chain("forward", TableChange.FORWARD, EARLY);
     rules.rule("forward").has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1).in(SAME_PORT).drop();
+    ReturnRules.bridge(rules, networks);
     return rules;
   }
 
@@ -100,9 +107,11 @@ final class ServiceRuleset {
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
     rules.natChain("postrouting", TableChange.POSTROUTING, SNAT_PRIORITY);
-    rules.rule("postrouting").has(CONNECTION_MARK, MASQUERADE, MASQUERADE).masquerade();
+    rules.rule("postrouting").has(CONNECTION_MARK, PUBLISHED | PRESERVED, PUBLISHED).masquerade();
     for (boolean ipv6 : FAMILIES) {
       rules.rule("postrouting").family(ipv6).in(hairpins(ipv6)).nat().fromOriginalDestination(ipv6);
+      rules.rule(LOCAL).family(ipv6).nat().dispatch(published(ipv6));
+      rules.rule(LOCAL).family(ipv6).nat().dispatch(bound(ipv6));
       rules.rule(VIRTUAL).family(ipv6).nat().dispatch(frontends(ipv6));
       // The host has no route for a rejection, so the client's own stack refuses, or answers a
       // ping.
@@ -110,6 +119,7 @@ final class ServiceRuleset {
       rules.rule(VIRTUAL).family(ipv6).protocol(UDP).nat().toSender(ipv6, true);
       rules.rule(VIRTUAL).family(ipv6).nat().toSender(ipv6, false);
     }
+    ReturnRules.inet(rules, networks, "postrouting");
     if (observe) {
       observeTcp(rules);
     }
@@ -137,8 +147,11 @@ final class ServiceRuleset {
         ipv6 -> rules.rule(chain).family(ipv6).in(addresses(ipv6, device)).jump(VIRTUAL));
     // Nothing from ::1 can leave the host. Refused, a client of localhost tries 127.0.0.1.
     rules.rule(chain).to(InetAddress.ofLiteral("::1")).accept();
-    FAMILIES.forEach(
-        ipv6 -> rules.rule(chain).family(ipv6).toHost().nat().dispatch(published(ipv6)));
+    if (hook == TableChange.PREROUTING) {
+      // NAT runs before routing would drop these, and would open localhost's ports to the LAN.
+      rules.rule(chain).to(IpPrefix.parse("127.0.0.0/8")).accept();
+    }
+    rules.rule(chain).toHost().jump(LOCAL);
   }
 
   /** Runs while a reply still has the backend's source address. */
@@ -180,7 +193,7 @@ final class ServiceRuleset {
   }
 
   static List<SetElement> clients(ServiceNetwork network) {
-    List<SetElement> elements = new ArrayList<>();
+    List<SetElement> elements = new ArrayList<>(ReturnRules.elements(network));
     network
         .clients()
         .forEach(
@@ -214,25 +227,39 @@ final class ServiceRuleset {
     if (!frontend.slots().isEmpty()) {
       balance(part, chain, frontend);
     }
-    if (frontend.published() != 0) {
-      String entry = "pub-" + chain;
-      checkSources(part.rules, entry, frontend);
-      if (frontend.slots().isEmpty()) {
-        // Nothing listens on port 0, so the host refuses, even if a program has the published port.
-        part.rules
-            .rule(entry)
-            .family(ipv6)
-            .protocol(frontend.protocol().number())
-            .nat()
-            .toPortZero(ipv6);
-      } else {
-        part.rules.rule(entry).nat().markConnection(MASQUERADE, MASQUERADE).jump(chain);
-      }
-      part.elements.add(
-          SetElement.of(published(ipv6).name(), protocol, port(frontend.published()))
-              .jumpingTo(entry));
+    if (!frontend.published().isEmpty()) {
+      publish(part, chain, frontend);
     }
     return part;
+  }
+
+  private static void publish(Part part, String chain, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    String entry = "pub-" + chain;
+    checkSources(part.rules, entry, frontend);
+    if (frontend.slots().isEmpty()) {
+      // Nothing listens on port 0, so the host refuses, even if a program has the published port.
+      part.rules
+          .rule(entry)
+          .family(ipv6)
+          .protocol(frontend.protocol().number())
+          .nat()
+          .toPortZero(ipv6);
+    } else {
+      if (frontend.preserveClient()) {
+        ReturnRules.markOutsideClients(part.rules, entry);
+      }
+      part.rules.rule(entry).nat().markConnection(PUBLISHED, PUBLISHED).jump(chain);
+    }
+    byte[] protocol = {(byte) frontend.protocol().number()};
+    for (HostPort host : frontend.published()) {
+      byte[] port = port(host.port());
+      part.elements.add(
+          host.boundTo()
+              .map(ip -> SetElement.of(bound(ipv6).name(), ip.toBytes(), protocol, port))
+              .orElse(SetElement.of(published(ipv6).name(), protocol, port))
+              .jumpingTo(entry));
+    }
   }
 
   private static void checkSources(Ruleset rules, String entry, Frontend frontend) {
@@ -302,6 +329,11 @@ final class ServiceRuleset {
     return NamedSet.of(name("published", ipv6), PROTOCOL, DESTINATION_PORT).mappedToChains();
   }
 
+  private static NamedSet bound(boolean ipv6) {
+    return NamedSet.of(name("bound", ipv6), Field.destination(ipv6), PROTOCOL, DESTINATION_PORT)
+        .mappedToChains();
+  }
+
   private static NamedSet hairpins(boolean ipv6) {
     return NamedSet.of(name("hairpins", ipv6), Field.source(ipv6), Field.destination(ipv6));
   }
@@ -310,7 +342,7 @@ final class ServiceRuleset {
     return stem + (ipv6 ? ".v6" : ".v4");
   }
 
-  private static byte[] port(int port) {
+  static byte[] port(int port) {
     return ByteBuffer.allocate(Short.BYTES).putShort((short) port).array();
   }
 }

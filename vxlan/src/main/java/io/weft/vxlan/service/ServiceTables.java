@@ -51,7 +51,9 @@ final class ServiceTables implements AutoCloseable {
     Map<SetElement, Boolean> changes = contents.takeChanges();
     try {
       bridge.apply(
-          unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(), contents, changes);
+          unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(networks),
+          contents,
+          changes);
       inet.apply(rules, contents, changes);
     } catch (LibcException e) {
       invalidate(); // a table has missed these changes

@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -17,4 +18,30 @@ public record BalancerView(
     @Nullable Long healthIntervalMillis,
     @Nullable Long healthTimeoutMillis,
     @Nullable Integer maxFails,
-    @Nullable Long ejectMillis) {}
+    @Nullable Long ejectMillis,
+    // Omitted when unset, because older agents refuse unknown keys.
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean preserveClient) {
+  /** A service that masquerades the clients of its published ports. */
+  public BalancerView(
+      SortedMap<String, String> selector,
+      List<String> ports,
+      @Nullable List<String> publish,
+      @Nullable String algorithm,
+      @Nullable String health,
+      @Nullable Long healthIntervalMillis,
+      @Nullable Long healthTimeoutMillis,
+      @Nullable Integer maxFails,
+      @Nullable Long ejectMillis) {
+    this(
+        selector,
+        ports,
+        publish,
+        algorithm,
+        health,
+        healthIntervalMillis,
+        healthTimeoutMillis,
+        maxFails,
+        ejectMillis,
+        null);
+  }
+}

@@ -86,16 +86,14 @@ public final class ServiceViews {
     return new BalancerView(
         spec.selector().labels(),
         spec.ports().stream().map(ServicePort::toString).toList(),
-        spec.ports().stream()
-            .filter(p -> p.published() != 0)
-            .map(ServicePort::publishedText)
-            .toList(),
+        spec.ports().stream().flatMap(p -> p.publishedText().stream()).toList(),
         spec.algorithm().label(),
         health.probe().toString(),
         health.intervalMillis(),
         health.timeoutMillis(),
         health.maxFails(),
-        health.ejectMillis());
+        health.ejectMillis(),
+        spec.preserveClient() ? true : null);
   }
 
   static ServiceSpec spec(BalancerView view) {
@@ -115,7 +113,8 @@ public final class ServiceViews {
               requireNonNullElse(view.healthIntervalMillis(), defaults.intervalMillis()),
               requireNonNullElse(view.healthTimeoutMillis(), defaults.timeoutMillis()),
               requireNonNullElse(view.maxFails(), defaults.maxFails()),
-              requireNonNullElse(view.ejectMillis(), defaults.ejectMillis())));
+              requireNonNullElse(view.ejectMillis(), defaults.ejectMillis())),
+          requireNonNullElse(view.preserveClient(), false));
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, InputText.excerpt(String.valueOf(e.getMessage())), e);
     }

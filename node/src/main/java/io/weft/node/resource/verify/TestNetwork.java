@@ -133,7 +133,7 @@ final class TestNetwork {
             selector(Fixture.NAME_LABEL, server(host)),
             List.of(
                 new ServicePort(
-                    PortRange.Protocol.TCP, TestServer.OPEN_PORT, TestServer.OPEN_PORT, 0)),
+                    PortRange.Protocol.TCP, TestServer.OPEN_PORT, TestServer.OPEN_PORT, List.of())),
             Frontend.Algorithm.ROUND_ROBIN,
             HEALTH);
     var answer = submit(new ServiceCommands.CreateService(service(host), name, null, spec));

@@ -1,0 +1,77 @@
+package io.weft.vxlan.attach;
+
+import static io.weft.vxlan.nftables.Field.DESTINATION_PORT;
+import static io.weft.vxlan.nftables.Field.SOURCE_PORT;
+
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.NamedSet;
+import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.TableChange;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A UDP server on the wildcard address replies from the address of its default route. This table in
+ * its namespace restores the address that an outside client called, so the return route applies.
+ */
+final class UdpReplies {
+  private static final String INPUT = "input";
+  private static final String OUTPUT = "output";
+  private static final String COUNTER = "replies";
+  private static final int UDP = PortRange.Protocol.UDP.number();
+  private static final int BEFORE_CONNTRACK = -300;
+
+  /** Conntrack's default for a UDP stream. */
+  private static final int IDLE_MILLIS = 120_000;
+
+  private UdpReplies() {}
+
+  /** Works in the calling thread's namespace. Without ports, it removes the table. */
+  static void apply(int device, List<IpPrefix> addresses, List<Integer> ports) {
+    String name = "weft-replies-" + device;
+    if (ports.isEmpty()) {
+      OwnTable.remove(name);
+      return;
+    }
+    new OwnTable(name)
+        .write(
+            table -> {
+              table.counter(COUNTER);
+              table.chain(INPUT, TableChange.INPUT, BEFORE_CONNTRACK);
+              table.routingChain(OUTPUT, BEFORE_CONNTRACK);
+              addresses.forEach(own -> ports.forEach(port -> write(table, own, port)));
+            });
+  }
+
+  private static void write(TableChange table, IpPrefix own, int port) {
+    boolean ipv6 = own.isIpv6();
+    Field from = Field.source(ipv6);
+    Field to = Field.destination(ipv6);
+    String clients = "clients-" + port + (ipv6 ? ".v6" : ".v4");
+    // Flows to the namespace's other addresses, such as through Docker's -p.
+    String others = "other-" + clients;
+    Supplier<RuleWriter> request =
+        () -> table.rule(INPUT).family(ipv6).protocol(UDP).is(DESTINATION_PORT, port);
+    request.get().from(IpPrefix.around(own.ip(), own.length())).accept();
+    request.get().to(own.address()).update(recent(clients, from)).accept();
+    request.get().update(recent(others, from, SOURCE_PORT)).accept();
+    table
+        .rule(OUTPUT)
+        .family(ipv6)
+        .protocol(UDP)
+        .fromPort(port)
+        .in(recent(clients, to))
+        .notIn(recent(others, to, DESTINATION_PORT))
+        .update(recent(clients, to))
+        .count(COUNTER)
+        .setSource(own.address())
+        .accept();
+  }
+
+  private static NamedSet recent(String name, Field... key) {
+    return NamedSet.dynamic(name, IDLE_MILLIS, key);
+  }
+}

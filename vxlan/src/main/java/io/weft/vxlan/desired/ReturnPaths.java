@@ -1,0 +1,17 @@
+package io.weft.vxlan.desired;
+
+import io.weft.vxlan.ip.MacAddress;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What replies to a client with a preserved address need to leave through the host that it called.
+ *
+ * @param backends the target ports of this host's backends, in rotation or not
+ * @param remoteGateways by IPv4 address
+ */
+public record ReturnPaths(
+    Map<MacAddress, List<PortRange>> backends,
+    MacAddress localGateway,
+    Map<InetAddress, MacAddress> remoteGateways) {}
