@@ -115,6 +115,7 @@ final class EndpointJournal {
               }
             });
     ObjectNode update = LocalStateFile.content(now, changed);
+    LocalStateFile.writeClaims(update, before, now);
     update.put("line", lines).set("removed", removed);
     ArrayNode newSets = update.putArray("labelSets");
     for (JsonNode endpoint : update.path("endpoints")) {
@@ -149,7 +150,7 @@ final class EndpointJournal {
       for (JsonNode endpoint : update.path("endpoints")) {
         ((ObjectNode) endpoint).set("labels", labelSets.get(endpoint.path("labels").asInt()));
       }
-      last = LocalStateFile.state(update);
+      last = LocalStateFile.state(update, last);
       endpoints.putAll(last.byId());
       update.path("removed").forEach(id -> endpoints.remove(id.asText()));
     }

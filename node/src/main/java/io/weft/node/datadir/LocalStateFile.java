@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.overlay.endpoint.AddressClaim;
+import io.weft.overlay.endpoint.Claimant;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.LastGiven;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -14,13 +16,17 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -35,6 +41,7 @@ final class LocalStateFile {
 
   static byte[] write(LocalState state) throws IOException {
     ObjectNode content = content(state, state.endpoints());
+    writeClaims(content, LocalState.NONE, state);
     ObjectNode file = JSON.createObjectNode();
     file.put("crc32c", checksum(content)).set("state", content);
     return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
@@ -63,6 +70,43 @@ final class LocalStateFile {
           .put("fence", r.fence());
     }
     return content;
+  }
+
+  /** Adds the claims that changed, with null for those that ended. */
+  static void writeClaims(ObjectNode content, LocalState before, LocalState now) {
+    ObjectNode claims = content.putObject("claims");
+    now.claims()
+        .diff(
+            before.claims(),
+            (key, _, claim) -> claims.set(key, claim == null ? JSON.nullNode() : json(claim)));
+  }
+
+  private static ObjectNode json(AddressClaim claim) {
+    Claimant claimant = claim.claimant();
+    return JSON.createObjectNode()
+        .put("networkId", claim.networkId())
+        .put("ip", claim.address().toString())
+        .put("sequence", claim.sequence())
+        .put("runtime", claimant.runtime().name().toLowerCase(Locale.ROOT))
+        .put("id", claimant.id())
+        .put("name", claimant.name())
+        .put("fixed", claimant.fixed())
+        .put("mountId", claimant.mountId())
+        .put("hostsFile", claimant.hostsFile());
+  }
+
+  private static AddressClaim claim(JsonNode node) {
+    return new AddressClaim(
+        node.path("networkId").asText(),
+        IpAddress.parse(node.path("ip").asText()),
+        new Claimant(
+            Owner.Kind.valueOf(node.path("runtime").asText().toUpperCase(Locale.ROOT)),
+            node.path("id").asText(),
+            node.path("name").asText(),
+            node.path("fixed").asBoolean(),
+            node.path("mountId").asText(),
+            node.path("hostsFile").asText()),
+        node.path("sequence").asLong());
   }
 
   private static void write(ObjectNode node, LocalEndpoint endpoint) {
@@ -141,7 +185,7 @@ final class LocalStateFile {
    * @throws IOException when it is not that, or not any more
    */
   static LocalState read(byte[] bytes) throws IOException {
-    return state(verified(JSON.readTree(bytes), "state"));
+    return state(verified(JSON.readTree(bytes), "state"), LocalState.NONE);
   }
 
   static JsonNode verified(JsonNode document, String key) throws IOException {
@@ -152,7 +196,7 @@ final class LocalStateFile {
     return content;
   }
 
-  static LocalState state(JsonNode content) throws IOException {
+  static LocalState state(JsonNode content, LocalState before) throws IOException {
     try {
       List<LocalEndpoint> endpoints = new ArrayList<>();
       content.path("endpoints").forEach(node -> endpoints.add(endpoint(node)));
@@ -161,7 +205,13 @@ final class LocalStateFile {
         InetAddress ip = InetAddress.ofLiteral(node.path("ip").asText());
         given.add(new LastGiven(node.path("networkId").asText(), ip));
       }
+      PersistentMap<String, AddressClaim> claims = before.claims();
+      for (Map.Entry<String, JsonNode> entry : content.path("claims").properties()) {
+        claims =
+            claims.with(entry.getKey(), entry.getValue().isNull() ? null : claim(entry.getValue()));
+      }
       return new LocalState(endpoints, given, content.path("releaseAsked").asBoolean())
+          .claiming(claims)
           .returning(
               content.path("returns").valueStream().map(LocalStateFile::pendingReturn).toList());
     } catch (IllegalArgumentException e) {

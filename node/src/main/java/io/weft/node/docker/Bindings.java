@@ -8,6 +8,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.security.files.SecretFiles;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -30,8 +31,10 @@ final class Bindings {
    * @param networkId the Weft network
    * @param creator whether the Weft network was created for it, and so is removed with it
    * @param excluded addresses that no container may get
+   * @param placeholders automatic subnets that Docker shows in place of the Weft network's
    */
-  record Binding(String networkId, boolean creator, List<IpAddress> excluded) {}
+  record Binding(
+      String networkId, boolean creator, List<IpAddress> excluded, List<IpPrefix> placeholders) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Bindings.class);
 
@@ -59,7 +62,8 @@ final class Bindings {
     return new Binding(
         node.required("network").asText(),
         node.path("creator").asBoolean(),
-        node.path("excluded").valueStream().map(ip -> IpAddress.parse(ip.asText())).toList());
+        node.path("excluded").valueStream().map(ip -> IpAddress.parse(ip.asText())).toList(),
+        node.path("placeholders").valueStream().map(cidr -> Pool.cidr(cidr.asText())).toList());
   }
 
   /** A snapshot, by Docker's network ID. */
@@ -83,6 +87,12 @@ final class Bindings {
                   .put("creator", one.creator())
                   .putArray("excluded");
           one.excluded().forEach(ip -> excluded.add(ip.toString()));
+          one.placeholders()
+              .forEach(
+                  subnet ->
+                      json.withObjectProperty(id)
+                          .withArrayProperty("placeholders")
+                          .add(subnet.toString()));
         });
     try {
       SecretFiles.write(file, Engine.JSON.writeValueAsBytes(json));

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 final class ContainerController {
   private final ControlPlane control;
   private final Engine engine;
+  private final Bindings bindings;
   private final Containers containers;
   private final Sandboxes sandboxes;
 
@@ -48,9 +49,14 @@ final class ContainerController {
       LocalEndpoint endpoint, Containers.Description description, int labelBudget) {}
 
   ContainerController(
-      ControlPlane control, Engine engine, Containers containers, Sandboxes sandboxes) {
+      ControlPlane control,
+      Engine engine,
+      Bindings bindings,
+      Containers containers,
+      Sandboxes sandboxes) {
     this.control = control;
     this.engine = engine;
+    this.bindings = bindings;
     this.containers = containers;
     this.sandboxes = sandboxes;
   }
@@ -117,8 +123,11 @@ final class ContainerController {
         local.stream().map(e -> IpAddress.of(e.record().ips().getFirst())).toList();
     List<JsonNode> listed = new ArrayList<>();
     for (EngineNetwork network : ips.isEmpty() ? List.<EngineNetwork>of() : engine.networks()) {
-      if (network.usesWeftIpam()
-          && network.ranges().stream().anyMatch(range -> ips.stream().anyMatch(range::contains))) {
+      Bindings.Binding binding = bindings.all().get(network.id());
+      if ((binding != null && !binding.placeholders().isEmpty())
+          || (network.usesWeftIpam()
+              && network.ranges().stream()
+                  .anyMatch(range -> ips.stream().anyMatch(range::contains)))) {
         listed.addAll(engine.endpoints(network.id(), Engine.TIMEOUT_MILLIS));
       }
     }

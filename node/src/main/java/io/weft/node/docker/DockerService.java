@@ -35,6 +35,7 @@ public final class DockerService implements AutoCloseable {
   private final Engine engine;
   private final NetworkController networks;
   private final IpamDriver ipam;
+  private final ClaimTracker claims;
   private final Sandboxes sandboxes;
   private final ContainerController containers;
   private final ContainerHealth health;
@@ -57,10 +58,19 @@ public final class DockerService implements AutoCloseable {
     Releases releases = new Releases(control, engine);
     Bindings bindings = new Bindings(stateFile);
     Containers descriptions = new Containers(engine, () -> events != null);
-    networks = new NetworkController(control, engine, bindings);
-    ipam = new IpamDriver(control, releases, networks, bindings);
+    AutomaticSubnets subnets = new AutomaticSubnets(control, bindings);
+    networks = new NetworkController(control, engine, bindings, subnets);
+    claims = new ClaimTracker(control, engine, bindings);
+    ipam =
+        new IpamDriver(
+            control,
+            releases,
+            networks,
+            bindings,
+            subnets,
+            new ReturningContainers(control, engine, claims, () -> events != null));
     sandboxes = new Sandboxes(control, descriptions, dns);
-    containers = new ContainerController(control, engine, descriptions, sandboxes);
+    containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
     names = new ContainerNames(engine, dns::describe);
     NetworkDriver driver =
@@ -119,10 +129,12 @@ public final class DockerService implements AutoCloseable {
         try (HttpExchange stream = engine.subscribe()) {
           events = stream;
           control.event("docker-connected", "docker", "the engine's API is available");
+          claims.resync();
           names.resync();
           for (String line = "{}";
               !closed && line != null;
               line = stream.readLine(Integer.MAX_VALUE)) {
+            claims.observe(line);
             names.observe(line);
             health.observe(line);
             changed();
@@ -204,6 +216,7 @@ public final class DockerService implements AutoCloseable {
   public void close() throws IOException {
     stopController();
     server.close();
+    claims.close();
     names.close();
     sandboxes.close();
     HttpExchange stream = events;

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The few calls of Docker's Engine API that the driver makes. Thread-safe. */
 final class Engine {
@@ -121,7 +123,25 @@ final class Engine {
   }
 
   JsonNode inspect(String containerId) throws IOException {
-    return get("/containers/" + containerId + "/json", TIMEOUT_MILLIS);
+    return inspect(containerId, TIMEOUT_MILLIS);
+  }
+
+  JsonNode inspect(String containerId, int timeoutMillis) throws IOException {
+    return get("/containers/" + containerId + "/json", timeoutMillis);
+  }
+
+  /** The summaries of all containers. */
+  JsonNode all() throws IOException {
+    return get("/containers/json?all=1", TIMEOUT_MILLIS);
+  }
+
+  /** Those of these containers that have no process. Responds while they start. */
+  Set<String> notRunning(List<String> ids, int timeoutMillis) throws IOException {
+    return get("/containers/json?all=1&" + filter("id", ids.toArray(String[]::new)), timeoutMillis)
+        .valueStream()
+        .filter(c -> !Set.of("running", "paused").contains(c.path("State").asText()))
+        .map(c -> c.path("Id").asText())
+        .collect(Collectors.toSet());
   }
 
   private static String filter(String key, String... values) {

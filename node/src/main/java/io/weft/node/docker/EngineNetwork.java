@@ -20,6 +20,7 @@ record EngineNetwork(JsonNode json) {
   static final String NETWORK_OPTION = "network";
 
   private static final String MIRROR_LABEL = "io.weft.mirror";
+  private static final String COMPOSE_LABEL = "com.docker.compose.network";
 
   /** The request that makes a Weft network appear in an engine. */
   static JsonNode mirrorOf(Network network) {
@@ -33,9 +34,11 @@ record EngineNetwork(JsonNode json) {
             .put("Internal", network.kind() == NetworkKind.INTERNAL);
     ObjectNode labels = spec.putObject("Labels").put(MIRROR_LABEL, "true");
     int separator = network.name().lastIndexOf('_');
-    if (separator > 0) {
-      // Compose names a network PROJECT_KEY, and refuses an existing one that lacks this label.
-      labels.put("com.docker.compose.network", network.name().substring(separator + 1));
+    // Compose refuses an existing network that lacks its key. The default name is PROJECT_KEY.
+    if (!network.composeKey().isEmpty()) {
+      labels.put(COMPOSE_LABEL, network.composeKey());
+    } else if (separator > 0) {
+      labels.put(COMPOSE_LABEL, network.name().substring(separator + 1));
     }
     ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
     for (IpPrefix subnet : subnetsOf(network)) {
@@ -70,6 +73,10 @@ record EngineNetwork(JsonNode json) {
   /** Whether the agent created it, not a user. */
   boolean isMirror() {
     return json.path("Labels").has(MIRROR_LABEL);
+  }
+
+  String composeKey() {
+    return json.path("Labels").path(COMPOSE_LABEL).asText("");
   }
 
   NetworkKind kind() {

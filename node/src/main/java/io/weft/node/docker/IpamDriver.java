@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.config.HostNetwork;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
@@ -16,7 +15,6 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -41,26 +39,38 @@ final class IpamDriver {
   private final Releases releases;
   private final NetworkController networks;
   private final Bindings bindings;
+  private final AutomaticSubnets subnets;
+  private final ReturningContainers returning;
   private final SecureRandom random = new SecureRandom();
 
   /** Pools that no container has used, whose network the engine may still be creating. */
   private final Set<Pool> unused = ConcurrentHashMap.newKeySet();
 
   IpamDriver(
-      ControlPlane control, Releases releases, NetworkController networks, Bindings bindings) {
+      ControlPlane control,
+      Releases releases,
+      NetworkController networks,
+      Bindings bindings,
+      AutomaticSubnets subnets,
+      ReturningContainers returning) {
     this.control = control;
     this.releases = releases;
     this.networks = networks;
     this.bindings = bindings;
+    this.subnets = subnets;
+    this.returning = returning;
   }
 
   ObjectNode requestPool(JsonNode request) {
     String name = NetworkOptions.parse(request.path("Options")).network();
     String given = request.path("Pool").asText("");
     String subPool = request.path("SubPool").asText("");
-    IpPrefix subnet =
-        given.isEmpty() ? chooseSubnet(name, request.path("V6").asBoolean()) : Pool.cidr(given);
-    Pool pool = new Pool(subnet, subPool.isEmpty() ? subnet : Pool.cidr(subPool), randomId());
+    Pool pool =
+        given.isEmpty()
+            ? choosePool(name, request.path("V6").asBoolean())
+            : new Pool(
+                Pool.cidr(given), Pool.cidr(subPool.isEmpty() ? given : subPool), randomId());
+    IpPrefix subnet = pool.subnet();
     if (given.isEmpty()
         && unused.stream().filter(p -> p.range().equals(subnet)).count() >= MAX_UNUSED_POOLS) {
       throw new ApiException(
@@ -68,7 +78,7 @@ final class IpamDriver {
           "%s overlaps a route of this host; pass --subnet %s to use it anyway"
               .formatted(subnet, subnet));
     }
-    if (networks.withSubnet(pool.range()).isEmpty()) {
+    if (!pool.isAutomatic() && networks.withSubnet(pool.range()).isEmpty()) {
       checkNew(pool.range());
     }
     unused.add(pool);
@@ -110,8 +120,8 @@ final class IpamDriver {
         .toList();
   }
 
-  private IpPrefix chooseSubnet(@Nullable String name, boolean ipv6) {
-    control.confirm();
+  private Pool choosePool(@Nullable String name, boolean ipv6) {
+    boolean quorum = control.confirm();
     Network named = name == null ? null : networks.named(name).orElse(null);
     if (named != null) {
       IpPrefix subnet = ipv6 ? named.subnet6() : named.subnet();
@@ -119,19 +129,12 @@ final class IpamDriver {
         throw new ApiException(
             ErrorKind.USAGE, "Weft network '%s' has no IPv6 subnet; omit --ipv6".formatted(name));
       }
-      return subnet;
+      return new Pool(subnet, subnet, randomId());
     }
-    if (ipv6) {
-      return IpPrefix.parseSubnet("fd00::/8").block(64, new BigInteger(56, random));
+    if (!quorum) {
+      throw NetworkController.noQuorum();
     }
-    List<IpPrefix> taken = new ArrayList<>();
-    control.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
-    control.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
-    hostAddresses().forEach(ip -> taken.add(IpPrefix.around(ip, ip.bits())));
-    unused.forEach(pool -> taken.add(pool.range()));
-    List<IpPrefix> routes = HostNetwork.routes();
-    taken.addAll(routes);
-    return AutomaticSubnets.choose(HostNetwork.automaticRange(routes), taken, random);
+    return Pool.automatic(subnets.offer(ipv6), randomId());
   }
 
   /** Whether a network that is being created on this subnet has an {@code --ip-range}. */
@@ -142,6 +145,9 @@ final class IpamDriver {
   void releasePool(JsonNode request) {
     Pool pool = Pool.parse(request.path("PoolID").asText());
     unused.remove(pool);
+    if (pool.isAutomatic()) {
+      subnets.withdraw(pool.range());
+    }
     held(pool).forEach(e -> control.release(e.owner(), false));
   }
 
@@ -154,11 +160,19 @@ final class IpamDriver {
         request.path("Options").has("RequestAddressType")
             ? Objects.requireNonNullElse(wanted, Pool.defaultGateway(pool.subnet()))
             : assign(pool, wanted);
-    return Engine.JSON.createObjectNode().put("Address", address + "/" + pool.subnet().length());
+    // An automatic pool's subnet may be a placeholder.
+    IpPrefix subnet =
+        pool.isAutomatic() && !request.path("Options").has("RequestAddressType")
+            ? networks
+                .of(pool)
+                .map(n -> address.isIpv6() ? n.subnet6() : n.subnet())
+                .orElse(pool.subnet())
+            : pool.subnet();
+    return Engine.JSON.createObjectNode().put("Address", address + "/" + subnet.length());
   }
 
   private IpAddress assign(Pool pool, @Nullable IpAddress wanted) throws IOException {
-    Network network = networks.withSubnet(pool.range()).orElse(null);
+    Network network = networks.of(pool).orElse(null);
     if (network == null || bound(network).isEmpty() || unused.contains(pool)) {
       NetworkController.Survey survey = networks.bindAll();
       Predicate<EngineNetwork> users = n -> n.usesWeftIpam() && n.ranges().contains(pool.range());
@@ -167,7 +181,7 @@ final class IpamDriver {
       }
       network =
           networks
-              .withSubnet(pool.range())
+              .of(pool)
               .filter(n -> !bound(n).isEmpty())
               .orElseThrow(() -> survey.refusal(users));
     }
@@ -178,14 +192,16 @@ final class IpamDriver {
           ErrorKind.REFUSED,
           wanted + " is the network's gateway or an auxiliary address; choose another");
     }
-    if (wanted != null && !pool.range().contains(wanted)) {
+    if (wanted != null && !pool.isAutomatic() && !pool.range().contains(wanted)) {
       return wanted; // outside --ip-range the user manages addresses
     }
+    List<IpAddress> former =
+        wanted != null ? List.of() : returning.formerAddresses(network, pool.range().isIpv6());
     // Excluded addresses are held meanwhile, so that a block with no others left counts as full.
     List<Owner> skipped = new ArrayList<>();
     try {
       while (true) {
-        LocalEndpoint allocation = allocate(pool, network, wanted);
+        LocalEndpoint allocation = allocate(pool, network, wanted, former);
         IpAddress address = IpAddress.of(allocation.record().ips().getFirst());
         if (!excluded.contains(address)) {
           return address;
@@ -203,7 +219,8 @@ final class IpamDriver {
         .toList();
   }
 
-  private LocalEndpoint allocate(Pool pool, Network network, @Nullable IpAddress wanted) {
+  private LocalEndpoint allocate(
+      Pool pool, Network network, @Nullable IpAddress wanted, List<IpAddress> former) {
     String id = randomId();
     Owner owner = new Owner(Owner.Kind.DOCKER_IPAM, pool.id(), id);
     Families family = pool.range().isIpv6() ? Families.IPV6 : Families.IPV4;
@@ -211,7 +228,15 @@ final class IpamDriver {
         control.<LocalEndpoint>step(
             reply ->
                 new EndpointRequest.Allocate(
-                    owner, id, network.name(), family, wanted, Metadata.anonymous(id), reply)));
+                    owner,
+                    id,
+                    network.name(),
+                    family,
+                    wanted,
+                    null,
+                    former,
+                    Metadata.anonymous(id),
+                    reply)));
   }
 
   /** An address that the network driver took over was released with its endpoint. */

@@ -6,7 +6,7 @@ import io.weft.node.docker.Bindings.Binding;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
@@ -36,9 +36,13 @@ import java.util.stream.Collectors;
  * object's lock.
  */
 final class NetworkController {
+  /** Each lost race means that another host created a network. */
+  private static final int MAX_CREATE_ATTEMPTS = 16;
+
   private final ControlPlane control;
   private final Engine engine;
   private final Bindings bindings;
+  private final AutomaticSubnets subnets;
 
   /** The engine stops listing a network before it tells the driver of the removal. */
   private final Absences<String> unlisted = new Absences<>(Duration.ofSeconds(10));
@@ -46,7 +50,7 @@ final class NetworkController {
   /** What failed in the last pass, by network name. */
   private Map<String, String> problems = Map.of();
 
-  /** The engine's networks, those of them whose Weft network is gone, and failures by name. */
+  /** The engine's networks, those of them to remove, and failures by name. */
   record Survey(
       List<EngineNetwork> listed, List<EngineNetwork> stale, Map<String, String> problems) {
     /** Why containers cannot join these networks. */
@@ -62,10 +66,12 @@ final class NetworkController {
     }
   }
 
-  NetworkController(ControlPlane control, Engine engine, Bindings bindings) {
+  NetworkController(
+      ControlPlane control, Engine engine, Bindings bindings, AutomaticSubnets subnets) {
     this.control = control;
     this.engine = engine;
     this.bindings = bindings;
+    this.subnets = subnets;
   }
 
   /** Runs one pass, on the controller's thread. */
@@ -107,12 +113,21 @@ final class NetworkController {
         found.put(docker.name(), String.valueOf(e.getMessage()));
       }
     }
+    listed.stream()
+        .filter(docker -> isDuplicate(docker, listed) && !stale.contains(docker))
+        .forEach(stale::add);
     Set<String> missing = new TreeSet<>(bindings.all().keySet());
     listed.forEach(docker -> missing.remove(docker.id()));
     for (String id : unlisted.overdue(List.copyOf(missing))) {
       bindings.set(id, null);
     }
     return new Survey(listed, stale, found);
+  }
+
+  /** Older engines accept a mirror and a user's network of one name, and then can use neither. */
+  private static boolean isDuplicate(EngineNetwork docker, List<EngineNetwork> listed) {
+    return docker.isMirror()
+        && listed.stream().anyMatch(n -> !n.isMirror() && n.name().equals(docker.name()));
   }
 
   private void remove(EngineNetwork docker) throws IOException {
@@ -136,13 +151,15 @@ final class NetworkController {
                       n.kind() == docker.kind()
                           && EngineNetwork.subnetsOf(n).equals(docker.ranges()));
       if (network.isPresent()) {
-        bindings.set(docker.id(), new Binding(network.get().id(), false, List.of()));
+        bindings.set(docker.id(), new Binding(network.get().id(), false, List.of(), List.of()));
       }
       return network.isPresent();
     }
     if (binding != null) { // never rebound: its containers would share addresses with a new network
 
-      return networkOf(binding).filter(n -> docker.ranges().contains(n.subnet())).isPresent();
+      return networkOf(binding)
+          .filter(n -> docker.ranges().contains(n.subnet()) || !binding.placeholders().isEmpty())
+          .isPresent();
     }
     // The list is stale if the network was deleted during this pass.
     if (engine.networks().stream().anyMatch(n -> n.id().equals(docker.id()))) {
@@ -151,7 +168,36 @@ final class NetworkController {
     return true;
   }
 
+  /** Other hosts may be creating a network of the same name, or on the same automatic subnet. */
   private Binding adopt(EngineNetwork docker) {
+    for (int attempt = 1; ; attempt++) {
+      List<Network> before = control.look(core -> core.registry().networks());
+      try {
+        return findOrCreate(docker);
+      } catch (ApiException e) {
+        if (attempt == MAX_CREATE_ATTEMPTS
+            || !control.confirm()
+            || before.equals(control.look(core -> core.registry().networks()))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static Binding binding(EngineNetwork docker, Network network, boolean creator) {
+    List<IpPrefix> placeholders = new ArrayList<>(docker.ranges());
+    placeholders.removeAll(EngineNetwork.subnetsOf(network));
+    return new Binding(network.id(), creator, docker.excluded(), placeholders);
+  }
+
+  /** Other drivers route by Docker's subnet, so only Weft's can work with a placeholder. */
+  private boolean fits(EngineNetwork docker, IpPrefix range, Network network) {
+    boolean negotiable = docker.kind() != NetworkKind.POOL && subnets.isOffer(range);
+    return EngineNetwork.subnetsOf(network).stream()
+        .anyMatch(s -> s.equals(range) || (negotiable && s.isIpv6() == range.isIpv6()));
+  }
+
+  private Binding findOrCreate(EngineNetwork docker) {
     List<IpPrefix> ranges = docker.ranges();
     if (ranges.size() > 2 || ranges.stream().filter(r -> !r.isIpv6()).count() != 1) {
       throw new ApiException(
@@ -165,21 +211,27 @@ final class NetworkController {
     Network existing = named(name).orElse(null);
     if (existing != null) {
       boolean sameKind = docker.kind() == NetworkKind.POOL || docker.kind() == existing.kind();
-      if (!sameKind || !EngineNetwork.subnetsOf(existing).containsAll(ranges)) {
+      if (!sameKind || !ranges.stream().allMatch(range -> fits(docker, range, existing))) {
         throw new ApiException(
             ErrorKind.REFUSED,
             "Weft network '%s' (%s) differs from this Docker network in subnet or --internal; run 'docker network rm %s'"
                 .formatted(name, existing.subnet(), docker.name()));
       }
-      return new Binding(existing.id(), false, docker.excluded());
+      return binding(docker, existing, false);
     }
     if (!quorum) {
       throw noQuorum();
     }
+    boolean keepsKey =
+        CreateNetwork.isComposeKey(docker.composeKey())
+            && control.look(core -> core.registry().featureLevel())
+                >= CreateNetwork.COMPOSE_KEY_LEVEL;
     RegistryCommand create =
-        new NetworkCommands.CreateNetwork(
+        new CreateNetwork(
                 name,
-                ranges.getFirst(),
+                docker.kind() == NetworkKind.POOL
+                    ? ranges.getFirst()
+                    : subnets.settle(ranges.getFirst()),
                 ranges.size() > 1 ? ranges.getLast() : null,
                 options.vni(),
                 options.mtu(),
@@ -187,12 +239,12 @@ final class NetworkController {
                     ? options.hostBlock()
                     : AutomaticSubnets.hostBlock(ranges.getFirst()))
             .reserving(options.reserve())
+            .withComposeKey(keepsKey ? docker.composeKey() : "")
             .ofKind(docker.kind());
     CommandResult.Answer created =
         ControlPlane.await(
             control.<CommandResult.Answer>ask(reply -> new HostInput.Submit(create, reply)));
-    return new Binding(
-        ((CommandResult.NetworkAnswer) created).network().id(), true, docker.excluded());
+    return binding(docker, ((CommandResult.NetworkAnswer) created).network(), true);
   }
 
   static ApiException noQuorum() {
@@ -286,6 +338,15 @@ final class NetworkController {
 
   private Optional<Network> networkOf(Binding binding) {
     return control.look(core -> core.registry().networkById(binding.networkId()));
+  }
+
+  /** The network that the pool's addresses come from. */
+  Optional<Network> of(Pool pool) {
+    return bindings.all().values().stream()
+        .filter(b -> pool.isAutomatic() && b.placeholders().contains(pool.range()))
+        .findFirst()
+        .map(this::networkOf)
+        .orElseGet(() -> withSubnet(pool.range()));
   }
 
   Optional<Network> named(String name) {

@@ -67,7 +67,7 @@ final class NetworkDriver {
     if (!ipv4.path(0).path("AddressSpace").asText().equals(EngineNetwork.DRIVER)) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "Docker's own addresses are not unique across hosts; add --ipam-driver weft");
+          "Docker's own addresses are not unique across hosts; add --ipam-driver weft, or in Compose add 'ipam: {driver: weft}' next to 'driver: weft'");
     }
     for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
       for (JsonNode data : family) {
@@ -75,7 +75,7 @@ final class NetworkDriver {
             || !data.path("AuxAddresses").isEmpty()) {
           throw new ApiException(
               ErrorKind.USAGE,
-              "--ip-range and --aux-address are not supported; set addresses aside with -o reserve=CIDR");
+              "--ip-range and --aux-address are not supported; set addresses aside with -o reserve=CIDR, or in Compose with 'driver_opts: {reserve: CIDR}'");
         }
       }
     }

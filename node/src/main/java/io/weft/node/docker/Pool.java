@@ -13,6 +13,17 @@ import io.weft.vxlan.ip.IpPrefix;
  * @param nonce tells apart the Docker networks that share a range
  */
 record Pool(IpPrefix subnet, IpPrefix range, String nonce) {
+  private static final String AUTOMATIC = "auto-";
+
+  /** A pool on a subnet that {@link AutomaticSubnets} offered. */
+  static Pool automatic(IpPrefix subnet, String nonce) {
+    return new Pool(subnet, subnet, AUTOMATIC + nonce);
+  }
+
+  boolean isAutomatic() {
+    return nonce.startsWith(AUTOMATIC);
+  }
+
   static Pool parse(String id) {
     String[] parts = id.split(",", -1);
     if (parts.length != 3) {

@@ -14,6 +14,10 @@ final class DockerChecks {
   static final String SERVER =
       " --stop-signal KILL busybox sh -c 'hostname >/tmp/index.html; exec httpd -f -h /tmp'";
 
+  /** Flags that let a container run this machine's dynamically linked programs. */
+  static final String HOST_PROGRAMS =
+      "-v /usr:/usr:ro -v /lib:/lib:ro $(test ! -e /lib64 || echo -v /lib64:/lib64:ro)";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private DockerChecks() {}

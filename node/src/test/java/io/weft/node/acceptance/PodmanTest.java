@@ -71,6 +71,8 @@ final class PodmanTest {
         .anyMatch(e -> e.ip().equals("10.76.200.5") && e.labels().equals(Map.of("app", "shop")));
 
     assertOwnDnsIsUsed(three, podman5);
+    assertAddressesSurvive(two, "podman");
+    assertAddressesSurvive(three, podman5);
 
     two.sh("podman rm -f four");
     three.killAgent();
@@ -102,6 +104,19 @@ final class PodmanTest {
     host.sh(create + "false");
     assertThat(host.sh(podman + " run" + flags + "--network bare" + show))
         .doesNotContain("127.0.0.11");
+  }
+
+  private static void assertAddressesSurvive(Host host, String podman) {
+    String run = podman + RUN + "--network blue --name %s" + SERVER;
+    String addresses =
+        podman + " exec kept ip -o address show eth0 scope global | awk '{print $4}'";
+    host.sh(run.formatted("kept"));
+    String before = host.sh(addresses);
+    host.sh(podman + " restart kept");
+    assertThat(host.sh(addresses)).hasLineCount(2).isEqualTo(before);
+    host.sh(podman + " stop kept; " + run.formatted("other") + "; " + podman + " start kept");
+    assertThat(host.sh(addresses)).isEqualTo(before);
+    host.sh(podman + " rm -f kept other");
   }
 
   private static void configure(Host host, String podman, String backend, String root)

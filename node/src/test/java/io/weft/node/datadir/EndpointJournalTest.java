@@ -3,9 +3,14 @@ package io.weft.node.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.overlay.endpoint.AddressClaim;
+import io.weft.overlay.endpoint.Claimant;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,12 +54,25 @@ class EndpointJournalTest {
             .toList());
   }
 
+  private static AddressClaim claim(int n) {
+    return new AddressClaim(
+        "net",
+        IpAddress.parse("10.0.0." + n % 5),
+        new Claimant(Owner.Kind.DOCKER, "id" + n, "name", n % 2 == 0, "mount", "/hosts"),
+        n);
+  }
+
   @Test
   void everySaveIsReadBackAcrossCompactionsAndFormats() throws IOException {
     EndpointJournal journal = new EndpointJournal(file());
     Random random = new Random(1);
     for (int step = 0; step < 80; step++) {
-      LocalState state = state(random.ints(random.nextInt(6), 1, 9));
+      LocalState state =
+          state(random.ints(random.nextInt(6), 1, 9))
+              .claiming(
+                  PersistentMap.index(
+                      random.ints(3, 1, 9).mapToObj(EndpointJournalTest::claim).toList(),
+                      AddressClaim::key));
       boolean append = step % 20 != 0;
       journal.save(state, append);
       byte[] bytes = Files.readAllBytes(file());

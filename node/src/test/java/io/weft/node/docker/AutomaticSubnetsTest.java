@@ -6,16 +6,14 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class AutomaticSubnetsTest {
   @Test
   void eightyComposeCyclesLeaveHalfOfTheRangeAlone() {
     List<IpPrefix> taken = new ArrayList<>();
-    SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 80; i++) {
-      taken.add(AutomaticSubnets.choose(RegistryLimits.AUTOMATIC_SUBNETS, taken, random));
+      taken.add(AutomaticSubnets.choose(RegistryLimits.AUTOMATIC_SUBNETS, taken));
     }
     assertThat(taken)
         .doesNotHaveDuplicates()

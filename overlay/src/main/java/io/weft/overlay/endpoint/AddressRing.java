@@ -8,8 +8,11 @@ import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,15 @@ final class AddressRing {
       return byNetwork != 0 ? byNetwork : Boolean.compare(ipv6, other.ipv6);
     }
   }
+
+  /**
+   * What overrides the ring's order.
+   *
+   * @param wanted required addresses, at most one of each family
+   * @param first tried before the ring
+   * @param last used only when no other is free
+   */
+  record Preference(List<IpAddress> wanted, List<IpAddress> first, List<IpAddress> last) {}
 
   private final EndpointHost host;
   private final TreeMap<Ring, IpAddress> lastGiven = new TreeMap<>();
@@ -40,27 +52,61 @@ final class AddressRing {
    * An address of each of these subnets.
    *
    * @param taken all addresses of the network that are in use here
-   * @param wanted specific addresses, at most one of each family
    */
   List<InetAddress> give(
       Network network,
       List<IpPrefix> subnets,
       List<IpPrefix> leases,
       SortedSet<IpAddress> taken,
-      List<IpAddress> wanted)
+      Preference preference)
       throws LocalAddresses.UnavailableException {
     List<IpAddress> chosen = new ArrayList<>();
     for (IpPrefix subnet : subnets) {
       IpAddress ofFamily =
-          wanted.stream().filter(ip -> ip.isIpv6() == subnet.isIpv6()).findFirst().orElse(null);
-      chosen.add(pick(network, subnet, leases, taken, ofFamily));
+          preference.wanted().stream()
+              .filter(ip -> ip.isIpv6() == subnet.isIpv6())
+              .findFirst()
+              .orElse(null);
+      chosen.add(
+          ofFamily != null
+              ? pick(network, subnet, leases, taken, ofFamily)
+              : pickFree(network, subnet, leases, taken, preference));
     }
     for (IpAddress address : chosen) {
-      if (!wanted.contains(address)) {
+      if (!preference.wanted().contains(address) && !preference.first().contains(address)) {
         lastGiven.put(new Ring(network.id(), address.isIpv6()), address);
       }
     }
     return chosen.stream().map(IpAddress::toInetAddress).toList();
+  }
+
+  private IpAddress pickFree(
+      Network network,
+      IpPrefix subnet,
+      List<IpPrefix> leases,
+      SortedSet<IpAddress> taken,
+      Preference preference)
+      throws LocalAddresses.UnavailableException {
+    Predicate<IpAddress> free =
+        ip ->
+            subnet.contains(ip)
+                && !taken.contains(ip)
+                && !network.reserves(ip)
+                && leases.stream().anyMatch(block -> block.contains(ip));
+    Optional<IpAddress> former = preference.first().stream().filter(free).findFirst();
+    if (former.isPresent()) {
+      return former.get();
+    }
+    SortedSet<IpAddress> avoided = taken;
+    if (!preference.last().isEmpty()) {
+      avoided = new TreeSet<>(taken);
+      avoided.addAll(preference.last());
+    }
+    try {
+      return pick(network, subnet, leases, avoided, null);
+    } catch (LocalAddresses.UnavailableException e) {
+      return preference.last().stream().filter(free).findFirst().orElseThrow(() -> e);
+    }
   }
 
   private IpAddress pick(

@@ -209,7 +209,10 @@ final class Allocator {
               subnets(network, request.families()),
               returns.usable(network),
               unavailable(network),
-              Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList());
+              new AddressRing.Preference(
+                  Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList(),
+                  table.claims().preferred(network, request),
+                  table.claims().stopped(network)));
     } catch (LocalAddresses.UnavailableException e) {
       if (mayLease && e.exhausted()) {
         leaseBlock(request, network, reply);

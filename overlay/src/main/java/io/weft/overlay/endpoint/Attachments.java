@@ -63,6 +63,7 @@ final class Attachments {
             EndpointRequest.Families.ALL,
             OrderCheck.wanted(order),
             order.ip6(),
+            List.of(),
             order.metadata(),
             Reply.of(
                 _ ->

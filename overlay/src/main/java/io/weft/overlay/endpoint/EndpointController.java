@@ -80,6 +80,12 @@ public final class EndpointController {
       case EndpointRequest.SetGateway r -> gateways.set(r);
       case EndpointRequest.Leave r -> r.reply().done(lifecycle.leave(r.owner()));
       case EndpointRequest.Release r -> release(r);
+      case EndpointRequest.Claim r -> {
+        table.claims().claim(r.networkId(), r.address(), r.container());
+        table.save();
+      }
+      // Not saved at once: the engine is asked again after a restart.
+      case EndpointRequest.ContainerRemoved r -> table.claims().removed(r.container());
     }
   }
 
@@ -179,6 +185,16 @@ public final class EndpointController {
   /** The owner's endpoint, in any stage. */
   public Optional<LocalEndpoint> of(Owner owner) {
     return Optional.ofNullable(table.of(owner));
+  }
+
+  /** Which container last had which address, as a snapshot. */
+  public PersistentMap<String, AddressClaim> claims() {
+    return table.claims().all();
+  }
+
+  /** A network's claims on addresses that no endpoint has, newest first. */
+  public List<AddressClaim> idleClaims(String networkId) {
+    return table.claims().idle(networkId);
   }
 
   /** Bytes of optional labels that each container may publish. */

@@ -26,6 +26,7 @@ public sealed interface EndpointRequest {
    * @param network name of the network
    * @param wanted a specific address, or null for the next free one
    * @param wanted6 an IPv6 address of this host's blocks, beside an IPv4 {@code wanted}
+   * @param preferred addresses to try first, in order
    */
   record Allocate(
       Owner owner,
@@ -34,6 +35,7 @@ public sealed interface EndpointRequest {
       Families families,
       @Nullable IpAddress wanted,
       @Nullable IpAddress wanted6,
+      List<IpAddress> preferred,
       Metadata metadata,
       Reply<LocalEndpoint> reply)
       implements EndpointRequest {
@@ -46,7 +48,7 @@ public sealed interface EndpointRequest {
         @Nullable IpAddress wanted,
         Metadata metadata,
         Reply<LocalEndpoint> reply) {
-      this(owner, id, network, families, wanted, null, metadata, reply);
+      this(owner, id, network, families, wanted, null, List.of(), metadata, reply);
     }
   }
 
@@ -85,6 +87,13 @@ public sealed interface EndpointRequest {
   record SetGateway(
       String id, Network network, UnaryOperator<GatewayRole> change, Reply<LocalEndpoint> reply)
       implements EndpointRequest {}
+
+  /** Names the container that has an address, so that it can get it back. */
+  record Claim(String networkId, IpAddress address, Claimant container)
+      implements EndpointRequest {}
+
+  /** The container no longer needs its addresses. */
+  record ContainerRemoved(Claimant container) implements EndpointRequest {}
 
   /** Withdraws and disconnects the endpoint. The response says whether the owner had one. */
   record Leave(Owner owner, Reply<Boolean> reply) implements EndpointRequest {}

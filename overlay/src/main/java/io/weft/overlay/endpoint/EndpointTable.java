@@ -25,6 +25,7 @@ final class EndpointTable {
   private final AddressRing ring;
   private final Detachments detachments;
   private final EndpointQuota quota;
+  private final AddressClaims claims;
   private final Map<Owner, LocalEndpoint> byOwner = new LinkedHashMap<>();
   private final Map<String, LocalEndpoint> byDevice = new LinkedHashMap<>();
   private final Map<String, SortedSet<IpAddress>> addressesByNetwork = new TreeMap<>();
@@ -45,6 +46,7 @@ final class EndpointTable {
     this.detachments = detachments;
     this.releaseAsked = stored.releaseAsked();
     this.returns = stored.returns();
+    this.claims = new AddressClaims(stored.claims(), this::isInUse);
     stored.endpoints().forEach(this::put);
   }
 
@@ -69,6 +71,15 @@ final class EndpointTable {
 
   EndpointQuota quota() {
     return quota;
+  }
+
+  AddressClaims claims() {
+    return claims;
+  }
+
+  private boolean isInUse(AddressClaim claim) {
+    SortedSet<IpAddress> held = addressesByNetwork.get(claim.networkId());
+    return held != null && held.contains(claim.address());
   }
 
   void put(LocalEndpoint endpoint) {
@@ -196,6 +207,6 @@ final class EndpointTable {
   }
 
   LocalState state() {
-    return new LocalState(byId, ring.lastGiven(), releaseAsked, returns);
+    return new LocalState(byId, ring.lastGiven(), releaseAsked, returns, claims.all());
   }
 }

@@ -236,6 +236,7 @@ final class Lifecycle {
       host.withdraw(endpoint.record());
     }
     table.remove(endpoint);
+    table.claims().released(endpoint);
     detachments.begin(endpoint, reply);
     save.run();
     plans.end(endpoint, why);

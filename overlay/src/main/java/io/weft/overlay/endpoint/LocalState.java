@@ -13,12 +13,14 @@ import java.util.List;
  * @param releaseAsked whether the registry was asked to take this host's blocks back, and it is not
  *     known whether it did: they may be others' soon (INV-IPAM-2)
  * @param returns ranges that are being returned and must not be used
+ * @param claims which container last had which address, by {@link AddressClaim#key}
  */
 public record LocalState(
     PersistentMap<String, LocalEndpoint> byId,
     List<LastGiven> lastGiven,
     boolean releaseAsked,
-    List<ReturnRange> returns) {
+    List<ReturnRange> returns,
+    PersistentMap<String, AddressClaim> claims) {
 
   /** A new host's. */
   public static final LocalState NONE = new LocalState(List.of(), List.of(), false);
@@ -32,7 +34,12 @@ public record LocalState(
   /** From a list of endpoints. */
   public LocalState(
       List<LocalEndpoint> endpoints, List<LastGiven> lastGiven, boolean releaseAsked) {
-    this(PersistentMap.index(endpoints, e -> e.record().id()), lastGiven, releaseAsked, List.of());
+    this(
+        PersistentMap.index(endpoints, e -> e.record().id()),
+        lastGiven,
+        releaseAsked,
+        List.of(),
+        PersistentMap.empty());
   }
 
   /** The endpoints, ordered by ID. */
@@ -59,11 +66,16 @@ public record LocalState(
 
   /** The same with other endpoints. */
   public LocalState with(List<LocalEndpoint> others) {
-    return new LocalState(others, lastGiven, releaseAsked).returning(returns);
+    return new LocalState(others, lastGiven, releaseAsked).returning(returns).claiming(claims);
   }
 
   /** The same with other pending returns. */
   public LocalState returning(List<ReturnRange> ranges) {
-    return new LocalState(byId, lastGiven, releaseAsked, ranges);
+    return new LocalState(byId, lastGiven, releaseAsked, ranges, claims);
+  }
+
+  /** The same with other claims. */
+  public LocalState claiming(PersistentMap<String, AddressClaim> others) {
+    return new LocalState(byId, lastGiven, releaseAsked, returns, others);
   }
 }

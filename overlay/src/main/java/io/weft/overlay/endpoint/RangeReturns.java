@@ -161,7 +161,9 @@ public final class RangeReturns {
     long blockSize = 1L << (IpAddress.IPV4_BITS - network.hostBlockLength());
     for (Lease lease : host.registry().leasesOf(network.id(), host.self()).reversed()) {
       IpPrefix block = lease.block();
-      if (kept.contains(block) && SpareRanges.isUnused(block, taken)) {
+      if (kept.contains(block)
+          && SpareRanges.isUnused(block, taken)
+          && !table.claims().keeps(network, block)) {
         empty.add(lease);
         long left = free - SpareRanges.free(network.subnet(), List.of(block), taken);
         if (wasEmpty.contains(lease) && left >= (network.mayLease(block) ? 1 : blockSize)) {

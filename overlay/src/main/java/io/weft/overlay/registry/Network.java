@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param reserved a part of {@code subnet} that no host's block has an address of, or null: each
  *     address in it is leased by itself, to the host whose endpoint asks for it
  * @param kind what it provides to its endpoints
+ * @param composeKey its key in the Compose file that created it, or empty
  */
 public record Network(
     String name,
@@ -29,7 +30,24 @@ public record Network(
     int hostBlockLength,
     int hostBlockLength6,
     @Nullable IpPrefix reserved,
-    NetworkKind kind) {
+    NetworkKind kind,
+    String composeKey) {
+
+  /** A network that Compose did not create. */
+  public Network(
+      String name,
+      String id,
+      int vni,
+      IpPrefix subnet,
+      @Nullable IpPrefix subnet6,
+      int mtu,
+      int hostBlockLength,
+      int hostBlockLength6,
+      @Nullable IpPrefix reserved,
+      NetworkKind kind) {
+    this(
+        name, id, vni, subnet, subnet6, mtu, hostBlockLength, hostBlockLength6, reserved, kind, "");
+  }
 
   /** An overlay network. */
   public Network(
@@ -52,7 +70,8 @@ public record Network(
         hostBlockLength,
         hostBlockLength6,
         reserved,
-        NetworkKind.OVERLAY);
+        NetworkKind.OVERLAY,
+        "");
   }
 
   /** Whether all of the block lies in the reserved part. */

@@ -31,8 +31,12 @@ public final class NetworkCommands {
       int hostBlockLength,
       List<IpPrefix> avoid,
       @Nullable IpPrefix reserved,
-      NetworkKind kind)
+      NetworkKind kind,
+      String composeKey)
       implements RegistryCommand {
+    /** The feature level from which a network keeps its Compose key. */
+    public static final int COMPOSE_KEY_LEVEL = 3;
+
     /** Copies the list. */
     public CreateNetwork {
       avoid = List.copyOf(avoid);
@@ -48,7 +52,17 @@ public final class NetworkCommands {
         int hostBlockLength,
         List<IpPrefix> avoid,
         @Nullable IpPrefix reserved) {
-      this(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, NetworkKind.OVERLAY);
+      this(
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          avoid,
+          reserved,
+          NetworkKind.OVERLAY,
+          "");
     }
 
     /** With nothing to avoid, and nothing reserved. */
@@ -65,18 +79,30 @@ public final class NetworkCommands {
     /** The same with these blocks to avoid. */
     public CreateNetwork avoiding(List<IpPrefix> blocks) {
       return new CreateNetwork(
-          name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind);
+          name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind, composeKey);
     }
 
     /** The same with this part of the subnet reserved. */
     public CreateNetwork reserving(@Nullable IpPrefix part) {
-      return new CreateNetwork(name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind);
+      return new CreateNetwork(
+          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind, composeKey);
     }
 
     /** The same with another kind. */
     public CreateNetwork ofKind(NetworkKind other) {
       return new CreateNetwork(
-          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, other);
+          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, other, composeKey);
+    }
+
+    /** The same with a {@link Network#composeKey}. */
+    public CreateNetwork withComposeKey(String key) {
+      return new CreateNetwork(
+          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, kind, key);
+    }
+
+    /** Whether the registry accepts this key. */
+    public static boolean isComposeKey(String key) {
+      return key.matches("[A-Za-z0-9._-]{0,255}");
     }
 
     /** With everything chosen by the registry. */
@@ -86,6 +112,9 @@ public final class NetworkCommands {
 
     @Override
     public FeatureLevel.Requirement requirement() {
+      if (!composeKey.isEmpty()) {
+        return new FeatureLevel.Requirement(COMPOSE_KEY_LEVEL, "a Compose key");
+      }
       return kind == NetworkKind.OVERLAY
           ? FeatureLevel.NONE
           : new FeatureLevel.Requirement(2, "network kind '" + kind.text() + "'");
@@ -161,6 +190,7 @@ public final class NetworkCommands {
             .setVni(c.vni())
             .setMtu(c.mtu())
             .setKind(StateCodec.kind(c.kind()))
+            .setComposeKey(c.composeKey())
             .setHostBlockLength(c.hostBlockLength())
             .addAllAvoid(c.avoid().stream().map(ProtoValues::block).toList());
     if (c.subnet() != null) {
@@ -186,6 +216,7 @@ public final class NetworkCommands {
         c.getHostBlockLength(),
         ProtoValues.blocks(c.getAvoidList()),
         c.hasReserved() ? ProtoValues.block(c.getReserved()) : null,
-        StateCodec.kind(c.getKind()));
+        StateCodec.kind(c.getKind()),
+        c.getComposeKey());
   }
 }

@@ -27,6 +27,9 @@ final class NetworkRules {
     if (bad != null) {
       return bad;
     }
+    if (!CreateNetwork.isComposeKey(c.composeKey())) {
+      return Refusals.invalid("a Compose key has at most 255 letters, digits, '.', '_' or '-'");
+    }
     Network same = data.networks.named(c.name());
     if (same != null) {
       return new Refused(
@@ -84,7 +87,8 @@ final class NetworkRules {
             blockLength,
             subnet6 == null ? 0 : subnet6.length() + RegistryLimits.HOST_BITS_IPV6,
             reserved,
-            c.kind());
+            c.kind(),
+            c.composeKey());
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
   }

@@ -22,6 +22,7 @@ final class StateCodec {
             .setSubnet(ProtoValues.block(n.subnet()))
             .setMtu(n.mtu())
             .setKind(kind(n.kind()))
+            .setComposeKey(n.composeKey())
             .setHostBlockLength(n.hostBlockLength())
             .setHostBlockLength6(n.hostBlockLength6());
     if (n.subnet6() != null) {
@@ -45,7 +46,8 @@ final class StateCodec {
         n.getHostBlockLength(),
         n.getHostBlockLength6(),
         n.hasReserved() ? ProtoValues.block(n.getReserved()) : null,
-        kind(n.getKind()));
+        kind(n.getKind()),
+        n.getComposeKey());
   }
 
   static io.weft.overlay.registry.proto.NetworkKind kind(NetworkKind kind) {

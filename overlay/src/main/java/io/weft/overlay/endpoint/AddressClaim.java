@@ -1,0 +1,23 @@
+package io.weft.overlay.endpoint;
+
+import io.weft.vxlan.ip.IpAddress;
+
+/**
+ * The container that last had an address.
+ *
+ * @param sequence higher for claims that were used more recently
+ */
+public record AddressClaim(String networkId, IpAddress address, Claimant claimant, long sequence) {
+  /** An address has at most one claim. */
+  public String key() {
+    return key(networkId, address);
+  }
+
+  static String key(String networkId, IpAddress address) {
+    return networkId + " " + address;
+  }
+
+  AddressClaim by(Claimant other) {
+    return new AddressClaim(networkId, address, other, sequence);
+  }
+}
