@@ -1,5 +1,7 @@
 package io.weft.node.agent;
 
+import io.weft.overlay.dns.HostProbe;
+import io.weft.node.dns.HostProber;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
@@ -197,6 +199,11 @@ final class AgentEffects implements HostEffects {
   @Override
   public void balance(List<ServiceNetwork> networks) {
     balancer.plan(networks);
+  }
+
+  @Override
+  public void probeHost(HostProbe probe) {
+    HostProber.start(probe, inputs);
   }
 
   @Override

@@ -17,7 +17,7 @@ final class GroupedHelp {
 
   private static final List<Group> GROUPS =
       List.of(
-          new Group("Setup", "up down init join agent leave token config"),
+          new Group("Setup", "up down restart init join agent leave token config"),
           new Group(
               "Network",
               "network networks endpoints attach detach expose unexpose route service policy flows leases ipam"),

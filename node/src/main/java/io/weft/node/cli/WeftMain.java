@@ -120,6 +120,7 @@ public final class WeftMain extends CommandGroup {
           all,
           new UpCommand(launcher.get(), bootstrap.get()),
           new DownCommand(),
+          new RestartCommand(),
           new AgentCommand(launcher.get()),
           new InitCommand(bootstrap.get()),
           new JoinCommand(bootstrap.get()),

@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import io.weft.overlay.agent.names.NameController;
 import io.weft.gossip.Member;
 import io.weft.node.control.ControlLoop;
 import io.weft.overlay.agent.HostCore;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Pushes changes from the control thread to the DNS service. */
 public final class DnsFeed {
-  private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+  static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final int SYNC_SECONDS = 5;
 
   private final DnsService service;
@@ -63,7 +64,7 @@ public final class DnsFeed {
       servicesByName = PersistentMap.index(current, Service::name);
     }
     services = current;
-    long latest = core.topologyRevision() + balancing.revision();
+    long latest = core.topologyRevision() + balancing.revision() + core.controller(NameController.class).revision();
     if (revision != latest) {
       revision = latest;
       service.update(capture(core));
@@ -89,7 +90,7 @@ public final class DnsFeed {
         clientsByNetwork.keySet().stream()
             .flatMap(id -> core.registry().networkById(id).stream())
             .toList();
-    ClusterEndpoints endpoints = core.liveEndpoints();
+    ClusterEndpoints endpoints = core.controller(NameController.class).resolvable();
     var tasks = tasks(core.controller(ServiceController.class), networks, endpoints);
     return new DnsState(
         clients, networks, endpoints, new Preferences(servicesByName, tasks, ownRegion(core)));
@@ -130,7 +131,7 @@ public final class DnsFeed {
     }
   }
 
-  private static DnsState.Client client(LocalEndpoint endpoint) {
+  static DnsState.Client client(LocalEndpoint endpoint) {
     return new DnsState.Client(
         endpoint.netns(),
         endpoint.record().networkId(),

@@ -19,6 +19,7 @@ final class DnsLoop implements AutoCloseable {
   private static final int HOST_FACTOR = 8;
 
   private final NetworkNamespace host;
+  private final boolean standby;
   private final EventLoop loop =
       new MultiThreadIoEventLoopGroup(
               1, new DefaultThreadFactory("weft-dns", true), NioIoHandler.newFactory())
@@ -26,9 +27,15 @@ final class DnsLoop implements AutoCloseable {
   private final Semaphore forwards = new Semaphore(HOST_FACTOR * MAX_FORWARDS);
   private final Semaphore connections = new Semaphore(HOST_FACTOR * MAX_CONNECTIONS);
 
-  DnsLoop(NetworkNamespace host) {
+  DnsLoop(NetworkNamespace host, boolean standby) {
+    this.standby = standby;
     this.host = host;
     loop.submit(host::enterForGood).syncUninterruptibly();
+  }
+
+  /** Whether its resolvers stand in for those of an agent in another process. */
+  boolean isStandby() {
+    return standby;
   }
 
   EventLoop eventLoop() {

@@ -32,6 +32,7 @@ public final class DnsService implements AutoCloseable {
   private final NetworkNamespace host = NetworkNamespace.current();
   private final Path resolvConf;
   private final Runnable awaitUpdates;
+  private final boolean standby;
   private final ScheduledExecutorService worker =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("weft-dns-worker").daemon().factory());
@@ -55,8 +56,30 @@ public final class DnsService implements AutoCloseable {
    * @param awaitUpdates blocks until all earlier changes have been passed to {@link #update}
    */
   public DnsService(Path resolvConf, Runnable awaitUpdates) {
+    this(resolvConf, awaitUpdates, false);
+  }
+
+  private DnsService(Path resolvConf, Runnable awaitUpdates, boolean standby) {
+    this.standby = standby;
     this.resolvConf = resolvConf;
     this.awaitUpdates = awaitUpdates;
+  }
+
+  /** Takes the queries away from the agent's resolvers, and serves them from a fixed state. */
+  public static DnsService standby(DnsState state, Map<String, List<Attachment>> sandboxes) {
+    DnsService service = new DnsService(DnsFeed.RESOLV_CONF, () -> {}, true);
+    WarmUp.run(service.loop(), service.resolvConf);
+    service.describe(sandboxes);
+    service.state = state;
+    service.reconcile();
+    return service;
+  }
+
+  /** Returns a standby's new queries to the agent. Those in flight are served until it closes. */
+  public synchronized void drain() {
+    if (resolvers != null) {
+      resolvers.drain();
+    }
   }
 
   /** Publishes a new state without blocking; bursts are coalesced. Call it from one thread. */
@@ -171,7 +194,7 @@ public final class DnsService implements AutoCloseable {
 
   private synchronized DnsLoop loop() {
     if (loop == null) {
-      loop = new DnsLoop(host);
+      loop = new DnsLoop(host, standby);
     }
     return loop;
   }

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param clients the local endpoints that have a namespace, by ID
  * @param networks their networks
- * @param endpoints the endpoints of alive and suspect hosts
+ * @param endpoints the endpoints whose names resolve
  */
 public record DnsState(
     PersistentMap<String, Client> clients,

@@ -30,32 +30,52 @@ final class DockerRedirect {
   private DockerRedirect() {}
 
   /** Installs the table in the calling thread's namespace. */
-  static TableOwner install(InetSocketAddress from, InetSocketAddress udp, InetSocketAddress tcp) {
+  static TableOwner install(InetSocketAddress udp, InetSocketAddress tcp) {
+    return create("weft-dns-", 0, udp, tcp, true);
+  }
+
+  /** The same for a standby resolver, which takes precedence over any agent's. */
+  static TableOwner installStandby(InetSocketAddress udp, InetSocketAddress tcp) {
+    return create("weft-dns-standby-", -1, udp, tcp, true);
+  }
+
+  /** Keeps translating a resolver's responses after its main table is gone. */
+  static TableOwner installDrain(InetSocketAddress udp, InetSocketAddress tcp) {
+    return create("weft-dns-drain-", -1, udp, tcp, false);
+  }
+
+  private static TableOwner create(
+      String prefix, int priority, InetSocketAddress udp, InetSocketAddress tcp, boolean queries) {
     // The port makes the name unique while a previous resolver is still closing.
     return TableOwner.create(
-        "weft-dns-" + udp.getPort(),
+        prefix + udp.getPort(),
         table -> {
-          table.chain(ZONE_CHAIN, TableChange.OUTPUT, BEFORE_CONNTRACK);
-          table.natChain(NAT_CHAIN, TableChange.OUTPUT, BEFORE_DOCKER_DNAT);
+          table.chain(ZONE_CHAIN, TableChange.OUTPUT, BEFORE_CONNTRACK + priority);
+          table.natChain(NAT_CHAIN, TableChange.OUTPUT, BEFORE_DOCKER_DNAT + priority);
           table.rule(ZONE_CHAIN).from(IpPrefix.host(BYPASS.getAddress())).accept();
           table.rule(NAT_CHAIN).from(IpPrefix.host(BYPASS.getAddress())).accept();
-          redirect(table, UDP, from, udp);
-          redirect(table, TCP, from, tcp);
+          if (queries) {
+            redirectQueries(table, UDP, udp.getPort());
+            redirectQueries(table, TCP, tcp.getPort());
+          }
+          trackResponses(table, UDP, udp);
+          trackResponses(table, TCP, tcp);
         });
   }
 
-  private static void redirect(
-      TableChange table, int protocol, InetSocketAddress from, InetSocketAddress to) {
-    int zone = to.getPort();
-    sentTo(table.rule(ZONE_CHAIN), protocol, from).setConntrackZone(zone).accept();
+  private static void redirectQueries(TableChange table, int protocol, int port) {
+    sentTo(table.rule(ZONE_CHAIN), protocol, Resolver.ADDRESS).setConntrackZone(port).accept();
+    sentTo(table.rule(NAT_CHAIN), protocol, Resolver.ADDRESS).dnatToPort(port);
+  }
+
+  private static void trackResponses(TableChange table, int protocol, InetSocketAddress from) {
     table
         .rule(ZONE_CHAIN)
-        .from(IpPrefix.host(to.getAddress()))
+        .from(IpPrefix.host(from.getAddress()))
         .protocol(protocol)
-        .fromPort(to.getPort())
-        .setConntrackZone(zone)
+        .fromPort(from.getPort())
+        .setConntrackZone(from.getPort())
         .accept();
-    sentTo(table.rule(NAT_CHAIN), protocol, from).dnatToPort(to.getPort());
   }
 
   private static RuleWriter sentTo(RuleWriter rule, int protocol, InetSocketAddress to) {

@@ -36,6 +36,7 @@ final class Resolver implements AutoCloseable {
   private final ChannelGroup channels;
   private final Responder responder;
   private @Nullable TableOwner redirect;
+  private @Nullable TableOwner responses;
 
   /** Starts serving. Takes ownership of {@code namespace}, even on failure. */
   Resolver(
@@ -64,7 +65,7 @@ final class Resolver implements AutoCloseable {
   /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
   private Optional<TableOwner> listen(boolean docker) {
     // Like Docker, leave port 53 free for a DNS server in the container.
-    InetSocketAddress local = docker ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
+    InetSocketAddress local = docker || loop.isStandby() ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
     NioDatagramChannel udp =
         new NioDatagramChannel(
             bind(() -> DatagramChannel.open(StandardProtocolFamily.INET), local));
@@ -79,8 +80,12 @@ final class Resolver implements AutoCloseable {
         new ServerBootstrap()
             .childHandler(TcpHandler.initializer(responder, loop.connectionQuota(), channels)),
         tcp);
+    if (loop.isStandby()) {
+      responses = DockerRedirect.installDrain(udp.localAddress(), tcp.localAddress());
+      return Optional.of(DockerRedirect.installStandby(udp.localAddress(), tcp.localAddress()));
+    }
     return docker
-        ? Optional.of(DockerRedirect.install(ADDRESS, udp.localAddress(), tcp.localAddress()))
+        ? Optional.of(DockerRedirect.install(udp.localAddress(), tcp.localAddress()))
         : Optional.empty();
   }
 
@@ -113,11 +118,19 @@ final class Resolver implements AutoCloseable {
     responder.update(scope);
   }
 
+  /** Stops redirecting queries. A standby still responds to those that it has received. */
+  void drain() {
+    if (redirect != null) {
+      redirect.close();
+    }
+  }
+
   /** May block for an RCU grace period while the kernel removes the table. */
   @Override
   public void close() {
-    if (redirect != null) {
-      redirect.close();
+    drain();
+    if (responses != null) {
+      responses.close();
     }
     channels.close().awaitUninterruptibly();
     // On the event loop, which may be using the descriptor.

@@ -190,6 +190,10 @@ final class ResolverSet {
     running.put(inode, new Running(resolver, docker, clients));
   }
 
+  void drain() {
+    running.values().forEach(one -> one.resolver().drain());
+  }
+
   /** The cause for each resolver that failed to start. */
   List<String> failures() {
     return List.copyOf(failures.values());

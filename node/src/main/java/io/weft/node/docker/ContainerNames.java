@@ -1,5 +1,6 @@
 package io.weft.node.docker;
 
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.dns.Attachment;
@@ -52,6 +53,16 @@ final class ContainerNames implements AutoCloseable {
     this.engine = engine;
     this.listener = listener;
     inspectors.allowCoreThreadTimeOut(true);
+  }
+
+  /** What a listener would receive now. */
+  static Map<String, List<Attachment>> read(Engine engine) throws IOException {
+    List<EngineNetwork> networks = engine.networks();
+    List<NamedContainer> all = new ArrayList<>();
+    for (JsonNode summary : engine.running()) {
+      all.add(NamedContainer.of(engine.inspect(summary.path("Id").asText()), networks));
+    }
+    return NamedContainer.attachments(all);
   }
 
   /** Reads all containers again. Call it after subscribing to events. */

@@ -1,5 +1,8 @@
 package io.weft.node.docker;
 
+import java.util.List;
+import java.util.Map;
+import io.weft.overlay.dns.Attachment;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.control.CoreClient;
@@ -88,6 +91,16 @@ public final class DockerSupport implements AutoCloseable {
               .noneMatch(n -> n.name().equals(network) && n.usesWeftIpam());
     } catch (IOException | ApiException _) {
       return false;
+    }
+  }
+
+  /** The local engine's containers for {@link DnsService#describe}; none if it is down. */
+  public static Map<String, List<Attachment>> sandboxes(WeftConfig settings) {
+    Engine engine = new Engine(settings.docker().socket());
+    try {
+      return isEnabled(settings) && engine.mayBeRunning() ? ContainerNames.read(engine) : Map.of();
+    } catch (IOException | ApiException _) {
+      return Map.of();
     }
   }
 

@@ -135,7 +135,7 @@ public final class HostUp {
     }
   }
 
-  private void awaitResponse(Deadline deadline) throws IOException, InterruptedException {
+  void awaitResponse(Deadline deadline) throws IOException, InterruptedException {
     while (!responds()) {
       pause(deadline, "it does not respond or has not reached its peers");
     }

@@ -185,8 +185,19 @@ public final class Systemd implements Supervisor {
   }
 
   private static boolean runs(HostFiles files) throws IOException, InterruptedException {
-    long pid = Long.parseLong(property("MainPID"));
+    long pid = mainPid();
     return DirectoryLock.holder(files.directory()).filter(agent -> agent.pid() == pid).isPresent();
+  }
+
+  /** The unit's agent, or 0. */
+  static long mainPid() throws IOException, InterruptedException {
+    return Long.parseLong(property("MainPID"));
+  }
+
+  /** Returns once the new agent is ready. */
+  static void restart() throws IOException, InterruptedException {
+    Exec.checked("systemctl", "daemon-reload");
+    Exec.checked("systemctl", "restart", UNIT);
   }
 
   /** Stops the unit, and returns whether it was running. */

@@ -3,6 +3,8 @@ package io.weft.node.acceptance;
 import static io.weft.node.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.TreeMap;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.acceptance.AcceptanceLab.Attached;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.lab.Partition;
@@ -77,14 +79,48 @@ final class DnsClusterTest {
   }
 
   @Test
-  void recordsAndResolversReturnAfterACrash() throws Exception {
+  void namesOutliveAnAgentWhileItsDataPlaneResponds() throws Exception {
     lab.lab().kill(2);
     try {
-      awaitReplicas(one, one);
+      until(
+          "host 2 is declared failed",
+          () -> {
+            assertBothResolve();
+            return lab.client(1).members().members().stream().anyMatch(m -> m.state().equals("failed"));
+          });
+      assertBothKeepResolving();
+      assertPartitionHidesHostTwo();
+      // This denies the pings.
+      lab.client(1).applyPolicy(new PolicyView("closed", "blue", new TreeMap<>(), List.of()));
+      assertBothKeepResolving();
+      assertPartitionHidesHostTwo();
+      lab.client(1).removePolicy("closed");
     } finally {
       lab.lab().start(2);
     }
     awaitBothReplicas();
+  }
+
+  private static void assertPartitionHidesHostTwo() throws Exception {
+    lab.lab().partition(new Partition(List.of(Set.of(1), Set.of(2)), false, null));
+    try {
+      awaitReplicas(one, one);
+    } finally {
+      lab.lab().heal();
+    }
+    awaitReplicas(one, one, two);
+  }
+
+  /** For longer than names last without a response. */
+  private static void assertBothKeepResolving() throws InterruptedException {
+    for (int i = 0; i < 10; i++) {
+      Thread.sleep(500);
+      assertBothResolve();
+    }
+  }
+
+  private static void assertBothResolve() {
+    assertThat(dig(one, "+short web.blue.weft").lines()).hasSize(2);
   }
 
   private static Attached attach(int host, String network, String name, String... aliases)

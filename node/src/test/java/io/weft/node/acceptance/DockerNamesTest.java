@@ -98,6 +98,30 @@ class DockerNamesTest {
     }
   }
 
+  @Test
+  void aRestartFailsNoRequestOnEitherHost() {
+    serve(two, "cart", "--network weft --expose 80");
+    awaitOutput(one, fetch("app", "cart"), "cart");
+    awaitOutput(one, fetch("app", "sql"), "shop-db");
+    String loop =
+        "docker exec -d %s sh -c 'until [ -e /stop ]; do %s; sleep 0.1; done >/log 2>&1; touch /done'";
+    one.sh(
+        loop.formatted(
+            "app",
+            "for n in db cart sql tasks.sql; do echo $n=$(wget -qO- http://$n); done;"
+                + " nslookup -type=srv cart | grep -c service"));
+    two.sh(loop.formatted("cart", "wget -qO- http://app"));
+    long generation = one.client().status().generation();
+    WeftProcess.Outcome restart = one.run("weft restart");
+    assertThat(restart.code()).as(restart.err()).isZero();
+    assertThat(one.client().status().generation()).isGreaterThan(generation);
+
+    String finish = "docker exec %s sh -c 'touch /stop; until [ -e /done ]; do sleep 0.1; done; cat /log'";
+    assertThat(one.sh(finish.formatted("app")).lines())
+        .containsOnly("db=blog-db", "cart=cart", "sql=shop-db", "tasks.sql=shop-db", "1");
+    assertThat(two.sh(finish.formatted("cart")).lines()).containsOnly("app");
+  }
+
   private List<String> resolve(String name) {
     return one.sh(
             "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' app) dig @127.0.0.11 +short "

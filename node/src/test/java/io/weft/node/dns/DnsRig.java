@@ -84,12 +84,15 @@ final class DnsRig {
   }
 
   boolean publish(Sandbox sandbox) {
-    service.update(
-        new DnsState(
+    service.update(state());
+    return service.serveNow(sandbox.path().toString());
+  }
+
+  DnsState state() {
+    return new DnsState(
             PersistentMap.index(clients, Client::toString),
             NETWORKS,
-            ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records)));
-    return service.serveNow(sandbox.path().toString());
+            ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records));
   }
 
   /** The Nth record has the addresses 10.1.0.0 + N and fd01::N. */

@@ -4,6 +4,7 @@ import static io.weft.node.dns.DnsRig.exchange;
 import static io.weft.node.dns.DnsRig.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.ip.MacAddress;
@@ -240,6 +241,19 @@ final class DnsServiceTest {
 
     rig.service.close();
     assertThat(exchange(socket, QUERY_DB)).endsWith(UPSTREAM_ADDRESS);
+  }
+
+  @Test
+  void aStandbyTakesOverAndHandsBackEvenForOpenSockets() throws Exception {
+    DatagramSocket socket = rig.udp(client);
+    assertThat(exchange(socket, QUERY_DB)).endsWith(DB_ADDRESS);
+    DnsService standby = rig.keep(rig.host.call(() -> DnsService.standby(rig.state(), Map.of())));
+    rig.records.removeFirst();
+    rig.publish(client);
+    assertThat(exchange(socket, QUERY_DB)).endsWith(DB_ADDRESS);
+    assertThat(client.dig("+short +tcp db")).isEqualTo("10.1.0.1");
+    standby.drain();
+    assertThat(exchange(socket, QUERY_DB)).as("SERVFAIL from the agent").startsWith("12348182");
   }
 
   private void silentUpstream() {

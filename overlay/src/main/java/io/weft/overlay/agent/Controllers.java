@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.agent.names.NameController;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
@@ -145,6 +146,7 @@ final class Controllers {
         new PolicyController(cluster),
         new PublishController(cluster, endpoints),
         plans,
+        new NameController(cluster, endpoints, tunnels),
         health,
         new ServiceController(cluster, gossip, endpoints, plans, health));
   }

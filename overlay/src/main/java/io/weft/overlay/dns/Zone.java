@@ -42,7 +42,7 @@ public final class Zone {
   /**
    * Builds the zone of the given networks, reusing the unchanged parts of this one.
    *
-   * @param live the endpoints of alive and suspect hosts
+   * @param live the endpoints whose names resolve
    */
   public Zone rebuild(List<Network> wanted, ClusterEndpoints live) {
     Map<String, EndpointIndex> indexes = new TreeMap<>();

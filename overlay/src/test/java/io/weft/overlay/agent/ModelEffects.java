@@ -1,5 +1,7 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.dns.HostProbe;
+import io.weft.overlay.agent.names.NameController;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.EngineTask;
@@ -201,6 +203,13 @@ final class ModelEffects implements HostEffects {
     }
     host.world.clock.afterMillis(
         10, () -> host.putIn(life, new HostInput.Wired(order.endpointId(), error)));
+  }
+
+  @Override
+  public void probeHost(HostProbe probe) {
+    if (host.probeSucceeds.test(probe)) {
+      host.world.clock.afterMillis(1, () -> host.putIn(life, new NameController.Responded(probe)));
+    }
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.dns.HostProbe;
+import java.util.function.Predicate;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.testing.CheapSigner;
@@ -54,6 +56,8 @@ final class SimHost {
 
   /** Endpoints whose probes fail, by ID. */
   final Set<String> failing = new TreeSet<>();
+
+  Predicate<HostProbe> probeSucceeds = _ -> false;
 
   int featureLevel;
   boolean alwaysUdp;

@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param aliases its further DNS names
  * @param runtime what manages it: attach, host or docker; null for another host's endpoint
  * @param allowedAddresses further CIDRs that it may use
+ * @param ports its exposed ports, such as tcp/80; omitted if there are none
  */
 public record EndpointView(
     String id,
@@ -26,11 +28,19 @@ public record EndpointView(
     SortedMap<String, String> labels,
     List<String> aliases,
     @Nullable String runtime,
-    List<String> allowedAddresses) {
+    List<String> allowedAddresses,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> ports) {
   /** Older agents send no aliases. */
   public EndpointView {
     aliases = aliases == null ? List.of() : List.copyOf(aliases);
     allowedAddresses = allowedAddresses == null ? List.of() : List.copyOf(allowedAddresses);
+    ports = ports == null ? List.of() : List.copyOf(ports);
+  }
+
+  /** An endpoint without exposed ports. */
+  public EndpointView(String id, String name, String network, String ip, @Nullable String ip6, String mac, String host,
+      SortedMap<String, String> labels, List<String> aliases, @Nullable String runtime, List<String> allowedAddresses) {
+    this(id, name, network, ip, ip6, mac, host, labels, aliases, runtime, allowedAddresses, List.of());
   }
 
   /** An endpoint without aliases, of an unknown runtime. */

@@ -66,7 +66,8 @@ public final class EndpointViews {
         r.labels(),
         r.aliases(),
         runtime,
-        r.allowedAddresses().stream().map(Object::toString).toList());
+        r.allowedAddresses().stream().map(Object::toString).toList(),
+        r.ports().stream().map(Object::toString).toList());
   }
 
   static EndpointView view(LocalEndpoint e, NodeId host) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.control;
 
+import io.weft.overlay.dns.HostProbe;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.endpoint.LocalState;
@@ -74,6 +75,9 @@ public interface HostEffects {
 
   /** Runs a health check; its result follows as an input. */
   default void probeBackend(ProbeOrder order) {}
+
+  /** Checks a silent peer's data plane; a success returns as an input. */
+  default void probeHost(HostProbe probe) {}
 
   /**
    * Saves this host's endpoints, after repeating any write that {@link Storage.WriteFailed}

@@ -1,0 +1,139 @@
+package io.weft.node.lifecycle;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.EndpointView;
+import io.weft.node.datadir.DirectoryLock;
+import io.weft.node.dns.DnsService;
+import io.weft.node.dns.DnsState;
+import io.weft.node.dns.StandbyState;
+import io.weft.node.docker.DockerSupport;
+import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.RegistryState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Replaces the running agent, and serves DNS from this process until the new one has the names. */
+public final class HostRestart {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+  /** Reached only if endpoints or hosts went away during the restart. */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(20);
+
+  /** For queries in flight, and for the agent to apply what its API already shows. */
+  private static final Duration OVERLAP = Duration.ofSeconds(1);
+
+  private final HostConfig config;
+  private final Consumer<String> notes;
+  private final ApiClient agent;
+
+  private HostRestart(HostConfig config, Consumer<String> notes) {
+    this.config = config;
+    this.notes = notes;
+    agent = new ApiClient(config.settings().socket()).local();
+  }
+
+  /**
+   * @param background starts an agent that systemd does not manage
+   */
+  public static void run(HostConfig given, Supervisor background, Consumer<String> notes)
+      throws IOException, InterruptedException {
+    HostDown.requireAccess(given);
+    Optional<ProcessHandle> holder = DirectoryLock.holder(given.files().directory());
+    long unit = Systemd.managesThisHost() ? Systemd.mainPid() : 0;
+    // Plain "weft restart" means this host's agent, whatever its configuration.
+    boolean plain = given.settings().dataDir().equals(Systemd.DATA_DIR);
+    if (unit != 0 && holder.map(process -> process.pid() == unit).orElse(plain)) {
+      new HostRestart(configOf(unit, given), notes).restart(new Systemd(notes));
+    } else if (holder.isEmpty()) {
+      throw new ApiException(ErrorKind.UNREACHABLE, "no agent is running: start it with 'weft up'");
+    } else if (!argumentsOf(holder.get().pid()).equals(given.agentArguments())) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the agent runs with other flags: pass the --config of 'weft up', or restart it the way it was started");
+    } else {
+      new HostRestart(given, notes).restart(background);
+    }
+  }
+
+  private static List<String> argumentsOf(long pid) throws IOException {
+    return List.of(Files.readString(Path.of("/proc/" + pid + "/cmdline")).split("\0", 0)).stream()
+        .dropWhile(word -> !word.equals("agent"))
+        .toList();
+  }
+
+  /** The inverse of {@link HostConfig#agentArguments}. */
+  private static HostConfig configOf(long pid, HostConfig given) throws IOException {
+    Path file = given.file();
+    SortedMap<String, String> flags = new TreeMap<>(given.flags());
+    for (String argument : argumentsOf(pid)) {
+      if (argument.startsWith("--config=")) {
+        file = Path.of(argument.split("=", 2)[1]);
+      } else if (argument.startsWith("--set=dataDir=")) {
+        flags.put("dataDir", argument.split("=", 3)[2]);
+      }
+    }
+    return HostConfig.load(file, flags);
+  }
+
+  private void restart(Supervisor supervisor) throws IOException, InterruptedException {
+    DnsState state = readState();
+    if (state.clients().isEmpty()) {
+      replaceAgent(supervisor);
+      return;
+    }
+    try (DnsService standby = DnsService.standby(state, DockerSupport.sandboxes(config.settings()))) {
+      standby.problems(problem -> notes.accept("warning: " + problem.message()));
+      Thread.sleep(OVERLAP);
+      replaceAgent(supervisor);
+      Deadline deadline = Deadline.after(CATCH_UP_TIMEOUT);
+      while (!hasCaughtUp(state.endpoints()) && deadline.pause()) {
+        Thread.sleep(OVERLAP); // the listing is large in a large cluster
+      }
+      Thread.sleep(OVERLAP);
+      standby.drain();
+      Thread.sleep(OVERLAP);
+    }
+  }
+
+  /** A broken agent must still be restartable. */
+  private DnsState readState() {
+    try {
+      var saved = config.files().loadRegistry();
+      var registry = saved == null ? new RegistryState() : RegistryState.restore(saved.state().toByteArray());
+      return StandbyState.read(config.files().loadLocal(), registry, agent);
+    } catch (IOException | MalformedRegistryException | ApiException e) {
+      notes.accept("warning: names will not resolve during the restart: " + e.getMessage());
+      return DnsState.UNUSED;
+    }
+  }
+
+  private void replaceAgent(Supervisor supervisor) throws IOException, InterruptedException {
+    if (supervisor instanceof Systemd) {
+      Systemd.restart();
+    } else {
+      HostDown.stopAgent(config.files());
+      supervisor.start(config);
+      new HostUp(config, supervisor, notes).awaitResponse(Deadline.after(START_TIMEOUT));
+    }
+  }
+
+  private boolean hasCaughtUp(ClusterEndpoints before) {
+    Map<String, Long> counts =
+        agent.endpoints().endpoints().stream()
+            .collect(Collectors.groupingBy(EndpointView::host, Collectors.counting()));
+    return before.byHost().keySet().stream()
+        .allMatch(host -> counts.getOrDefault(host.hex(), 0L) >= before.of(host).size());
+  }
+}

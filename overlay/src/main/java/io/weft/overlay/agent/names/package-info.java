@@ -1,0 +1,5 @@
+/** Which hosts' names resolve. */
+@NullMarked
+package io.weft.overlay.agent.names;
+
+import org.jspecify.annotations.NullMarked;
