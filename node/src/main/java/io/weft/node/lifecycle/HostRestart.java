@@ -29,7 +29,7 @@ public final class HostRestart {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
   /** Reached only if endpoints or hosts went away during the restart. */
-  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(45);
 
   /** For queries in flight, and for the agent to apply what its API already shows. */
   private static final Duration OVERLAP = Duration.ofSeconds(1);

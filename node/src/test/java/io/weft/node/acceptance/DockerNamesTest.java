@@ -117,9 +117,9 @@ class DockerNamesTest {
     assertThat(one.client().status().generation()).isGreaterThan(generation);
 
     String finish = "docker exec %s sh -c 'touch /stop; until [ -e /done ]; do sleep 0.1; done; cat /log'";
-    assertThat(one.sh(finish.formatted("app")).lines())
+    assertThat(one.sh(finish.formatted("app")).lines().distinct())
         .containsOnly("db=blog-db", "cart=cart", "sql=shop-db", "tasks.sql=shop-db", "1");
-    assertThat(two.sh(finish.formatted("cart")).lines()).containsOnly("app");
+    assertThat(two.sh(finish.formatted("cart")).lines().distinct()).containsOnly("app");
   }
 
   private List<String> resolve(String name) {

@@ -129,6 +129,18 @@ final class LoadBalancingTest {
   }
 
   @Test
+  void aRestartedHostWaitsForSlowPeersBeforeItEmptiesARotation() {
+    set("web", 3, 0, true);
+    world.run(5_000);
+    world.network.cut(3);
+    world.get(3).restart();
+    world.run(30_000);
+    assertThat(services(3).planned()).as("the kernel's rules stay").isEmpty();
+    world.run(20_000);
+    assertThat(slots(3, "web")).isEmpty();
+  }
+
+  @Test
   void aRetiredBackendIsUnusedByTheReplyAndReturnsIfItStaysAttached() {
     Answer<Boolean> retired = new Answer<>();
     world.get(2).put(new ServiceInput.Retire("web2", retired));

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent.services;
 
+import io.weft.overlay.service.Rotation;
+import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.gossip.Member;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipEvent;
@@ -73,6 +75,7 @@ public final class ServiceController implements Controller {
   private long topologyRevision = -1;
   private long revision;
   private long takeoverEndNanos;
+  private long outageEndNanos;
   private long takeoverPollNanos = Long.MAX_VALUE;
   private boolean servicesStale = true;
   private boolean stale;
@@ -115,6 +118,9 @@ public final class ServiceController implements Controller {
   @Override
   public void start() {
     takeoverEndNanos = context.inMillis(TAKEOVER_MILLIS);
+    // Endpoints that outlived the last agent show that its rules did too.
+    boolean inherited = local.records().values().stream().anyMatch(e -> e.gateway() == null);
+    outageEndNanos = inherited ? context.inMillis(TakeoverController.PATIENCE_MILLIS) : takeoverEndNanos;
     if (cluster.replica().view().services().stream().anyMatch(Service::isBalanced)) {
       takeoverPollNanos = context.now();
     }
@@ -157,10 +163,16 @@ public final class ServiceController implements Controller {
   public void runDue() {
     stale |= traffic.expire();
     if (takeoverPollNanos <= context.now()) {
-      boolean over = context.now() >= takeoverEndNanos || knowsAllHosts();
+      long endNanos = lacksBackends() ? outageEndNanos : takeoverEndNanos;
+      boolean over = context.now() >= endNanos || knowsAllHosts();
       takeoverPollNanos = over ? Long.MAX_VALUE : context.inMillis(TAKEOVER_POLL_MILLIS);
       stale |= over;
     }
+  }
+
+  /** Whether replacing the kernel's rules now would make a service refuse connections. */
+  private boolean lacksBackends() {
+    return servicesStale || selections.all().stream().anyMatch(s -> Rotation.active(backendsOf(s)).isEmpty());
   }
 
   private boolean knowsAllHosts() {
