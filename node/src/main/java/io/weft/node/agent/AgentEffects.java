@@ -1,7 +1,5 @@
 package io.weft.node.agent;
 
-import io.weft.overlay.dns.HostProbe;
-import io.weft.node.dns.HostProber;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
@@ -11,6 +9,7 @@ import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.DataPlaneWorker;
+import io.weft.node.dns.HostProber;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
 import io.weft.node.events.FailureEvents;
@@ -26,6 +25,7 @@ import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.service.ProbeOrder;

@@ -1,8 +1,8 @@
 package io.weft.node.cli;
 
-import io.weft.node.lab.AgentProgram;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.lab.AgentProgram;
 import io.weft.node.lifecycle.Daemon;
 import io.weft.node.lifecycle.HostConfig;
 import io.weft.node.lifecycle.HostRestart;
@@ -30,7 +30,8 @@ final class RestartCommand implements Callable<Integer> {
     HostConfig host = HostConfig.load(config.file(), config.overrides());
     if (!Set.of("dataDir").containsAll(host.flags().keySet())) {
       throw new ApiException(
-          ErrorKind.USAGE, "--set takes only dataDir here: change other settings with 'weft up --set'");
+          ErrorKind.USAGE,
+          "--set takes only dataDir here: change other settings with 'weft up --set'");
     }
     var program = AgentProgram.ofThisProcess(WeftMain.class.getName());
     HostRestart.run(host, new Daemon(program.agentPrefix(), host), output::note);

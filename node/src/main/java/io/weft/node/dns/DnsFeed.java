@@ -1,10 +1,10 @@
 package io.weft.node.dns;
 
-import io.weft.overlay.agent.names.NameController;
 import io.weft.gossip.Member;
 import io.weft.node.control.ControlLoop;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.dns.Preferences;
@@ -64,7 +64,10 @@ public final class DnsFeed {
       servicesByName = PersistentMap.index(current, Service::name);
     }
     services = current;
-    long latest = core.topologyRevision() + balancing.revision() + core.controller(NameController.class).revision();
+    long latest =
+        core.topologyRevision()
+            + balancing.revision()
+            + core.controller(NameController.class).revision();
     if (revision != latest) {
       revision = latest;
       service.update(capture(core));

@@ -1,6 +1,5 @@
 package io.weft.node.dns;
 
-import java.net.PortUnreachableException;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.dns.HostProbe;
@@ -10,6 +9,7 @@ import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;

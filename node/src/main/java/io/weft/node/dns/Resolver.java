@@ -65,7 +65,8 @@ final class Resolver implements AutoCloseable {
   /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
   private Optional<TableOwner> listen(boolean docker) {
     // Like Docker, leave port 53 free for a DNS server in the container.
-    InetSocketAddress local = docker || loop.isStandby() ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
+    InetSocketAddress local =
+        docker || loop.isStandby() ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
     NioDatagramChannel udp =
         new NioDatagramChannel(
             bind(() -> DatagramChannel.open(StandardProtocolFamily.INET), local));

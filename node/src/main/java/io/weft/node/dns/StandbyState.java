@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Rebuilds a running agent's DNS state from its files and API, which older releases also have. */
@@ -63,7 +62,10 @@ public final class StandbyState {
         view.name(),
         network.id(),
         network.vni(),
-        Stream.of(view.ip(), view.ip6()).filter(Objects::nonNull).map(InetAddress::ofLiteral).toList(),
+        Stream.of(view.ip(), view.ip6())
+            .filter(Objects::nonNull)
+            .map(InetAddress::ofLiteral)
+            .toList(),
         MacAddress.parse(view.mac()),
         new TreeMap<>(),
         0,
@@ -71,7 +73,8 @@ public final class StandbyState {
         view.ports().stream().map(PortRange::parse).toList());
   }
 
-  private static Map<String, List<EndpointRecord>> tasks(ApiClient agent, ClusterEndpoints endpoints) {
+  private static Map<String, List<EndpointRecord>> tasks(
+      ApiClient agent, ClusterEndpoints endpoints) {
     Map<String, List<EndpointRecord>> tasks = new TreeMap<>();
     for (ServiceView service : agent.services().services()) {
       tasks.put(

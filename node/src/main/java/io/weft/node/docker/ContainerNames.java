@@ -1,10 +1,10 @@
 package io.weft.node.docker;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.dns.Attachment;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

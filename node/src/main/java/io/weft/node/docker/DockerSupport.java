@@ -1,8 +1,5 @@
 package io.weft.node.docker;
 
-import java.util.List;
-import java.util.Map;
-import io.weft.overlay.dns.Attachment;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.control.CoreClient;
@@ -12,10 +9,13 @@ import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.request.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -93,7 +93,8 @@ public final class HostRestart {
       replaceAgent(supervisor);
       return;
     }
-    try (DnsService standby = DnsService.standby(state, DockerSupport.sandboxes(config.settings()))) {
+    try (DnsService standby =
+        DnsService.standby(state, DockerSupport.sandboxes(config.settings()))) {
       standby.problems(problem -> notes.accept("warning: " + problem.message()));
       Thread.sleep(OVERLAP);
       replaceAgent(supervisor);
@@ -111,7 +112,8 @@ public final class HostRestart {
   private DnsState readState() {
     try {
       var saved = config.files().loadRegistry();
-      var registry = saved == null ? new RegistryState() : RegistryState.restore(saved.state().toByteArray());
+      var registry =
+          saved == null ? new RegistryState() : RegistryState.restore(saved.state().toByteArray());
       return StandbyState.read(config.files().loadLocal(), registry, agent);
     } catch (IOException | MalformedRegistryException | ApiException e) {
       notes.accept("warning: names will not resolve during the restart: " + e.getMessage());

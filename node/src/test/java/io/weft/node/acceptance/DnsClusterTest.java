@@ -3,16 +3,16 @@ package io.weft.node.acceptance;
 import static io.weft.node.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.TreeMap;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.acceptance.AcceptanceLab.Attached;
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.lab.Partition;
 import io.weft.node.testing.Dig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,7 +86,8 @@ final class DnsClusterTest {
           "host 2 is declared failed",
           () -> {
             assertBothResolve();
-            return lab.client(1).members().members().stream().anyMatch(m -> m.state().equals("failed"));
+            return lab.client(1).members().members().stream()
+                .anyMatch(m -> m.state().equals("failed"));
           });
       assertBothKeepResolving();
       assertPartitionHidesHostTwo();

@@ -116,7 +116,8 @@ class DockerNamesTest {
     assertThat(restart.code()).as(restart.err()).isZero();
     assertThat(one.client().status().generation()).isGreaterThan(generation);
 
-    String finish = "docker exec %s sh -c 'touch /stop; until [ -e /done ]; do sleep 0.1; done; cat /log'";
+    String finish =
+        "docker exec %s sh -c 'touch /stop; until [ -e /done ]; do sleep 0.1; done; cat /log'";
     assertThat(one.sh(finish.formatted("app")).lines().distinct())
         .containsOnly("db=blog-db", "cart=cart", "sql=shop-db", "tasks.sql=shop-db", "1");
     assertThat(two.sh(finish.formatted("cart")).lines().distinct()).containsOnly("app");

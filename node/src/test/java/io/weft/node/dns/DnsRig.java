@@ -90,9 +90,9 @@ final class DnsRig {
 
   DnsState state() {
     return new DnsState(
-            PersistentMap.index(clients, Client::toString),
-            NETWORKS,
-            ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records));
+        PersistentMap.index(clients, Client::toString),
+        NETWORKS,
+        ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records));
   }
 
   /** The Nth record has the addresses 10.1.0.0 + N and fd01::N. */

@@ -4,7 +4,6 @@ import static io.weft.node.dns.DnsRig.exchange;
 import static io.weft.node.dns.DnsRig.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.ip.MacAddress;
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

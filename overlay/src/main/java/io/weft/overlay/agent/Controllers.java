@@ -1,6 +1,5 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.agent.names.NameController;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
@@ -28,6 +27,7 @@ import io.weft.overlay.agent.membership.MembershipController;
 import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.membership.PeerStore;
 import io.weft.overlay.agent.membership.UserEventController;
+import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.paths.AliasController;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.plan.PlanController;

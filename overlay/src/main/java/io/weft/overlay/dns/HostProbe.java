@@ -11,5 +11,6 @@ public sealed interface HostProbe {
   record Ping(NodeId host, String netns, InetAddress target) implements HostProbe {}
 
   /** Checks that the peer's kernel responds on the control port and that its ESP port is open. */
-  record Ports(NodeId host, InetAddress address, int controlPort, int espPort) implements HostProbe {}
+  record Ports(NodeId host, InetAddress address, int controlPort, int espPort)
+      implements HostProbe {}
 }

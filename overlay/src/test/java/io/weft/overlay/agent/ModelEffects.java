@@ -1,7 +1,5 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.dns.HostProbe;
-import io.weft.overlay.agent.names.NameController;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.EngineTask;
@@ -11,7 +9,9 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.services.ServiceInput;
+import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.registry.Blob;

@@ -76,7 +76,9 @@ class SilentHostNamesTest {
   private void attachClient() {
     AttachOrder o = world.order("blue");
     var dns = new EndpointOptions(true, false);
-    var order = new AttachOrder(o.id(), "blue", o.netns(), "eth0", null, null, o.labels(), o.aliases(), o.owner(), dns);
+    var order =
+        new AttachOrder(
+            o.id(), "blue", o.netns(), "eth0", null, null, o.labels(), o.aliases(), o.owner(), dns);
     world.await(world.attaching(1, order)).granted();
   }
 

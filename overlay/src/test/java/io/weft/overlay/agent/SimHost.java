@@ -1,7 +1,5 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.dns.HostProbe;
-import java.util.function.Predicate;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.testing.CheapSigner;
@@ -16,6 +14,7 @@ import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.DriverKind;
@@ -40,6 +39,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One host: its process, which can crash, and what outlives it. */

@@ -38,9 +38,31 @@ public record EndpointView(
   }
 
   /** An endpoint without exposed ports. */
-  public EndpointView(String id, String name, String network, String ip, @Nullable String ip6, String mac, String host,
-      SortedMap<String, String> labels, List<String> aliases, @Nullable String runtime, List<String> allowedAddresses) {
-    this(id, name, network, ip, ip6, mac, host, labels, aliases, runtime, allowedAddresses, List.of());
+  public EndpointView(
+      String id,
+      String name,
+      String network,
+      String ip,
+      @Nullable String ip6,
+      String mac,
+      String host,
+      SortedMap<String, String> labels,
+      List<String> aliases,
+      @Nullable String runtime,
+      List<String> allowedAddresses) {
+    this(
+        id,
+        name,
+        network,
+        ip,
+        ip6,
+        mac,
+        host,
+        labels,
+        aliases,
+        runtime,
+        allowedAddresses,
+        List.of());
   }
 
   /** An endpoint without aliases, of an unknown runtime. */

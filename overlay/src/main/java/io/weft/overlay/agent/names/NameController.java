@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.names;
 
-import io.weft.vxlan.collect.PersistentMap;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.control.Bus;
@@ -19,7 +18,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
-import java.net.InetAddress;
+import io.weft.vxlan.collect.PersistentMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a failed member's names while its data plane responds, since gossip detects only that its
- * agent is silent (INV-NET-4). Probes start at suspicion, so that a dead host's names do not linger.
+ * agent is silent (INV-NET-4). Probes start at suspicion, so that a dead host's names do not
+ * linger.
  */
 public final class NameController implements Controller {
   private static final long ROUND_MILLIS = 500;
@@ -137,7 +137,8 @@ public final class NameController implements Controller {
       return;
     }
     roundNanos = Long.MAX_VALUE;
-    revision += peers.values().stream().filter(p -> round - p.responseRound == MISSED_ROUNDS).count();
+    revision +=
+        peers.values().stream().filter(p -> round - p.responseRound == MISSED_ROUNDS).count();
     round++;
     Map<String, List<LocalEndpoint>> sources = sources();
     peers.values().stream()

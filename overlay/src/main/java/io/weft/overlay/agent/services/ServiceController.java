@@ -1,7 +1,5 @@
 package io.weft.overlay.agent.services;
 
-import io.weft.overlay.service.Rotation;
-import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.gossip.Member;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipEvent;
@@ -14,6 +12,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.path.PathState;
@@ -27,6 +26,7 @@ import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.BackendState;
 import io.weft.overlay.service.HealthRecord;
+import io.weft.overlay.service.Rotation;
 import io.weft.overlay.service.Selections;
 import io.weft.overlay.service.Selections.Selection;
 import io.weft.overlay.service.ServicePlanner;
@@ -120,7 +120,8 @@ public final class ServiceController implements Controller {
     takeoverEndNanos = context.inMillis(TAKEOVER_MILLIS);
     // Endpoints that outlived the last agent show that its rules did too.
     boolean inherited = local.records().values().stream().anyMatch(e -> e.gateway() == null);
-    outageEndNanos = inherited ? context.inMillis(TakeoverController.PATIENCE_MILLIS) : takeoverEndNanos;
+    outageEndNanos =
+        inherited ? context.inMillis(TakeoverController.PATIENCE_MILLIS) : takeoverEndNanos;
     if (cluster.replica().view().services().stream().anyMatch(Service::isBalanced)) {
       takeoverPollNanos = context.now();
     }
@@ -172,7 +173,8 @@ public final class ServiceController implements Controller {
 
   /** Whether replacing the kernel's rules now would make a service refuse connections. */
   private boolean lacksBackends() {
-    return servicesStale || selections.all().stream().anyMatch(s -> Rotation.active(backendsOf(s)).isEmpty());
+    return servicesStale
+        || selections.all().stream().anyMatch(s -> Rotation.active(backendsOf(s)).isEmpty());
   }
 
   private boolean knowsAllHosts() {
