@@ -45,6 +45,8 @@ public final class HostRestart {
   }
 
   /**
+   * Returns once the new agent serves DNS.
+   *
    * @param background starts an agent that systemd does not manage
    */
   public static void run(HostConfig given, Supervisor background, Consumer<String> notes)

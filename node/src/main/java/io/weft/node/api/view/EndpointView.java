@@ -1,6 +1,5 @@
 package io.weft.node.api.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param aliases its further DNS names
  * @param runtime what manages it: attach, host or docker; null for another host's endpoint
  * @param allowedAddresses further CIDRs that it may use
- * @param ports its exposed ports, such as tcp/80; omitted if there are none
+ * @param ports its exposed ports, such as tcp/80
  */
 public record EndpointView(
     String id,
@@ -29,7 +28,7 @@ public record EndpointView(
     List<String> aliases,
     @Nullable String runtime,
     List<String> allowedAddresses,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> ports) {
+    List<String> ports) {
   /** Older agents send no aliases. */
   public EndpointView {
     aliases = aliases == null ? List.of() : List.copyOf(aliases);
