@@ -55,7 +55,8 @@ minimum_glibc() {
 
 link_runtime() { # DIR [MODULE]
   "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules${2:+,$2}" \
-    ${jmods:+--module-path "$jmods"} --strip-java-debug-attributes --no-header-files --no-man-pages --output "$1/linked"
+    ${jmods:+--module-path "$jmods"} --strip-java-debug-attributes --no-header-files --no-man-pages \
+    --exclude-files '**.debuginfo' --output "$1/linked"
   cp -RL "$1/linked" "$1/jre" # the plugins do not keep symbolic links
   rm -rf "$1/linked"
   [ "$(od -An -j 18 -N 1 -t u1 "$1/jre/bin/java")" -eq "$elf_machine" ] ||
