@@ -138,6 +138,7 @@ final class WorkloadUpgradeTest {
 
   private static void start(Host host, String launcher) {
     host.spawn("agent", launcher + " agent");
-    eventually(() -> host.sh("curl -sf --unix-socket /run/weft/weft.sock localhost/v1/status"));
+    host.sh(
+        "until curl -sf --unix-socket /run/weft/weft.sock localhost/v1/status; do sleep 0.3; done");
   }
 }
