@@ -199,34 +199,23 @@ final class HostSoftwareTest {
         IPv6AcceptRA=no
         """);
     Files.writeString(one.path("/etc/systemd/network/99-all.network"), "[Match]\nName=w*\n");
+    one.sh(SERVICE + "start systemd-networkd"); // replaces eth0's address, which flushes its routes
     int eth0 = Integer.parseInt(one.sh("cat /sys/class/net/eth0/ifindex"));
     one.stopAgent();
     try (NetworkNamespace namespace = NetworkNamespace.open(one.path("/proc/1/ns/net"))) {
       // What the kernel driver adds for a relayed peer.
       PathRoutes paths = new PathRoutes(InetAddress.ofLiteral("192.0.2.1"), 7943);
-      Runnable apply =
-          () ->
-              namespace.run(() -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), eth0));
-      apply.run();
+      namespace.run(() -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), eth0));
       String routing = "ip rule; ip -6 rule; ip route show table 7940; ip route show table 7943";
       String before = one.sh(routing);
       assertThat(before).contains("lookup 7940", "lookup 7943", "default dev eth0");
       String restart = SERVICE + "stop systemd-networkd; " + SERVICE + "start systemd-networkd";
-      for (String step :
-          List.of(restart, restart, "networkctl reload; networkctl reconfigure eth0")) {
+      for (String step : List.of(restart, "networkctl reload; networkctl reconfigure eth0")) {
         one.sh("ip rule add to 198.51.100.1 lookup 99; " + step);
         until("networkd deletes an ordinary rule", () -> !one.sh("ip rule").contains("lookup 99"));
         awaitTraffic(1);
-        // Reconfiguring removes eth0's addresses, and the kernel then flushes its routes.
-        assertThat(one.sh(routing))
-            .as(step)
-            .startsWith(
-                step.equals(restart)
-                    ? before
-                    : before.substring(0, before.indexOf("\ndefault dev")));
+        assertThat(one.sh(routing)).as(step).isEqualTo(before);
       }
-      apply.run();
-      assertThat(one.sh(routing)).isEqualTo(before);
       assertUnmanaged(one.sh("networkctl list | grep ' wf'"));
       namespace.run(paths::remove);
       assertThat(one.sh("ip rule; ip route show table all")).doesNotContain("7943");
