@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,9 +53,7 @@ final class LostHostTest {
       assertThat(lab.client(2).endpoints().endpoints())
           .extracting(EndpointView::ip)
           .containsExactly(kept.view().ip());
-      AcceptanceLab.until(
-          "the recovered registry is backed up",
-          () -> Backup.read(newestBackup(lab)).state().era() > 0);
+      awaitBackup(lab, backup -> backup.state().era() > 0);
     }
   }
 
@@ -102,8 +102,9 @@ final class LostHostTest {
       AcceptanceLab.until("all is well", () -> warnings(lab).isEmpty());
       assertThat(lab.client(1).keys().ca().fingerprint()).isEqualTo(ca);
 
+      Path automatic = awaitBackup(lab, backup -> backup.head().caFingerprint().equals(ca));
       lab.lab().kill(2);
-      succeeds(lab.offline(2, "registry", "restore", newestBackup(lab).toString(), "--yes"));
+      succeeds(lab.offline(2, "registry", "restore", automatic.toString(), "--yes"));
     }
   }
 
@@ -119,19 +120,18 @@ final class LostHostTest {
       lab.sh(2, "mount -t tmpfs -o size=20m tmpfs " + backups);
       try {
         lab.lab().start(2);
-        AcceptanceLab.until("there is a backup", () -> Files.exists(newestBackup(lab)));
-        Path earlier = newestBackup(lab);
+        Path earlier = awaitBackup(lab, _ -> true);
         Path filler = backups.resolve("filler");
         assertThatThrownBy(() -> Files.write(filler, new byte[21 << 20]))
             .isInstanceOf(IOException.class);
         untilHolders(lab, 1, "host1", "host2");
         String ca = lab.client(1).rotateCa().fingerprint();
         AcceptanceLab.until("it warns", () -> warnings(lab).contains("backup-failed"));
-        assertThat(newestBackup(lab)).isEqualTo(earlier);
+        assertThat(newestBackup(lab)).contains(earlier);
 
         Files.delete(filler);
         AcceptanceLab.until("it recovers", () -> !warnings(lab).contains("backup-failed"));
-        assertThat(Backup.read(newestBackup(lab)).head().caFingerprint()).isEqualTo(ca);
+        awaitBackup(lab, backup -> backup.head().caFingerprint().equals(ca));
       } finally {
         lab.sh(2, "umount --lazy " + backups);
       }
@@ -173,12 +173,25 @@ final class LostHostTest {
     return lab.client(2).status().warnings().stream().map(WarningView::code).toList();
   }
 
-  private static Path newestBackup(AcceptanceLab lab) throws IOException {
-    try (Stream<Path> files = Files.list(lab.data(2).resolve("backups"))) {
+  private static Path awaitBackup(AcceptanceLab lab, Predicate<Backup> wanted) throws Exception {
+    AcceptanceLab.until(
+        "host 2 has written the backup",
+        () -> {
+          Optional<Path> newest = newestBackup(lab);
+          return newest.isPresent() && wanted.test(Backup.read(newest.get()));
+        });
+    return newestBackup(lab).orElseThrow();
+  }
+
+  private static Optional<Path> newestBackup(AcceptanceLab lab) throws IOException {
+    Path directory = lab.data(2).resolve("backups");
+    if (!Files.exists(directory)) {
+      return Optional.empty();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.toString().endsWith(".backup"))
-          .max(Comparator.naturalOrder())
-          .orElseThrow();
+          .max(Comparator.naturalOrder());
     }
   }
 }
