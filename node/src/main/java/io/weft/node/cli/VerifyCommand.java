@@ -1,6 +1,7 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.resource.verify.VerifyCheckView;
 import io.weft.node.resource.verify.VerifyRequest;
@@ -61,9 +62,7 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ApiClient client = socket.client();
-    VerifyView started =
-        client.call(
-            "POST", PATH, new VerifyRequest(hosts, sample, timeout.toMillis()), VerifyView.class);
+    VerifyView started = start(client);
     show(
         "testing %d of %d hosts: %s"
             .formatted(
@@ -75,6 +74,12 @@ final class VerifyCommand implements Callable<Integer> {
         result, () -> "\n" + (result.ok() ? "ok: " : "FAILED: ") + tally(result.checks()) + "\n");
     return result.ok() ? ExitCodes.DONE : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
   }
+
+  private VerifyView start(ApiClient client) {
+try { return client.call("POST", PATH, new VerifyRequest(hosts, sample, timeout.toMillis()), VerifyView.class); }
+catch (ApiException e) {
+if (e.line().startsWith("unknown API path")) { throw new ApiException(e.kind(), "this host's agent runs an older release without 'weft verify'; upgrade and restart it", e); }
+throw e; } }
 
   private VerifyView follow(ApiClient client, String id) {
     Set<String> announced = new HashSet<>();
