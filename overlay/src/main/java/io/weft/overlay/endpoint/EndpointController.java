@@ -222,10 +222,10 @@ public final class EndpointController {
     return table.inUse();
   }
 
-  /** The namespace that holds the endpoint's interface; empty until the interface is there. */
+  /** The namespace that holds the endpoint's interface; empty if it has none or was released. */
   public String netnsOf(String id) {
-    LocalEndpoint endpoint = Objects.requireNonNull(table.get(id));
-    return endpoint.stage() == Stage.JOINED ? endpoint.netns() : "";
+    LocalEndpoint endpoint = table.get(id);
+    return endpoint != null && endpoint.stage() == Stage.JOINED ? endpoint.netns() : "";
   }
 
   /**

@@ -78,6 +78,17 @@ final class LoadBalancingTest {
   }
 
   @Test
+  void aBackendCanGoInTheStepInWhichItsProbeIsDue() {
+    SimHost host = world.get(2);
+    long second = 1_000_000_000;
+    long due = (Math.floorDiv(world.clock.nowNanos(), second) + 2) * second; // on the probes' grid
+    var gone = new HostInput.Vanished(backends.get(1).id());
+    world.clock.at(due, () -> host.core().step(due, gone, new ModelEffects(host, host.core())));
+    world.run(4_000);
+    assertThat(slots(1, "web")).containsExactly(1, 3);
+  }
+
+  @Test
   void eachSideOfAPartitionUsesItsOwnBackends() {
     world.network.cut(3);
     world.run(30_000);
