@@ -76,10 +76,19 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private VerifyView start(ApiClient client) {
-try { return client.call("POST", PATH, new VerifyRequest(hosts, sample, timeout.toMillis()), VerifyView.class); }
-catch (ApiException e) {
-if (e.line().startsWith("unknown API path")) { throw new ApiException(e.kind(), "this host's agent runs an older release without 'weft verify'; upgrade and restart it", e); }
-throw e; } }
+    try {
+      return client.call(
+          "POST", PATH, new VerifyRequest(hosts, sample, timeout.toMillis()), VerifyView.class);
+    } catch (ApiException e) {
+      if (e.line().startsWith("unknown API path")) {
+        throw new ApiException(
+            e.kind(),
+            "this host's agent runs an older release without 'weft verify'; upgrade and restart it",
+            e);
+      }
+      throw e;
+    }
+  }
 
   private VerifyView follow(ApiClient client, String id) {
     Set<String> announced = new HashSet<>();

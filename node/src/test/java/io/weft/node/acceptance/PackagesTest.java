@@ -93,6 +93,7 @@ class PackagesTest {
     awaitFetch(one, "two");
     awaitFetch(one, "three");
     awaitFetch(three, "two");
+    assertThat(one.sh(WEFT + "verify")).contains("testing 3 of 3 hosts", "\nok: ");
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.collect.PersistentMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

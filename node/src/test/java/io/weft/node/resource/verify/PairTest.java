@@ -1,12 +1,13 @@
 package io.weft.node.resource.verify;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import java.util.List;
 import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class PairTest {
   @Test
