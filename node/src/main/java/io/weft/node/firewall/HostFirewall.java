@@ -68,7 +68,10 @@ public final class HostFirewall {
   private void readTable(Table table) {
     String family = FAMILIES.get(table.family());
     String name = table.name();
-    if (family == null || name.startsWith("weft-") || name.equals("nat")) {
+    if (family == null || name.startsWith("weft-")) {
+      return;
+    }
+    if (name.equals("nat") && !family.equals("inet")) { // of iptables or ebtables, and can be huge
       return;
     }
     boolean saved =

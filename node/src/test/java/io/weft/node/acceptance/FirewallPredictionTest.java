@@ -66,6 +66,8 @@ final class FirewallPredictionTest {
         "iptables -N a; iptables -A a -j RETURN; iptables -A a -j ACCEPT; iptables -A INPUT -j a; iptables -P INPUT DROP",
         "iptables -t raw -A PREROUTING -m comment --comment -j -j DROP",
         "iptables -A INPUT -j ACCEPT; input 'policy drop' '' 'ip filter'",
+        "iptables -A INPUT -j ACCEPT; nft 'add chain ip filter FW { type filter hook input priority 1; policy drop; }'",
+        "input 'policy drop' '' 'inet nat'",
         "input 'policy drop; iif lo accept; ct state established,related accept'",
         "input 'ct state vmap { established : accept, new : jump a }' 'chain a { iifname \"eth*\" reject; }'"
       })
