@@ -9,12 +9,15 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the agent as a background process. Nothing restarts it after a crash or a reboot. */
 public final class Daemon implements Supervisor {
+  private static final Path DEV_NULL = Path.of("/dev/null");
+
   private final List<String> weft;
-  private final Path log;
+  private Path log;
   private @Nullable Process process;
 
   /** {@code weft} is the command line up to the word "agent". */
@@ -25,21 +28,32 @@ public final class Daemon implements Supervisor {
 
   @Override
   public void start(HostConfig config) throws IOException {
-    if (Files.exists(log)) {
-      Files.move(log, Path.of(log + ".1"), StandardCopyOption.REPLACE_EXISTING);
-    }
-    SecretFiles.write(log, new byte[0]);
+    log = rotate(config.files().directory().resolve(HostFiles.AGENT_LOG));
     // Its own session keeps it alive when the terminal closes.
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(weft);
     command.addAll(config.agentArguments());
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectInput(DEV_NULL.toFile())
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .redirectErrorStream(true);
     builder.environment().remove("WEFT_TOKEN");
     process = builder.start();
+  }
+
+  /** Returns where to log. A full or read-only disk must not keep the agent from starting. */
+  private static Path rotate(Path file) {
+    Path previous = Path.of(file + ".1");
+    try {
+      if (Files.exists(file)) {
+        Files.move(file, previous, StandardCopyOption.REPLACE_EXISTING);
+      }
+      SecretFiles.write(file, new byte[0]);
+      return file;
+    } catch (IOException _) {
+      return Stream.of(file, previous).filter(Files::isWritable).findFirst().orElse(DEV_NULL);
+    }
   }
 
   @Override

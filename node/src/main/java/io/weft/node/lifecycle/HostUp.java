@@ -118,9 +118,10 @@ public final class HostUp {
     HostFiles files = config.files();
     Path saved = files.directory().resolve(HostFiles.SAVED_SETTINGS);
     byte[] previous = Files.exists(saved) ? Files.readAllBytes(saved) : new byte[0];
-    boolean wasRunning = HostDown.stopAgent(files);
-    SavedSettings.update(files, config.flags());
+    SavedSettings.update(files, config.flags()); // first, so that a full disk stops nothing
+    boolean wasRunning = false;
     try {
+      wasRunning = HostDown.stopAgent(files);
       start(config);
       awaitResponse(Deadline.after(timeout));
     } catch (ApiException e) {
