@@ -1,5 +1,6 @@
 package io.weft.node.backup;
 
+import io.weft.node.datadir.HostFiles;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +22,6 @@ final class BackupDirectory {
 
   /** A backup must not take the space that the agent needs for its state. */
   private static final long RESERVE_MIB = 16;
-
-  private static final Pattern NAME =
-      Pattern.compile("(\\d{6,18})-(\\d{4}-\\d\\d-\\d\\d)T\\d{6}Z\\.backup");
 
   private record Stored(long number, String day, Path file) {}
 
@@ -82,7 +79,7 @@ final class BackupDirectory {
     List<Stored> found = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+        Matcher name = HostFiles.AUTOMATIC_BACKUP.matcher(String.valueOf(file.getFileName()));
         if (name.matches()) {
           found.add(new Stored(Long.parseLong(name.group(1)), name.group(2), file));
         }

@@ -21,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,10 @@ public final class HostFiles {
 
   private static final long MAX_PEERS_BYTES = 1L << 20;
 
+  /** The name of an automatic backup; the groups are its number and its day. */
+  public static final Pattern AUTOMATIC_BACKUP =
+      Pattern.compile("(\\d{6,18})-(\\d{4}-\\d\\d-\\d\\d)T\\d{6}Z\\.backup");
+
   private static final List<String> OWN_NAMES =
       List.of(
           "identity",
@@ -85,7 +90,6 @@ public final class HostFiles {
           "registry",
           "raft",
           "audit.log",
-          "backups",
           DirectoryLock.FILE);
 
   /** Where a data directory is filled before anything of it counts. */
@@ -239,9 +243,26 @@ public final class HostFiles {
       deleteTree(directory.resolve(name));
     }
     EraLogs.purge(raft());
+    purgeBackups();
     removeLeftovers();
     // It stays if it holds other files or is a mount point, as in a container.
     boolean _ = directory.toFile().delete();
+  }
+
+  /** An operator may keep other backups in the same directory, or link it to another disk. */
+  private void purgeBackups() throws IOException {
+    if (!Files.isDirectory(backups(), LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    SecretFiles.removeTemporaries(backups());
+    try (Stream<Path> files = Files.list(backups())) {
+      for (Path file : files.toList()) {
+        if (AUTOMATIC_BACKUP.matcher(String.valueOf(file.getFileName())).matches()) {
+          Files.delete(file);
+        }
+      }
+    }
+    boolean _ = backups().toFile().delete();
   }
 
   /** The cluster is founded: the key is in the registry now, and never founds another. */

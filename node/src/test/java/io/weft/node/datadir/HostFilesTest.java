@@ -322,4 +322,20 @@ class HostFilesTest {
     withPeers();
     assertThat(Seeds.of(settings, files).addresses()).hasSize(2);
   }
+
+  @Test
+  void purgeDeletesOnlyAutomaticBackups(@TempDir Path data) throws IOException {
+    HostFiles host = new HostFiles(data);
+    Path backups = Files.createDirectory(host.backups());
+    Path automatic = Files.createFile(backups.resolve("000001-2026-01-31T120000Z.backup"));
+    Path manual = Files.createFile(backups.resolve("before-upgrade.backup"));
+
+    host.purge();
+    assertThat(automatic).doesNotExist();
+    assertThat(manual).exists();
+
+    Files.delete(manual);
+    host.purge();
+    assertThat(data).doesNotExist();
+  }
 }
