@@ -158,7 +158,14 @@ record Containers(CoreClient calls, DnsService dns) {
     return calls.look(core -> core.controller(LocalEndpoints.class).lifecycle().of(owner));
   }
 
+  /** A reserved address outlasts a shutdown, since the next boot may have no quorum. */
   void release(Owner owner, boolean orphaned) {
+    boolean reserved =
+        calls.look(
+            core -> core.controller(LocalEndpoints.class).lifecycle().hasReservedAddress(owner));
+    if (reserved && HostShutdown.isUnderWay()) {
+      calls.<Boolean>await(reply -> new LocalEndpoints.KeepReserved(owner, reply));
+    }
     calls.<Boolean>await(
         reply -> new HostInput.EndpointStep(new EndpointRequest.Release(owner, orphaned, reply)));
   }

@@ -255,6 +255,11 @@ public final class EndpointController {
     return reserved.isClear();
   }
 
+  /** Whether the owner's endpoint has an address in its network's reserved range. */
+  public boolean hasReservedAddress(Owner owner) {
+    return of(owner).filter(endpoint -> reserved.includes(endpoint.record())).isPresent();
+  }
+
   /** Keeps the owner's reserved address leased for a while after its release. */
   public void keepReserved(Owner owner) {
     of(owner).ifPresent(endpoint -> reserved.keep(endpoint.record()));

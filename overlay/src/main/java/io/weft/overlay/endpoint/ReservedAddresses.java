@@ -82,6 +82,13 @@ public final class ReservedAddresses {
         && returns.usable(network).stream().anyMatch(range -> range.contains(ip));
   }
 
+  boolean includes(EndpointRecord endpoint) {
+    return host.registry()
+        .networkById(endpoint.networkId())
+        .filter(network -> endpoint.ips().stream().map(IpAddress::of).anyMatch(network::reserves))
+        .isPresent();
+  }
+
   /** Postpones the release of this endpoint's address. */
   void keep(EndpointRecord endpoint) {
     for (InetAddress ip : endpoint.ips()) {

@@ -109,6 +109,8 @@ class ReservedEndpointTest {
   @Test
   void anAddressKeptForARebootIsReleasedIfNoneFollows() {
     LocalEndpoint first = world.await(world.attaching(2, web())).granted();
+    var endpoints = world.get(2).core().controller(LocalEndpoints.class).lifecycle();
+    assertThat(endpoints.hasReservedAddress(first.owner())).isTrue();
     world.get(2).put(new LocalEndpoints.KeepReserved(first.owner(), new Answer<>()));
     world.await(world.detaching(2, first.record().id())).granted();
     world.run(ReservedAddresses.KEEP_MILLIS / 2);
