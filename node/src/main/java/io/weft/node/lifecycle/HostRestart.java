@@ -129,14 +129,34 @@ public final class HostRestart {
     } else {
       HostDown.stopAgent(config.files());
       supervisor.start(config);
-      new HostUp(config, supervisor, notes).awaitResponse(Deadline.after(START_TIMEOUT));
+      awaitStart(supervisor);
+    }
+  }
+
+  /** A starting agent may be too busy to respond, which must not end the standby. */
+  private void awaitStart(Supervisor supervisor) throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(START_TIMEOUT);
+    while (true) {
+      try {
+        new HostUp(config, supervisor, notes).awaitResponse(deadline);
+        return;
+      } catch (ApiException e) {
+        if (supervisor.failure().isPresent() || !deadline.pause()) {
+          throw e;
+        }
+      }
     }
   }
 
   private boolean hasCaughtUp(ClusterEndpoints before) {
+    List<EndpointView> listed;
+    try {
+      listed = agent.endpoints().endpoints();
+    } catch (ApiException _) {
+      return false; // still busy starting
+    }
     Map<String, Long> counts =
-        agent.endpoints().endpoints().stream()
-            .collect(Collectors.groupingBy(EndpointView::host, Collectors.counting()));
+        listed.stream().collect(Collectors.groupingBy(EndpointView::host, Collectors.counting()));
     return before.byHost().keySet().stream()
         .allMatch(host -> counts.getOrDefault(host.hex(), 0L) >= before.of(host).size());
   }
