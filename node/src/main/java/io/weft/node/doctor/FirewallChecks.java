@@ -1,6 +1,7 @@
 package io.weft.node.doctor;
 
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.firewall.BridgeHooks;
 import io.weft.node.firewall.Drop;
 import io.weft.node.firewall.HostFirewall;
 import io.weft.node.firewall.Packet;
@@ -13,8 +14,6 @@ import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.policy.BridgeNetfilter;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -115,12 +114,11 @@ final class FirewallChecks {
                       within(network.vni(), IpPrefix.parse(subnet))));
     }
     if (present.isEmpty()) {
-      // The agent will put its own rule at the head of iptables' FORWARD chain.
       note(
           found,
           "traffic within Weft networks",
           within(1, IpPrefix.parse("10.32.0.0/16")).stream()
-              .filter(drop -> !drop.rule().matches("iptables\\S* -[AP] .*"))
+              .filter(drop -> !BridgeHooks.isOverridden(drop))
               .toList());
     }
     return verdict(
@@ -153,13 +151,8 @@ final class FirewallChecks {
 
   private boolean passesIpHooks(String bridge, boolean ipv6) {
     LinkState link = links.get(bridge);
-    try {
-      return Kernel.is("net/bridge/bridge-nf-call-" + (ipv6 ? "ip6tables" : "iptables"), "1")
-          || link == null // its first service will turn br_netfilter on
-          || BridgeNetfilter.isEnabled(link.index());
-    } catch (NetlinkException _) {
-      return true; // deleted meanwhile
-    }
+    // A future bridge's first service will turn br_netfilter on.
+    return link == null || BridgeHooks.areEnabled(link, ipv6);
   }
 
   /** Empty unless this host routes for endpoints. The operator may mean to restrict that. */

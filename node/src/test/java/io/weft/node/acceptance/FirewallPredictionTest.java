@@ -3,16 +3,21 @@ package io.weft.node.acceptance;
 import static io.weft.node.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.node.firewall.BridgeHooks;
 import io.weft.node.firewall.Drop;
 import io.weft.node.firewall.HostFirewall;
 import io.weft.node.firewall.Packet;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -86,6 +91,33 @@ final class FirewallPredictionTest {
   void whatIsNotUnderstoodIsNeverOk(String rules) {
     assertThat(predict(rules)).isNotEmpty().noneMatch(Drop::certain);
     assertThat(hosts.router().succeeds(FETCH)).isFalse();
+  }
+
+  @Test
+  void aRuleThatWouldBeginToDropBridgedTrafficIsFound() {
+    hosts
+        .host(1)
+        .sh(
+            PRELUDE
+                + """
+        ip link add wfb7 type bridge
+        sysctl -ew net.bridge.bridge-nf-call-iptables=0
+        iptables -P FORWARD DROP
+        """);
+    assertThat(bridgedDrop()).as("the agent overrides iptables").isEmpty();
+    hosts
+        .host(1)
+        .sh(
+            "nft 'table inet own { chain f { type filter hook forward priority 0; policy drop; }; }'");
+    assertThat(bridgedDrop().orElseThrow().rule()).contains("inet own");
+    hosts.host(1).sh("nft add rule inet own f iifname wfb7 oifname wfb7 accept");
+    assertThat(bridgedDrop()).isEmpty();
+  }
+
+  private static Optional<Drop> bridgedDrop() {
+    try (NetworkNamespace host = NetworkNamespace.open(hosts.host(1).path("/proc/1/ns/net"))) {
+      return host.call(() -> BridgeHooks.dropOnceEnabled(Map.of(IpPrefix.parse("10.7.0.0/16"), 7)));
+    }
   }
 
   private static List<Drop> predict(String rules) {

@@ -25,8 +25,12 @@ public final class BrNetfilterModule {
 
   /** Whether it handles the IP traffic of every bridge. */
   static boolean isGlobal() {
+    return isGlobal(false);
+  }
+
+  public static boolean isGlobal(boolean ipv6) {
     try {
-      return Files.readString(sysctl("iptables")).strip().equals("1");
+      return Files.readString(sysctl(ipv6 ? "ip6tables" : "iptables")).strip().equals("1");
     } catch (IOException _) {
       return false;
     }

@@ -3,14 +3,21 @@ package io.weft.node.resource.verify;
 import io.weft.node.WeftVersion;
 import io.weft.node.api.Json;
 import io.weft.node.control.CoreClient;
+import io.weft.node.firewall.BridgeHooks;
+import io.weft.node.firewall.Drop;
 import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.TemporaryNetwork;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -77,9 +84,16 @@ final class TaskServer {
     Fixture fixture = fixtures.get(task.network());
     return switch (task.kind()) {
       case HELLO -> TaskResult.passed("runs Weft " + WeftVersion.current());
-      case ATTACH ->
-          TaskResult.passed(
-              open(task).ready.get(task.waitMillis(), TimeUnit.MILLISECONDS).serverAddress());
+      case ATTACH -> {
+        Optional<Drop> hazard = fixture == null ? hazardToWorkloads() : Optional.empty();
+        yield hazard.isPresent()
+            ? TaskResult.failed(
+                "not tested: with a service on this host, '%s' would drop the traffic of networks that have a policy"
+                    .formatted(hazard.get().rule()),
+                "accept forwarded traffic from wfb* to wfb* ahead of that rule")
+            : TaskResult.passed(
+                open(task).ready.get(task.waitMillis(), TimeUnit.MILLISECONDS).serverAddress());
+      }
       case DETACH -> {
         if (fixture != null) {
           fixture.stop();
@@ -93,6 +107,23 @@ final class TaskServer {
       case HAIRPIN ->
           fixture == null ? lost() : new TestClient(fixture.ready.resultNow().server(), task).run();
     };
+  }
+
+  /** A host's first service moves policy to br_netfilter, and so behind the host's firewall. */
+  private Optional<Drop> hazardToWorkloads() {
+    List<Network> guarded =
+        calls.look(
+            core ->
+                core.registry().networks().stream()
+                    .filter(network -> !core.registry().policiesOf(network).isEmpty())
+                    .toList());
+    Map<IpPrefix, Integer> subnets = new HashMap<>();
+    for (Network network : guarded) {
+      subnets.put(network.subnet(), network.vni());
+      Optional.ofNullable(network.subnet6())
+          .ifPresent(subnet -> subnets.put(subnet, network.vni()));
+    }
+    return subnets.isEmpty() ? Optional.empty() : BridgeHooks.dropOnceEnabled(subnets);
   }
 
   private String worstProblem() {
