@@ -85,7 +85,9 @@ final class Responder {
     Lookup result = current.zone().lookup(query.name(), query.type());
     List<InetSocketAddress> upstreams = current.upstreams();
     if (result instanceof Lookup.Found(List<ZoneRecord> records)) {
-      if (current.engineNames() == EngineNames.KNOWN || upstreams == null) {
+      if (current.engineNames() == EngineNames.KNOWN
+          || upstreams == null
+          || Zone.isInDomain(query.name())) {
         answer(request, records);
       } else {
         preferEngine(request, upstreams, current.zone(), records);

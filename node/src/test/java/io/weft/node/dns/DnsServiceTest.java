@@ -216,7 +216,7 @@ final class DnsServiceTest {
   void takesOverFromADnatResolverAndHandsBackEvenForOpenSockets() throws Exception {
     rig.service.prepare();
     Sandbox container = rig.sandbox();
-    rig.keep(new UpstreamServer(container.namespace(), "127.0.0.11", 5353));
+    var resolver = rig.keep(new UpstreamServer(container.namespace(), "127.0.0.11", 5353));
     TableChange engine = new TableChange("engine");
     engine.natChain("output", TableChange.OUTPUT, -100);
     engine.rule("output").toPorts(53, 53).dnatToPort(5353);
@@ -233,6 +233,9 @@ final class DnsServiceTest {
     Files.createSymbolicLink(container.path(), container.descriptor());
     assertThat(rig.publish(container)).isTrue();
     assertThat(exchange(socket, QUERY_DB)).as("without the engine's API").endsWith(DB_ADDRESS);
+    int forwarded = resolver.datagrams.get();
+    assertThat(container.dig("+short db.blue.weft")).isEqualTo("10.1.0.1");
+    assertThat(resolver.datagrams).as("the zone's names stay here").hasValue(forwarded);
     for (int i = 0; i <= DnsLoop.MAX_FORWARDS; i++) {
       assertThat(exchange(socket, QUERY_OTHER)).endsWith(UPSTREAM_ADDRESS);
     }

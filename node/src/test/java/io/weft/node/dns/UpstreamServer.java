@@ -11,12 +11,15 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A DNS server that gives one address for every name, over UDP and TCP. */
 final class UpstreamServer implements AutoCloseable {
   static final String ADDRESS = "192.0.2.7";
 
   private static final byte[] RECORD = HexFormat.of().parseHex("c00c000100010000003c0004c0000207");
+
+  final AtomicInteger datagrams = new AtomicInteger();
 
   private final DatagramSocket udp;
   private final ServerSocket tcp;
@@ -34,6 +37,7 @@ final class UpstreamServer implements AutoCloseable {
       while (true) {
         DatagramPacket packet = new DatagramPacket(new byte[512], 512);
         udp.receive(packet);
+        datagrams.incrementAndGet();
         packet.setData(respond(packet.getData()));
         udp.send(packet);
       }

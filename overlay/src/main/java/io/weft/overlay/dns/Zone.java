@@ -106,6 +106,11 @@ public final class Zone {
         .allMatch(zone -> attachments.stream().map(Attachment::address).anyMatch(zone::contains));
   }
 
+  /** Whether the name ends in {@code .weft}, and so must never reach another resolver. */
+  public static boolean isInDomain(String queryName) {
+    return DomainNames.relative(DomainNames.normalize(queryName), DOMAIN) != null;
+  }
+
   /** Whether the address is in one of the networks. */
   public boolean contains(InetAddress address) {
     return networks.stream().anyMatch(zone -> zone.contains(address));
