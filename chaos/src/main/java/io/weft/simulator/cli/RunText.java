@@ -45,6 +45,12 @@ final class RunText {
               "sometimes  %s",
               pairs(view.sometimes().entrySet().stream().map(Object::toString).toList())));
     }
+    if (!view.exemptions().isEmpty()) {
+      line(
+          text,
+          "exempt     "
+              + pairs(view.exemptions().entrySet().stream().map(Object::toString).toList()));
+    }
     for (var rate : view.rates().entrySet()) {
       line(
           text,

@@ -29,6 +29,7 @@ final class Sweep {
   private final Consumer<RunResult> listener;
   private final long begunNanos = System.nanoTime();
   private final SortedMap<String, Long> sometimes = new TreeMap<>();
+  private final SortedMap<String, Long> exemptions = new TreeMap<>();
   private final List<RunResult> failed = new ArrayList<>();
   private long next;
   private long ran;
@@ -48,6 +49,7 @@ final class Sweep {
       long seeds,
       List<RunResult> failed,
       SortedMap<String, Long> sometimes,
+      SortedMap<String, Long> exemptions,
       long events,
       double virtualSeconds,
       double wallSeconds) {}
@@ -97,6 +99,7 @@ final class Sweep {
         ran,
         List.copyOf(failed),
         Collections.unmodifiableSortedMap(new TreeMap<>(sometimes)),
+        Collections.unmodifiableSortedMap(new TreeMap<>(exemptions)),
         events,
         virtualSeconds,
         (System.nanoTime() - begunNanos) / 1e9);
@@ -148,7 +151,8 @@ final class Sweep {
         first.sometimes(),
         first.rates(),
         first.notes(),
-        first.history());
+        first.history(),
+        first.exemptions());
   }
 
   private synchronized void ended(RunResult result) {
@@ -156,6 +160,7 @@ final class Sweep {
     events += result.events();
     virtualSeconds += result.virtualNanos() / 1e9;
     result.sometimes().forEach((mark, count) -> sometimes.merge(mark, count, Long::sum));
+    result.exemptions().forEach((key, count) -> exemptions.merge(key, count, Long::sum));
     if (!result.holds()) {
       failed.add(result);
       stopped |= failed.size() >= MAX_FAILED;

@@ -90,6 +90,7 @@ final class SweepCommand implements Callable<Integer> {
       double virtualSecondsPerSecond,
       double wallSeconds,
       SortedMap<String, Long> sometimes,
+      SortedMap<String, Long> exemptions,
       List<String> neverMet) {}
 
   @Override
@@ -205,6 +206,7 @@ final class SweepCommand implements Callable<Integer> {
         totals.virtualSeconds() / wall,
         totals.wallSeconds(),
         totals.sometimes(),
+        totals.exemptions(),
         never);
   }
 
@@ -225,6 +227,7 @@ final class SweepCommand implements Callable<Integer> {
         .forEach(
             (mark, count) ->
                 text.append("  met ").append(mark).append(": ").append(count).append('\n'));
+    view.exemptions().forEach((key, count) -> text.append("  exempt " + key + ": " + count + "\n"));
     if (!view.neverMet().isEmpty()) {
       text.append("NEVER MET: ").append(String.join(", ", view.neverMet())).append('\n');
     }

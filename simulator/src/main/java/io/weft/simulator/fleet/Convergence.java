@@ -11,6 +11,7 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryState;
 import io.weft.security.identity.NodeId;
+import io.weft.simulator.checker.Exemption;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.MacAddress;
@@ -87,6 +88,7 @@ final class Convergence {
     boolean quorum = quorumPossible();
     if (!quorum && !toldOfNoQuorum) {
       toldOfNoQuorum = true;
+      fleet.findings().exempt(Exemption.QUORUM_LOST);
       fleet.note("quorum is permanently lost: skipping the remaining registry checks");
     }
     List<FleetHost> core = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet;
 
 import io.weft.simulator.checker.Checker;
+import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.scenario.Marks;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ final class Findings {
   private final Environment environment;
   private final List<Violation> violations = new ArrayList<>();
   private final SortedMap<String, Long> marks = new TreeMap<>();
+  private final SortedMap<String, Long> exemptions = new TreeMap<>();
 
   Findings(Environment environment) {
     this.environment = environment;
@@ -25,6 +27,15 @@ final class Findings {
 
   List<Violation> violations() {
     return violations;
+  }
+
+  SortedMap<String, Long> exemptions() {
+    return exemptions;
+  }
+
+  /** Counts a failure that a check tolerated. */
+  void exempt(Exemption exemption) {
+    exemptions.merge(exemption.key(), 1L, Long::sum);
   }
 
   void met(String name, long times) {

@@ -187,6 +187,7 @@ public final class FleetRun {
         monitor.marks(),
         monitor.measures().rates(),
         fleet.notes(),
-        fleet.history().history());
+        fleet.history().history(),
+        fleet.findings().exemptions());
   }
 }

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param rates what was measured, by name and unit
  * @param notes faults that were skipped and why, what was drawn; with virtual time
  * @param history what contending users asked and were told, and the faults when they began
+ * @param exemptions how many failures the checks tolerated, by the name of the exemption
  */
 @PublicApi
 public record RunResult(
@@ -32,7 +33,8 @@ public record RunResult(
     SortedMap<String, Long> sometimes,
     SortedMap<String, Double> rates,
     List<String> notes,
-    List<Operation> history) {
+    List<Operation> history,
+    SortedMap<String, Long> exemptions) {
   /** Copies the collections. */
   public RunResult {
     violations = List.copyOf(violations);
@@ -40,6 +42,35 @@ public record RunResult(
     rates = Collections.unmodifiableSortedMap(new TreeMap<>(rates));
     notes = List.copyOf(notes);
     history = List.copyOf(history);
+    exemptions = Collections.unmodifiableSortedMap(new TreeMap<>(exemptions));
+  }
+
+  /** A result without exemptions. */
+  public RunResult(
+      String scenario,
+      long seed,
+      String traceHash,
+      long virtualNanos,
+      long wallNanos,
+      long events,
+      List<Violation> violations,
+      SortedMap<String, Long> sometimes,
+      SortedMap<String, Double> rates,
+      List<String> notes,
+      List<Operation> history) {
+    this(
+        scenario,
+        seed,
+        traceHash,
+        virtualNanos,
+        wallNanos,
+        events,
+        violations,
+        sometimes,
+        rates,
+        notes,
+        history,
+        new TreeMap<>());
   }
 
   /** Whether every invariant held. */

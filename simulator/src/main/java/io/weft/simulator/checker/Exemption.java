@@ -1,0 +1,16 @@
+package io.weft.simulator.checker;
+
+import java.util.Locale;
+
+/**
+ * A reason for a check to tolerate a failure. Each derives from an injected fault and a time bound,
+ * never from the outcome, and has a row in docs/internals/exemptions.md.
+ */
+public enum Exemption {
+  QUORUM_LOST;
+
+  /** Its name in results and in the docs. */
+  public String key() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
