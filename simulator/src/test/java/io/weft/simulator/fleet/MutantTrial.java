@@ -6,7 +6,7 @@ import io.weft.simulator.scenario.Scenarios;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** One seed of a scenario of the library, or of the random one; {@link MutantLoader} loads it. */
+/** One seed of a built-in scenario or a scenario file; {@link MutantLoader} loads it. */
 final class MutantTrial implements LongFunction<String> {
   static final String RANDOM = "random";
 
@@ -24,7 +24,9 @@ final class MutantTrial implements LongFunction<String> {
   @Override
   public String apply(long seed) {
     Scenario source =
-        scenario.equals(RANDOM) ? Scenarios.random(seed) : Scenarios.named(scenario).orElseThrow();
+        scenario.equals(RANDOM)
+            ? Scenarios.random(seed)
+            : Scenarios.named(scenario).orElseGet(() -> ScenarioFiles.read(scenario));
     if (!invariants.isEmpty()) {
       String text = Scenarios.write(source).replace("invariants: all", "invariants: " + invariants);
       source = ((ScenarioResult.Valid) Scenarios.parse(scenario, text)).scenario();

@@ -1,0 +1,124 @@
+description: "INV-MEM-5, checker bug: after a skipped join it waited for a permanently crashed host."
+seed: 210007362
+duration: 76s
+hosts: 7
+network: {latency: {median: 200us, p99: 800us}, loss: 2.6%, reorder: 4%, bandwidth: 1Gbit, mtu: 1400}
+config: {gossip: {datagramBudget: "1200B", deadRetention: 1d, probeInterval: 800ms, reconnectMax: 10s, syncInterval: 15s}, raft: {electionTimeout: 800ms}, registry: {quarantine: 10m}}
+workload:
+  - {at: 2700ms, createNetwork: {name: green, subnet: 10.33.0.0/22}}
+  - {at: 2900ms, createNetwork: {name: blue, subnet: 10.32.0.0/20}}
+  - {at: 3700ms, attach: {network: green, perHost: 2}}
+  - {at: 3900ms, attach: {network: blue, perHost: 3}}
+  - {at: 4500ms, every: 1058ms, until: 76s, contend: {networks: 2, users: 2}}
+  - {at: 4700ms, every: 7500ms, until: 76s, churn: {network: green, fraction: 45%}}
+  - {at: 4900ms, every: 2s, until: 76s, churn: {network: blue, fraction: 9%}}
+  - {at: 8700ms, createNetwork: {name: red, subnet: 10.34.0.0/20}}
+  - {at: 9700ms, attach: {network: red, perHost: 2}}
+  - {at: 10700ms, every: 4500ms, until: 76s, churn: {network: red, fraction: 31%}}
+  - {at: 15300ms, rotateGossipKey: {}}
+  - {at: 28400ms, voters: {count: 7, replaceAfter: 10m}}
+  - {at: 30300ms, removeHost: {host: 3}}
+faults:
+  - {at: 8s, for: 16500ms, isolate: {hosts: [7]}}
+  - {at: 9258ms, for: 25800ms, partition: [[1, 2, 6, 7], [2, 3, 4, 5]]}
+  - {at: 10054ms, for: 7700ms, partition: [[3], [1, 2, 4, 5, 6, 7]], oneWay: true}
+  - {at: 10748ms, for: 2s, partition: [[3, 4], [1, 2, 5, 6, 7]], oneWay: true}
+  - {at: 11720ms, address: {host: 6, to: 10.0.200.1}}
+  - {at: 13129ms, for: 8450ms, isolate: {hosts: [6]}}
+  - {at: 13943ms, for: 16s, partition: [[1, 4, 5, 6], [2, 3, 4, 7]]}
+  - {at: 14819ms, for: 8450ms, isolate: {hosts: [5]}}
+  - {at: 15116ms, for: 5600ms, partition: [[2, 3, 4, 5, 6, 7], [1]], oneWay: true}
+  - {at: 16509ms, for: 11830ms, isolate: {hosts: [7]}}
+  - {at: 16576ms, leave: {hosts: [3]}}
+  - {at: 17807ms, for: 17200ms, isolate: {hosts: [6]}}
+  - {at: 18199ms, for: 6760ms, isolate: {hosts: [3]}}
+  - {at: 19065ms, for: 24200ms, partition: [[1, 3, 4, 5], [2, 4, 6, 7]]}
+  - {at: 19876ms, join: {hosts: [3]}}
+  - {at: 19889ms, for: 6760ms, isolate: {hosts: [1]}}
+  - {at: 20111ms, leave: {hosts: [3]}}
+  - {at: 20763ms, address: {host: 3, to: 10.0.200.2}}
+  - {at: 22245ms, for: 9700ms, isolate: {hosts: [1, 3, 5, 7]}}
+  - {at: 22811ms, join: {hosts: [3]}}
+  - {at: 23370ms, for: 1800ms, crash: {hosts: [2, 3, 4]}}
+  - {at: 24104ms, for: 700ms, crash: {hosts: [2, 4, 6], loseUnsynced: true, tornWrite: true}}
+  - {at: 25367ms, for: 14900ms, partition: [[3], [1, 2, 4, 5, 6, 7]], oneWay: true}
+  - {at: 26615ms, for: 13300ms, crash: {hosts: [3], loseUnsynced: true, tornWrite: true}}
+  - {at: 27667ms, leave: {hosts: [3]}}
+  - {at: 28607ms, for: 27300ms, partition: [[3, 4, 5, 6], [1, 2, 7]], oneWay: true}
+  - {at: 29987ms, for: 10280ms, isolate: {hosts: [7]}}
+  - {at: 30512ms, for: 5100ms, crash: {hosts: [2], loseUnsynced: true, tornWrite: true}}
+  - {at: 31015ms, for: 10280ms, isolate: {hosts: [1]}}
+  - {at: 31241ms, for: 21900ms, flap: {groups: [[7], [1, 2, 3, 4, 5, 6]], period: 5400ms}}
+  - {at: 32043ms, for: 6168ms, isolate: {hosts: [2]}}
+  - {at: 32117ms, for: 26900ms, crash: {hosts: [7], loseUnsynced: true, tornWrite: true}}
+  - {at: 33071ms, for: 10280ms, isolate: {hosts: [3]}}
+  - {at: 33251ms, for: 3500ms, partition: [[2, 3, 5], [1, 3, 4, 6, 7]]}
+  - {at: 33996ms, crash: {hosts: [3], loseUnsynced: true, tornWrite: true}}
+  - {at: 34099ms, for: 5140ms, isolate: {hosts: [4]}}
+  - {at: 34680ms, for: 21800ms, flap: {groups: [[7], [1, 2, 3, 4, 5, 6]], period: 6100ms}}
+  - {at: 35127ms, for: 7196ms, isolate: {hosts: [5]}}
+  - {at: 35267ms, leave: {hosts: [3]}}
+  - {at: 36081ms, for: 9500ms, flap: {groups: [[3, 7], [1, 2, 4, 5, 6]], period: 800ms}}
+  - {at: 36155ms, for: 1028ms, isolate: {hosts: [6]}}
+  - {at: 36904ms, for: 29700ms, crash: {hosts: [2, 4]}}
+  - {at: 37567ms, join: {hosts: [3]}}
+  - {at: 37907ms, leave: {hosts: [3]}}
+  - {at: 39239ms, for: 7s, crash: {hosts: [3, 6]}}
+  - {at: 40240ms, address: {host: 6, to: 10.0.200.3}}
+  - {at: 41243ms, for: 10125ms, isolate: {hosts: [4]}}
+  - {at: 41977ms, address: {host: 2, to: 10.0.200.4}}
+  - {at: 42665ms, for: 14332ms, isolate: {hosts: [4]}}
+  - {at: 43268ms, for: 6075ms, isolate: {hosts: [3]}}
+  - {at: 43796ms, for: 10900ms, isolate: {hosts: [4, 5, 7]}}
+  - {at: 45261ms, for: 4600ms, partition: [[2, 4], [1, 3, 5, 6, 7]], oneWay: true}
+  - {at: 45293ms, for: 8100ms, isolate: {hosts: [7]}}
+  - {at: 45767ms, join: {hosts: [3]}}
+  - {at: 46248ms, for: 7166ms, isolate: {hosts: [1]}}
+  - {at: 46521ms, for: 5300ms, isolate: {hosts: [1, 2, 7]}}
+  - {at: 47318ms, for: 8100ms, isolate: {hosts: [5]}}
+  - {at: 47864ms, leave: {hosts: [3]}}
+  - {at: 48774ms, for: 8600ms, isolate: {hosts: [2]}}
+  - {at: 49682ms, for: 8900ms, partition: [[1, 2, 3, 4, 5, 6], [4, 7]]}
+  - {at: 49831ms, for: 10749ms, isolate: {hosts: [5]}}
+  - {at: 50472ms, for: 5s, isolate: {hosts: [3]}}
+  - {at: 51236ms, for: 9750ms, isolate: {hosts: [4]}}
+  - {at: 52193ms, for: 11s, crash: {hosts: [4]}}
+  - {at: 52861ms, for: 11375ms, isolate: {hosts: [3]}}
+  - {at: 52972ms, for: 5s, isolate: {hosts: [5]}}
+  - {at: 53408ms, for: 1448ms, isolate: {hosts: [4]}}
+  - {at: 53770ms, for: 2172ms, isolate: {hosts: [1]}}
+  - {at: 54132ms, for: 1448ms, isolate: {hosts: [3]}}
+  - {at: 54486ms, for: 8125ms, isolate: {hosts: [6]}}
+  - {at: 54494ms, for: 724ms, isolate: {hosts: [6]}}
+  - {at: 54848ms, leave: {hosts: [3]}}
+  - {at: 55790ms, address: {host: 2, to: 10.0.200.5}}
+  - {at: 56007ms, join: {hosts: [3]}}
+  - {at: 56111ms, for: 9750ms, isolate: {hosts: [5]}}
+  - {at: 56364ms, join: {hosts: [3]}}
+  - {at: 57048ms, for: 3600ms, partition: [[2, 7], [1, 3, 4, 5, 6, 7]]}
+  - {at: 57736ms, for: 9750ms, isolate: {hosts: [2]}}
+  - {at: 57882ms, for: 700ms, isolate: {hosts: [3]}}
+  - {at: 58935ms, for: 8100ms, partition: [[4, 6, 7], [1, 2, 3, 5]], oneWay: true}
+  - {at: 59361ms, for: 9750ms, isolate: {hosts: [7]}}
+  - {at: 59957ms, for: 11700ms, partition: [[2, 3, 4, 5, 6, 7], [1, 2]]}
+  - {at: 61076ms, for: 7100ms, crash: {hosts: [4, 7], loseUnsynced: true, tornWrite: true}}
+  - {at: 61838ms, for: 7400ms, partition: [[7], [1, 2, 3, 4, 5, 6]], oneWay: true}
+  - {at: 62048ms, join: {hosts: [3]}}
+  - {at: 62882ms, for: 5400ms, partition: [[1, 2, 6], [3, 4, 5, 6, 7]]}
+  - {at: 63684ms, address: {host: 3, to: 10.0.200.6}}
+  - {at: 64850ms, for: 5900ms, isolate: {hosts: [6]}}
+  - {at: 66029ms, for: 3700ms, flap: {groups: [[1, 2, 5, 7], [3, 4, 6]], period: 5500ms}}
+  - {at: 66693ms, leave: {hosts: [3]}}
+  - {at: 68036ms, crash: {hosts: [3]}}
+  - {at: 68293ms, join: {hosts: [3]}}
+  - {at: 69265ms, for: 600ms, isolate: {hosts: [5]}}
+  - {at: 70183ms, for: 1080ms, isolate: {hosts: [7]}}
+  - {at: 70363ms, for: 1260ms, isolate: {hosts: [6]}}
+  - {at: 70543ms, for: 540ms, isolate: {hosts: [5]}}
+  - {at: 70723ms, for: 720ms, isolate: {hosts: [3]}}
+  - {at: 70771ms, for: 1100ms, partition: [[1, 3, 4, 7], [2, 5, 6]], oneWay: true}
+  - {at: 70903ms, for: 900ms, isolate: {hosts: [2]}}
+  - {at: 71462ms, address: {host: 3, to: 10.0.200.7}}
+expect:
+  convergedWithin: 1m
+  invariants: all
