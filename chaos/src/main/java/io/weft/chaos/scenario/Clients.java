@@ -11,6 +11,7 @@ import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Work;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ final class Clients implements AutoCloseable {
                               lab.names(w.hosts()),
                               w.count() == 0 ? null : w.count(),
                               w.replaceAfterMillis())));
-      case Work.Contend _, Work.Move _, Work.CreateService _ ->
+      case Work.Contend _, Work.Move _, FeatureWork _ ->
           throw new IllegalArgumentException("not in a lab plan: " + work);
     }
   }

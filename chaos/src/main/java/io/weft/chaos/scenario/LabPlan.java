@@ -6,6 +6,7 @@ import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.NetworkSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -110,9 +111,16 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
       switch (work) {
         case Work.Contend _ ->
             omissions.add(new Comparison.Omission("workload contend", "use --workload names"));
-        case Work.CreateService _ ->
+        case FeatureWork step ->
             omissions.add(
-                new Comparison.Omission("workload createService", "lab endpoints run no server"));
+                new Comparison.Omission("workload " + step.key(), "lab endpoints run no server"));
+        case Work.Attach attach when attach.dns() || !attach.labels().isEmpty() -> {
+          omissions.add(
+              new Comparison.Omission("attach labels and dns", "only the simulator checks them"));
+          kept.add(
+              new Work.Attach(
+                  attach.atMillis(), attach.network(), attach.perHost(), attach.hosts()));
+        }
         case Work.Move _ ->
             omissions.add(
                 new Comparison.Omission("workload move", "only the simulator has this client"));

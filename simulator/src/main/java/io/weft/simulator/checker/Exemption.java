@@ -7,6 +7,9 @@ import java.util.Locale;
  * never from the outcome, and has a row in docs/internals/exemptions.md.
  */
 public enum Exemption {
+  ADDRESS_JUST_REUSED,
+  BACKEND_JUST_FAILED,
+  FEATURES_RECOVERING,
   QUORUM_LOST;
 
   /** Its name in results and in the docs. */

@@ -109,6 +109,9 @@ final class Convergence {
       if (!missing.isFull()) {
         frames(core, missing);
       }
+      if (!missing.isFull()) {
+        monitor.features().lapses().forEach(l -> missing.add(l.invariant(), l.host(), l.detail()));
+      }
     }
     return missing.found;
   }
@@ -293,10 +296,6 @@ final class Convergence {
       } else if (fleet.audits(host)) {
         dns.wrongName(host.number, running, live)
             .ifPresent(name -> missing.add("INV-SYN-1", host, "has wrong DNS records for " + name));
-        Services.wrongBackends(running)
-            .ifPresent(
-                name ->
-                    missing.add("INV-SYN-1", host, "has the wrong backends for service " + name));
       }
     }
   }
@@ -427,6 +426,9 @@ final class Convergence {
   private static Collection<LocalEndpoint> distinctSenders(FleetHost host) {
     Map<String, LocalEndpoint> byState = new TreeMap<>();
     for (LocalEndpoint sender : Objects.requireNonNull(host.core()).localEndpoints()) {
+      if (sender.record().gateway() != null) {
+        continue;
+      }
       LinkState port = host.kernel().link(DeviceNames.port(sender.record().id()));
       byState.putIfAbsent(
           sender.record().networkId() + " " + port.up() + " " + port.master(), sender);

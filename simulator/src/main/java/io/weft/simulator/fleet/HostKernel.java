@@ -54,6 +54,8 @@ final class HostKernel {
   private int nextNamespace = 1;
   private long version;
   private boolean audited = true;
+  private boolean filtered;
+  private FeatureTables features = new FeatureTables();
   private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
   private @Nullable KernelState dumped;
   private @Nullable ForwardingIndex forwarding;
@@ -90,10 +92,20 @@ final class HostKernel {
     audited = on;
   }
 
+  /** Whether the policy tables are maintained. */
+  void filtered(boolean on) {
+    filtered = on;
+  }
+
+  FeatureTables features() {
+    return features;
+  }
+
   /** The process opens the data plane. */
   void opened(InetAddress address) {
     local = address;
     paths.agentStarted();
+    features.agentStarted();
     networks = incremental();
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
@@ -108,6 +120,7 @@ final class HostKernel {
     foreign = new ForeignDevices(kernel, local);
     xfrm.clear();
     paths = new PathTable();
+    features = new FeatureTables();
     ports.clear();
     associations = null;
     version++;
@@ -115,6 +128,16 @@ final class HostKernel {
 
   /** Says what failed. */
   List<PlanFailure> apply(DesiredState desired) {
+    List<PlanFailure> failures = new ArrayList<>();
+    if (filtered) {
+      failures.addAll(features.filter().apply(desired.policy(), desired.settled().byDefault()));
+    }
+    features.route(desired);
+    failures.addAll(reconcile(desired));
+    return failures;
+  }
+
+  private List<PlanFailure> reconcile(DesiredState desired) {
     XfrmReconciler ipsec = associations;
     if (ipsec == null) {
       return List.of(new PlanFailure(null, "the data plane is not open"));

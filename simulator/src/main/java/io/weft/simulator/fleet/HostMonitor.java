@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives what hosts do, by host number, so that invariants are checked as it happens. */
 interface HostMonitor {
+  Probes probes();
+
   void violated(String invariant, int number, String detail);
 
   void thrown(int number, Throwable error);

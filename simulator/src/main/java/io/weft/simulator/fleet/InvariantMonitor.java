@@ -45,6 +45,7 @@ final class InvariantMonitor implements HostMonitor {
   private final DeletionMonitor deletions;
   private final DialMonitor dials;
   private final RelayMonitor relays;
+  private final FeatureMonitor features;
   private boolean over;
   private long looks;
 
@@ -73,6 +74,7 @@ final class InvariantMonitor implements HostMonitor {
     this.deletions = new DeletionMonitor(fleet);
     this.relays = new RelayMonitor(fleet, ways);
     this.dials = new DialMonitor(fleet);
+    this.features = new FeatureMonitor(fleet, truth, ways);
   }
 
   RaftTruth truth() {
@@ -81,6 +83,15 @@ final class InvariantMonitor implements HostMonitor {
 
   FrameWays ways() {
     return ways;
+  }
+
+  FeatureMonitor features() {
+    return features;
+  }
+
+  @Override
+  public Probes probes() {
+    return features;
   }
 
   Measures measures() {
@@ -146,6 +157,7 @@ final class InvariantMonitor implements HostMonitor {
     event("started", host, "");
     ways.started(host);
     frames.started(host);
+    features.policies().started(host);
   }
 
   @Override
@@ -233,6 +245,7 @@ final class InvariantMonitor implements HostMonitor {
         host,
         String.join(", ", endpoint.record().ips().stream().map(IpText::of).toList()));
     findings.mark("endpoint-attached");
+    features.containers().confirmed(endpoint.record().id());
     if (!fleet.isLarge()) {
       addresses.check();
     }
@@ -274,6 +287,7 @@ final class InvariantMonitor implements HostMonitor {
     if (truth.committed(fleet.world().nowNanos(), index, timeMillis, command) && aRegionIsDown()) {
       findings.mark("region-outlived");
     }
+    features.policies().committed(truth.view());
     speaking = null;
   }
 
@@ -347,6 +361,7 @@ final class InvariantMonitor implements HostMonitor {
     tunnels.applied(fleet.host(number), desired);
     relays.checkLoops(fleet.host(number));
     kernelChanged(number);
+    features.policies().applied(fleet.host(number));
   }
 
   /** Under how many keys a host takes frames of a peer, as last planned. */
@@ -368,6 +383,7 @@ final class InvariantMonitor implements HostMonitor {
     }
     host.kernel().checkNetworks(vnis);
     rotations.changed(host);
+    features.containers().kernelChanged(host);
   }
 
   // --- looking around ---
@@ -383,6 +399,7 @@ final class InvariantMonitor implements HostMonitor {
     frames.look();
     relays.look();
     deletions.look();
+    features.look();
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();
       if (core != null && host.running()) {

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
@@ -217,6 +218,10 @@ final class PacketWalk {
       if (bridge.equals(link.master()) && link.up()) {
         return new Delivered(port.endpointId(), false, packet);
       }
+    }
+    DesiredGateway gateway = kernel.features().gateway(vni);
+    if (gateway != null && gateway.mac().equals(mac)) {
+      return new Delivered(gateway.endpointId(), false, packet);
     }
     return new Lost(where + "no port has the MAC " + mac);
   }

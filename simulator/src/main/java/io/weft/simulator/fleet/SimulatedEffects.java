@@ -12,10 +12,12 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Storage;
+import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.registry.Blob;
@@ -28,6 +30,7 @@ import io.weft.security.testing.ModelStream;
 import io.weft.security.tls.SecureStream;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.ServiceNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -243,10 +246,32 @@ final class SimulatedEffects implements HostEffects {
     then(() -> dataPlane.wire(order));
   }
 
-  /** Simulated endpoints always pass. */
+  @Override
+  public void balance(List<ServiceNetwork> networks) {
+    host.kernel().features().balance(networks);
+  }
+
   @Override
   public void probeBackend(ProbeOrder order) {
-    then(() -> host.ask(new ServiceInput.Probed(order, null)));
+    then(
+        () ->
+            host.ask(
+                new ServiceInput.Probed(
+                    order, probes().serves(order.endpointId()) ? null : "connection refused")));
+  }
+
+  @Override
+  public void probeHost(HostProbe probe) {
+    then(
+        () -> {
+          if (probes().responds(host.number(), probe)) {
+            host.ask(new NameController.Responded(probe));
+          }
+        });
+  }
+
+  private Probes probes() {
+    return host.environment().monitor().probes();
   }
 
   @Override

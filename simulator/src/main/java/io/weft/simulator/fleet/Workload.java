@@ -2,13 +2,16 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Work;
 import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
@@ -40,6 +43,7 @@ final class Workload {
   private final Rivals rivals;
   private final AddressHistory addresses;
   private final Traffic traffic;
+  private final FeatureClients features;
 
   /** What each piece of work leaves to chance is drawn by itself: one more shifts no other. */
   private final Map<Work, RandomGenerator> draws = new LinkedHashMap<>();
@@ -52,6 +56,13 @@ final class Workload {
 
   private int orders;
   private boolean over;
+
+  /** What a new endpoint is like. */
+  private record Template(String network, Map<String, String> labels, boolean dns) {
+    Template(Work.Attach step) {
+      this(step.network(), step.labels(), step.dns());
+    }
+  }
 
   /** What a user waits for. */
   private record Ordered(FleetHost host, long sinceNanos, int triesLeft) {}
@@ -67,6 +78,7 @@ final class Workload {
     this.monitor = monitor;
     this.addresses = addresses;
     this.rivals = rivals;
+    this.features = new FeatureClients(fleet, monitor);
   }
 
   private RandomGenerator draw(Work work) {
@@ -93,7 +105,7 @@ final class Workload {
     switch (work) {
       case Work.CreateNetwork w -> createNetwork(w, MAX_TRIES);
       case Work.RemoveNetwork w -> removeNetwork(w);
-      case Work.CreateService w -> createService(w, OPERATOR_TRIES);
+      case FeatureWork w -> features.begin(w);
       case Work.Attach w -> attach(w);
       case Work.Churn w -> churn(w);
       case Work.Contend w -> rivals.begin(w);
@@ -226,14 +238,6 @@ final class Workload {
                 })));
   }
 
-  private void createService(Work.CreateService work, int tries) {
-    operator(
-        work,
-        tries - 1,
-        reply -> new HostInput.Submit(Services.create(work), reply),
-        () -> createService(work, tries - 1));
-  }
-
   private void removeHost(Work.RemoveHost work, int tries) {
     operator(
         work,
@@ -260,7 +264,7 @@ final class Workload {
       if (work.hosts().isEmpty() || work.hosts().contains(host.number)) {
         for (int i = 0; i < work.perHost(); i++) {
           waiting.put(++orders, new Ordered(host, fleet.world().nowNanos(), MAX_TRIES));
-          attach(host, work.network(), null, MAX_TRIES, orders);
+          attach(host, new Template(work), null, MAX_TRIES, orders);
         }
       }
     }
@@ -271,11 +275,12 @@ final class Workload {
    *
    * @param ip the reserved address that it takes over, or null for any
    */
-  private void attach(FleetHost host, String network, @Nullable String ip, int tries, int number) {
+  private void attach(
+      FleetHost host, Template template, @Nullable String ip, int tries, int number) {
     if (over) {
       return;
     }
-    Runnable retry = () -> again(tries - 1, () -> attach(host, network, ip, tries - 1, number));
+    Runnable retry = () -> again(tries - 1, () -> attach(host, template, ip, tries - 1, number));
     if (!host.running()) {
       retry.run();
       return;
@@ -284,12 +289,16 @@ final class Workload {
     AttachOrder order =
         new AttachOrder(
             id,
-            network,
+            template.network(),
             "/netns/" + id,
             "eth0",
             ip,
             null,
-            Services.endpointLabels(fleet.scenario().workload()));
+            monitor.features().services().endpointLabels(template.labels()),
+            List.of(),
+            Owner.attached(id, "eth0"),
+            new EndpointOptions(template.dns(), false));
+    monitor.features().containers().ordered(order);
     AddressHistory.Call call = addresses.attaching(host);
     host.ask(
         new HostInput.Attach(
@@ -319,20 +328,20 @@ final class Workload {
     if (fleet.scenario().expect().servedWithinMillis() > 0) {
       waiting.computeIfPresent(number, (_, o) -> new Ordered(host, o.sinceNanos(), tries));
       long life = host.life();
-      fleet.world().after(RETRY_NANOS, () -> unlessDown(host, life, network, tries, number));
+      fleet.world().after(RETRY_NANOS, () -> unlessDown(host, life, template, tries, number));
     }
   }
 
   /** A host that goes down answers nobody: who waits for it asks again when it is back. */
-  private void unlessDown(FleetHost host, long life, String network, int tries, int number) {
+  private void unlessDown(FleetHost host, long life, Template template, int tries, int number) {
     Ordered order = waiting.get(number);
     if (order == null || order.triesLeft() != tries) {
       return;
     }
     if (host.life() == life) {
-      fleet.world().after(RETRY_NANOS, () -> unlessDown(host, life, network, tries, number));
+      fleet.world().after(RETRY_NANOS, () -> unlessDown(host, life, template, tries, number));
     } else {
-      again(tries - 1, () -> attach(host, network, null, tries - 1, number));
+      again(tries - 1, () -> attach(host, template, null, tries - 1, number));
     }
   }
 
@@ -376,12 +385,24 @@ final class Workload {
             address -> {
               running.forEach(host -> detach(host, work.network(), address));
               FleetHost to = one(running, work);
-              attach(to, work.network(), address.getHostAddress(), MOVE_TRIES, 0);
+              attach(to, nextOwner(work), address.getHostAddress(), MOVE_TRIES, 0);
             });
     long next = fleet.world().nowNanos() + work.everyMillis() * NANOS_PER_MILLI;
     if (next <= work.untilMillis() * NANOS_PER_MILLI) {
       fleet.world().at(next, () -> move(work));
     }
+  }
+
+  /** A moved address changes its labels, which shows who still trusts its former owner. */
+  private Template nextOwner(Work.Move work) {
+    List<Template> templates =
+        fleet.scenario().steps(Work.Attach.class).stream()
+            .filter(step -> step.network().equals(work.network()) && !step.labels().isEmpty())
+            .map(Template::new)
+            .toList();
+    return templates.isEmpty()
+        ? new Template(work.network(), Map.of(), false)
+        : one(templates, work);
   }
 
   private static Optional<IpPrefix> reserved(FleetHost host, String name) {
@@ -433,7 +454,8 @@ final class Workload {
       var core = host.core();
       if (core != null) {
         for (LocalEndpoint endpoint : core.localEndpoints()) {
-          if (endpoint.networkName().equals(work.network())) {
+          if (endpoint.networkName().equals(work.network())
+              && endpoint.record().gateway() == null) {
             holders.add(host);
             endpoints.add(endpoint);
           }
@@ -452,7 +474,12 @@ final class Workload {
       LocalEndpoint endpoint = endpoints.remove(chosen);
       detach(from, endpoint);
       FleetHost to = random.nextBoolean() ? from : one(running, work);
-      attach(to, work.network(), null, 3, 0);
+      attach(
+          to,
+          new Template(work.network(), endpoint.record().labels(), endpoint.options().dns()),
+          null,
+          3,
+          0);
     }
     long next = fleet.world().nowNanos() + work.everyMillis() * NANOS_PER_MILLI;
     if (next <= work.untilMillis() * NANOS_PER_MILLI) {

@@ -42,13 +42,25 @@ public final class Invariants {
           new Invariant(
               "INV-SEC-3", "Key rotation loses no frames, and old keys are retired in time."),
           new Invariant("INV-SEC-4", "Nothing from an unauthenticated peer changes state."),
+          new Invariant("INV-SEC-5", "Only the two ends of a tunnel hold its keys; no relay does."),
+          new Invariant("INV-POL-1", "A denied flow never passes once the policy is in force."),
+          new Invariant("INV-POL-2", "An allowed flow passes in time, and through agent restarts."),
+          new Invariant("INV-SVC-1", "A service with a reachable, healthy backend responds."),
           new Invariant(
-              "INV-SEC-5", "Only the two ends of a tunnel hold its keys; no relay does."));
+              "INV-DNS-1",
+              "A name resolves to its endpoint, and never stays on another owner's address."),
+          new Invariant(
+              "INV-RTE-1", "A subnet with a reachable, live advertiser is routed in time."));
 
   /** Their IDs. */
   public static final List<String> JUDGED = ALL.stream().map(Invariant::id).toList();
 
   private Invariants() {}
+
+  /** How long services, policy, DNS and routes may take to follow a change. */
+  public static long featureBoundMillis(Expect expect) {
+    return Math.max(30_000, expect.convergedWithinMillis() / 2);
+  }
 
   /** Those that nobody looks at in a run of which this is expected. */
   public static List<String> notJudged(Expect expect) {

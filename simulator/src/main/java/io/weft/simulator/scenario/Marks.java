@@ -7,7 +7,9 @@ public final class Marks {
   /** All of them. */
   public static final List<String> ALL =
       List.of(
+          "address-relabelled",
           "answers-in-order",
+          "backend-avoided",
           "block-leased",
           "ca-rotated",
           "certificate-renewed",
@@ -18,6 +20,7 @@ public final class Marks {
           "endpoint-given-up",
           "esp-fallback",
           "feature-level-raised",
+          "flow-denied",
           "frame-multi-hop",
           "frame-over-link",
           "frame-relayed",
@@ -33,9 +36,13 @@ public final class Marks {
           "minority-refused",
           "mtu-lowered",
           "mtu-raised",
+          "names-kept",
+          "policy-inherited",
           "refutation-withheld",
           "region-outlived",
           "reserved-moved",
+          "route-outlived-advertiser",
+          "service-without-backend",
           "snapshot-restored",
           "suspicion-refuted",
           "traffic-healed",

@@ -197,6 +197,11 @@ public record Scenario(
         .reduce(durationMillis, Math::max);
   }
 
+  /** The workload's steps of one kind. */
+  public <T extends Work> List<T> steps(Class<T> kind) {
+    return workload.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
   /** When the workload ends, in virtual milliseconds. */
   public long workEndMillis() {
     return workload.stream()
@@ -206,6 +211,7 @@ public record Scenario(
                   case Work.Churn churn -> churn.untilMillis();
                   case Work.Contend contend -> contend.untilMillis();
                   case Work.Move move -> move.untilMillis();
+                  case FeatureWork.FailBackends outage -> outage.untilMillis();
                   default -> work.atMillis();
                 })
         .max()

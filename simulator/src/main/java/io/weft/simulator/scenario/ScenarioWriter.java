@@ -136,7 +136,7 @@ final class ScenarioWriter {
             Shape.millis(nat.timeoutMillis()));
   }
 
-  private static String pairs(Map<String, String> pairs) {
+  static String pairs(Map<String, String> pairs) {
     return flow(
         pairs.entrySet().stream()
             .map(e -> quoted(e.getKey()) + ": " + quoted(e.getValue()))
@@ -217,12 +217,14 @@ final class ScenarioWriter {
       case Work.RotateGossipKey _ -> "{%s, rotateGossipKey: {}}".formatted(at);
       case Work.RotateTunnelKeys _ -> "{%s, rotateTunnelKeys: {}}".formatted(at);
       case Work.Attach w ->
-          "{%s, attach: {network: %s, perHost: %d%s}}"
+          "{%s, attach: {network: %s, perHost: %d%s%s%s}}"
               .formatted(
                   at,
                   quoted(w.network()),
                   w.perHost(),
-                  w.hosts().isEmpty() ? "" : ", hosts: " + w.hosts());
+                  w.hosts().isEmpty() ? "" : ", hosts: " + w.hosts(),
+                  w.labels().isEmpty() ? "" : ", labels: " + pairs(w.labels()),
+                  w.dns() ? ", dns: true" : "");
       case Work.Contend w ->
           "{%s, every: %s, until: %s, contend: {networks: %d, users: %d%s}}"
               .formatted(
@@ -240,9 +242,7 @@ final class ScenarioWriter {
                   Shape.millis(w.untilMillis()),
                   quoted(w.network()),
                   w.addresses());
-      case Work.CreateService w ->
-          "{%s, createService: {name: %s, network: %s}}"
-              .formatted(at, quoted(w.name()), quoted(w.network()));
+      case FeatureWork w -> FeatureText.of(w);
       case Work.Churn w ->
           "{%s, every: %s, until: %s, churn: {network: %s, fraction: %s}}"
               .formatted(

@@ -1,10 +1,24 @@
 package io.weft.simulator.scenario;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Something that users do. */
-public sealed interface Work {
+public sealed interface Work
+    permits FeatureWork,
+        Work.CreateNetwork,
+        Work.Attach,
+        Work.Churn,
+        Work.Move,
+        Work.Contend,
+        Work.RemoveHost,
+        Work.SetVoters,
+        Work.Traffic,
+        Work.RotateGossipKey,
+        Work.RotateTunnelKeys,
+        Work.RemoveNetwork {
   /** When, in virtual milliseconds since the run began. */
   long atMillis();
 
@@ -27,8 +41,26 @@ public sealed interface Work {
    *
    * @param perHost how many on each host
    * @param hosts where; none: on every host
+   * @param dns whether they use the resolver
    */
-  record Attach(long atMillis, String network, int perHost, List<Integer> hosts) implements Work {
+  record Attach(
+      long atMillis,
+      String network,
+      int perHost,
+      List<Integer> hosts,
+      SortedMap<String, String> labels,
+      boolean dns)
+      implements Work {
+    /** Without labels or a resolver. */
+    public Attach(long atMillis, String network, int perHost, List<Integer> hosts) {
+      this(atMillis, network, perHost, hosts, Collections.emptySortedMap(), false);
+    }
+
+    /** The same kind of endpoints, in other numbers or places. */
+    public Attach placed(int each, List<Integer> where) {
+      return new Attach(atMillis, network, each, where, labels, dns);
+    }
+
     /** Copies the list. */
     public Attach {
       hosts = List.copyOf(hosts);
@@ -139,8 +171,31 @@ public sealed interface Work {
    */
   record Traffic(long atMillis, String network) implements Work {}
 
-  /** Somebody creates a service that is balanced over all endpoints of a network. */
-  record CreateService(long atMillis, String name, String network) implements Work {}
+  /** Creates a service that is balanced over the network's endpoints with these labels. */
+  record CreateService(
+      long atMillis,
+      String name,
+      String network,
+      SortedMap<String, String> select,
+      Balancing balancing)
+      implements FeatureWork {
+    /** With the default balancing. */
+    public CreateService(
+        long atMillis, String name, String network, SortedMap<String, String> select) {
+      this(atMillis, name, network, select, Balancing.DEFAULT);
+    }
+
+    /** Over all endpoints. */
+    public CreateService(long atMillis, String name, String network) {
+      this(atMillis, name, network, Collections.emptySortedMap());
+    }
+  }
+
+  /** A service's algorithm and the timing of its health check. */
+  record Balancing(String algorithm, long intervalMillis, int maxFails, long ejectMillis) {
+    /** As {@code weft service create} has it. */
+    public static final Balancing DEFAULT = new Balancing("round-robin", 500, 2, 10_000);
+  }
 
   /** Somebody rotates the gossip key. */
   record RotateGossipKey(long atMillis) implements Work {}

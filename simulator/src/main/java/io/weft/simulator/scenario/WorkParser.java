@@ -14,19 +14,21 @@ import java.util.stream.Stream;
 /** Reads what users do. */
 final class WorkParser {
   private static final List<String> KINDS =
-      List.of(
-          "createNetwork",
-          "createService",
-          "attach",
-          "churn",
-          "contend",
-          "move",
-          "traffic",
-          "removeNetwork",
-          "removeHost",
-          "rotateGossipKey",
-          "rotateTunnelKeys",
-          "voters");
+      Stream.concat(
+              Stream.of(
+                  "createNetwork",
+                  "attach",
+                  "churn",
+                  "contend",
+                  "move",
+                  "traffic",
+                  "removeNetwork",
+                  "removeHost",
+                  "rotateGossipKey",
+                  "rotateTunnelKeys",
+                  "voters"),
+              FeatureParser.KINDS.stream())
+          .toList();
   private static final List<String> KEYS =
       Stream.concat(Stream.of("at", "every", "until"), KINDS.stream()).toList();
   private static final int MAX_PER_HOST = 1_000;
@@ -58,6 +60,7 @@ final class WorkParser {
   private final long durationMillis;
   private final SortedSet<String> created = new TreeSet<>();
   private final SortedSet<String> withoutReserve = new TreeSet<>();
+  private final FeatureParser features;
   private boolean contended;
 
   WorkParser(Fields top, List<ScenarioHost> hosts, long durationMillis) {
@@ -66,6 +69,7 @@ final class WorkParser {
     this.host = FaultParser.hostShape(hosts);
     this.time = Shape.duration(0, durationMillis);
     this.durationMillis = durationMillis;
+    this.features = new FeatureParser(host, durationMillis);
   }
 
   List<Work> workload() {
@@ -82,6 +86,7 @@ final class WorkParser {
           "workload",
           "must be a list; each entry is one of " + String.join(", ", KINDS));
     }
+    features.checkAgainst(workload);
     return workload;
   }
 
@@ -110,22 +115,18 @@ final class WorkParser {
     }
     String kind = kinds.getFirst();
     YamlNode body = fields.get(kind).orElse(new YamlNode.Nothing(node.line()));
-    if (!LASTING.contains(kind) && (fields.has("every") || fields.has("until"))) {
+    if (!LASTING.contains(kind) && fields.has("every")) {
+      fields.wrong("every", "is only valid with " + String.join(" and ", LASTING));
+    } else if (!LASTING.contains(kind) && fields.has("until") && !kind.equals("failBackends")) {
       fields.wrong(
-          fields.has("every") ? "every" : "until",
-          "is only valid with " + String.join(" and ", LASTING));
+          "until", "is only valid with " + String.join(", ", LASTING) + " and failBackends");
+    }
+    if (FeatureParser.KINDS.contains(kind)) {
+      return Optional.of(features.read(kind, fields, body, known()));
     }
     return Optional.of(
         switch (kind) {
           case "createNetwork" -> create(fields, body);
-          case "createService" -> {
-            Fields service =
-                Fields.open(body, fields.at(kind), problems, List.of("name", "network"));
-            yield new Work.CreateService(
-                fields.required("at", time, 0L),
-                service.required("name", NETWORK_NAME, "?"),
-                service.required("network", known(), "?"));
-          }
           case "attach" -> attach(fields, body);
           case "churn" -> churn(fields, body);
           case "contend" -> contend(fields, body);
@@ -193,13 +194,19 @@ final class WorkParser {
 
   private Work attach(Fields fields, YamlNode body) {
     Fields attach =
-        Fields.open(body, fields.at("attach"), problems, List.of("network", "perHost", "hosts"));
+        Fields.open(
+            body,
+            fields.at("attach"),
+            problems,
+            List.of("network", "perHost", "hosts", "labels", "dns"));
     List<Integer> hosts = attach.has("hosts") ? attach.requiredValues("hosts", host) : List.of();
     return new Work.Attach(
         fields.required("at", time, 0L),
         attach.required("network", known(), "?"),
         attach.value("perHost", Shape.whole(1, MAX_PER_HOST), 1),
-        hosts);
+        hosts,
+        FeatureParser.labels(attach, "labels"),
+        attach.value("dns", Shape.FLAG, false));
   }
 
   private Work voters(Fields fields, YamlNode body) {

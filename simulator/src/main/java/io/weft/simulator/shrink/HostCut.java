@@ -2,6 +2,8 @@ package io.weft.simulator.shrink;
 
 import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.FeatureReferences;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.LinkSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -27,7 +29,7 @@ final class HostCut {
     return scenario
         .withHosts(kept)
         .withFaults(faults)
-        .withWorkload(work)
+        .withWorkload(FeatureReferences.withoutDefects(work))
         .across(scenario.network(), links);
   }
 
@@ -37,19 +39,34 @@ final class HostCut {
   }
 
   private static Optional<Work> narrowed(Work work, List<Integer> kept) {
-    if (work instanceof Work.Attach a && !a.hosts().isEmpty()) {
-      List<Integer> hosts = only(a.hosts(), kept);
-      return hosts.isEmpty()
-          ? Optional.empty()
-          : Optional.of(new Work.Attach(a.atMillis(), a.network(), a.perHost(), hosts));
-    }
-    if (work instanceof Work.RemoveHost r && !kept.contains(r.host())) {
-      return Optional.empty();
-    }
-    if (work instanceof Work.SetVoters v && !kept.containsAll(v.hosts())) {
-      return Optional.empty();
-    }
-    return Optional.of(work);
+    return switch (work) {
+      case Work.Attach w when !w.hosts().isEmpty() ->
+          some(w.hosts(), kept).map(hosts -> w.placed(w.perHost(), hosts));
+      case FeatureWork.FailBackends w ->
+          some(w.hosts(), kept)
+              .map(
+                  hosts ->
+                      new FeatureWork.FailBackends(
+                          w.atMillis(), w.untilMillis(), w.network(), hosts));
+      case FeatureWork.AdvertiseRoute w ->
+          some(w.hosts(), kept)
+              .map(
+                  hosts ->
+                      new FeatureWork.AdvertiseRoute(
+                          w.atMillis(), w.network(), w.subnet(), hosts, w.metric()));
+      case FeatureWork.WithdrawRoute w ->
+          some(w.hosts(), kept)
+              .map(
+                  hosts ->
+                      new FeatureWork.WithdrawRoute(w.atMillis(), w.network(), w.subnet(), hosts));
+      case Work.RemoveHost w when !kept.contains(w.host()) -> Optional.empty();
+      case Work.SetVoters w when !kept.containsAll(w.hosts()) -> Optional.empty();
+      default -> Optional.of(work);
+    };
+  }
+
+  private static Optional<List<Integer>> some(List<Integer> hosts, List<Integer> kept) {
+    return Optional.of(only(hosts, kept)).filter(left -> !left.isEmpty());
   }
 
   private static List<Integer> only(List<Integer> hosts, List<Integer> kept) {

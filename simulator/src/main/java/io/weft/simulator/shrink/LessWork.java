@@ -1,8 +1,11 @@
 package io.weft.simulator.shrink;
 
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Work;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The same work of users, but less of it. */
 final class LessWork {
@@ -15,8 +18,19 @@ final class LessWork {
   static List<Work> of(Work work) {
     List<Work> less = new ArrayList<>();
     switch (work) {
-      case Work.Attach w when w.perHost() > 1 ->
-          less.add(new Work.Attach(w.atMillis(), w.network(), 1, w.hosts()));
+      case Work.Attach w when w.perHost() > 1 -> less.add(w.placed(1, w.hosts()));
+      case Work.Attach w when w.dns() ->
+          less.add(new Work.Attach(w.atMillis(), w.network(), 1, w.hosts(), w.labels(), false));
+      case Work.CreateService w when !w.balancing().equals(Work.Balancing.DEFAULT) ->
+          less.add(new Work.CreateService(w.atMillis(), w.name(), w.network(), w.select()));
+      case FeatureWork.ApplyPolicy w -> {
+        if (w.ingress() != null && w.egress() != null) {
+          less.add(w.with(w.ingress(), null));
+          less.add(w.with(null, w.egress()));
+        }
+        withoutOne(w.ingress()).forEach(rules -> less.add(w.with(rules, w.egress())));
+        withoutOne(w.egress()).forEach(rules -> less.add(w.with(w.ingress(), rules)));
+      }
       case Work.Contend w -> {
         if (w.ballast() > 0) {
           less.add(contend(w, w.everyMillis(), w.networks(), w.users(), 0));
@@ -37,9 +51,15 @@ final class LessWork {
           less.add(new Work.Move(w.atMillis(), w.everyMillis(), w.untilMillis(), w.network(), 1));
       case Work.Attach _, Work.Churn _, Work.CreateNetwork _, Work.Move _ -> {}
       case Work.RemoveNetwork _, Work.RotateGossipKey _, Work.RotateTunnelKeys _ -> {}
-      case Work.RemoveHost _, Work.SetVoters _, Work.Traffic _, Work.CreateService _ -> {}
+      case Work.RemoveHost _, Work.SetVoters _, Work.Traffic _, FeatureWork _ -> {}
     }
     return less;
+  }
+
+  private static <T> Stream<List<T>> withoutOne(@Nullable List<T> items) {
+    return items == null
+        ? Stream.of()
+        : items.stream().map(gone -> items.stream().filter(item -> !item.equals(gone)).toList());
   }
 
   private static Work contend(Work.Contend w, long every, int networks, int users, int ballast) {

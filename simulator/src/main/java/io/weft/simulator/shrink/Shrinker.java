@@ -3,6 +3,8 @@ package io.weft.simulator.shrink;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.FeatureReferences;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.NetworkSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -159,6 +161,8 @@ public final class Shrinker {
                     c.fraction());
             case Work.Contend c when c.untilMillis() > millis -> c.until(millis);
             case Work.Move m when m.untilMillis() > millis -> m.until(millis);
+            case FeatureWork.FailBackends f when f.untilMillis() > millis ->
+                new FeatureWork.FailBackends(f.atMillis(), millis, f.network(), f.hosts());
             default -> each;
           });
     }
@@ -190,7 +194,7 @@ public final class Shrinker {
             .filter(Work.CreateNetwork.class::isInstance)
             .map(w -> ((Work.CreateNetwork) w).name())
             .toList();
-    return work.stream()
+    return FeatureReferences.withoutDefects(work).stream()
         .filter(
             each ->
                 switch (each) {
@@ -199,7 +203,7 @@ public final class Shrinker {
                   case Work.RemoveHost _, Work.SetVoters _ -> true;
                   case Work.Contend _ -> true;
                   case Work.Attach w -> created.contains(w.network());
-                  case Work.CreateService w -> created.contains(w.network());
+                  case FeatureWork w -> created.contains(w.network());
                   case Work.Churn w -> created.contains(w.network());
                   case Work.Traffic w -> created.contains(w.network());
                   case Work.Move w -> created.contains(w.network());

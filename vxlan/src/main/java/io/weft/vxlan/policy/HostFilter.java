@@ -23,8 +23,9 @@ final class HostFilter implements AutoCloseable {
   private final PolicyTables tables;
   private final BridgeNetfilter bridges;
   private final DockerGateways gateways;
-  private final PreviousRun previous = new PreviousRun();
-  private final Elements elements = new Elements();
+  private final PolicySets sets = new PolicySets(PreviousRun.read());
+  private final PreviousRun previous = sets.previous;
+  private final Elements elements = sets.elements;
   private final Migration migration = new Migration();
   private KernelSupport kernel;
   private Layout applied;
@@ -38,7 +39,6 @@ final class HostFilter implements AutoCloseable {
     tables = new PolicyTables(kernel);
     bridges = new BridgeNetfilter(host);
     gateways = new DockerGateways(host);
-    elements.inherit(previous.takePeers());
   }
 
   String portOf(String device) {
@@ -54,7 +54,7 @@ final class HostFilter implements AutoCloseable {
   }
 
   ApplyReport apply(DesiredPolicy desired, boolean settled) {
-    if (!started && previous.isAheadOf(desired)) {
+    if (sets.refuses(desired)) {
       return failed(
           desired,
           (network, port) -> !previous.had(SetNames.ports(network.vni()), port),
@@ -79,10 +79,7 @@ final class HostFilter implements AutoCloseable {
     kernel =
         kernel.refresh(
             () -> desired.networks().stream().anyMatch(n -> bridges.hasServices(n.vni())));
-    elements.update(desired.networks());
-    if (settled) {
-      elements.dropInherited();
-    }
+    sets.update(desired, settled);
     Layout layout =
         new Layout(
             kernel,
@@ -101,10 +98,6 @@ final class HostFilter implements AutoCloseable {
       migration.start(desired, previous, layout.zones());
     }
     started = true;
-    elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
-    elements.replace(
-        "unknown networks",
-        desired.networks().stream().flatMap(n -> previous.isolation(n).stream()).toList());
     elements.replace("migration", migration.exemptions(desired, settled));
     elements.replace("docker", gateways.elements(desired, layout));
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {

@@ -9,6 +9,7 @@ import io.weft.vxlan.nftables.Table;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,12 +24,16 @@ final class PreviousRun {
   private final List<SetElement> peers = new ArrayList<>();
   private long revision = -1;
 
-  PreviousRun() {
+  /** The elements that matter, from the kernel. */
+  static Set<SetElement> read() {
     Predicate<String> sets =
         set -> SetNames.isClusterWide(set) || set.matches("revision|migrating|(ports|isolated)-.*");
-    Set<SetElement> found = SetElement.read(Table.bridge(PolicyTables.OWNED), sets);
-    for (SetElement element :
-        found.isEmpty() ? SetElement.read(Table.bridge(PolicyTables.PLAIN), sets) : found) {
+    Set<SetElement> owned = SetElement.read(Table.bridge(PolicyTables.OWNED), sets);
+    return owned.isEmpty() ? SetElement.read(Table.bridge(PolicyTables.PLAIN), sets) : owned;
+  }
+
+  PreviousRun(Collection<SetElement> found) {
+    for (SetElement element : found) {
       if (element.set().equals(SetNames.REVISION)) {
         revision = new BigInteger(element.bytes()).longValue();
       } else {

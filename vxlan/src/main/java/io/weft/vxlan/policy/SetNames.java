@@ -7,7 +7,7 @@ import java.util.UUID;
 /**
  * The sets that {@link Elements} fills and the rules read. A device is a host-side interface name.
  */
-final class SetNames {
+public final class SetNames {
   /** The policy revision of the table. */
   static final String REVISION = "revision";
 
@@ -39,17 +39,17 @@ final class SetNames {
   private SetNames() {}
 
   /** Bridge ports of a network's local endpoints. */
-  static String ports(int vni) {
+  public static String ports(int vni) {
     return "ports-" + vni;
   }
 
   /** Devices that some policy isolates. */
-  static String isolated(PolicyDirection direction) {
+  public static String isolated(PolicyDirection direction) {
     return "isolated-" + direction;
   }
 
   /** Devices of the local endpoints that match a selector. */
-  static String selected(int vni, String group) {
+  public static String selected(int vni, String group) {
     return "selected-" + vni + "-" + group;
   }
 
@@ -69,7 +69,7 @@ final class SetNames {
   }
 
   /** Addresses of the endpoints that match a selector. */
-  static String peers(int vni, String group) {
+  public static String peers(int vni, String group) {
     return CLUSTER + "peers-" + vni + "-" + group;
   }
 
@@ -79,7 +79,7 @@ final class SetNames {
   }
 
   /** The IPv4 or IPv6 part of a set of addresses. */
-  static String family(String set, boolean ipv6) {
+  public static String family(String set, boolean ipv6) {
     return set + (ipv6 ? ".v6" : ".v4");
   }
 

@@ -1,0 +1,128 @@
+package io.weft.simulator.fleet;
+
+import io.weft.overlay.endpoint.PlanFailure;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.nftables.SetContents;
+import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.policy.PolicySets;
+import io.weft.vxlan.policy.SetNames;
+import java.util.List;
+
+/** A kernel's policy tables. The agent's own code fills the sets; the rules are interpreted. */
+final class FilterModel {
+  /** A rule with its peer sets looked up. */
+  record Rule(FilterPolicy.Rule rule, List<String> peerSets) {}
+
+  private static final List<Rule> OPEN =
+      List.of(
+          new Rule(new FilterPolicy.Rule(List.of(), IpBlock.ANY, List.of(), List.of()), List.of()));
+
+  private SetContents installed = new SetContents();
+  private PolicySets sets = new PolicySets(List.of());
+  private DesiredPolicy applied = DesiredPolicy.NONE;
+  private long highestRevision;
+  private long version;
+
+  void agentStarted() {
+    sets =
+        new PolicySets(
+            installed.names("").stream().flatMap(set -> installed.of(set).stream()).toList());
+  }
+
+  /** Returns the new ports that cannot be filtered. */
+  List<PlanFailure> apply(DesiredPolicy desired, boolean settled) {
+    if (sets.refuses(desired)) {
+      return desired.networks().stream()
+          .flatMap(
+              network ->
+                  network.ports().keySet().stream()
+                      .filter(id -> !has(SetNames.ports(network.vni()), id)))
+          .map(id -> new PlanFailure(DeviceNames.port(id), "the replica is older than the rules"))
+          .toList();
+    }
+    installed = sets.update(desired, settled);
+    if (!installed.takeChanges().isEmpty()) {
+      version++;
+    }
+    applied = desired;
+    highestRevision = Math.max(highestRevision, desired.revision());
+    return List.of();
+  }
+
+  /** Rises with each change. */
+  long version() {
+    return version;
+  }
+
+  /** The latest policy revision that has been in force since the machine booted. */
+  long highestRevision() {
+    return highestRevision;
+  }
+
+  /** The rules of which a local endpoint's packet must match one. */
+  List<Rule> rules(int vni, String endpointId, PolicyDirection direction) {
+    if (!has(SetNames.ports(vni), endpointId)) {
+      return applied.networks().stream().allMatch(n -> n.policies().isEmpty()) ? OPEN : List.of();
+    }
+    if (!has(SetNames.isolated(direction), endpointId)) {
+      return OPEN;
+    }
+    return applied.networks().stream()
+        .filter(network -> network.vni() == vni)
+        .flatMap(network -> network.policies().stream())
+        .filter(
+            p -> p.direction() == direction && has(SetNames.selected(vni, p.group()), endpointId))
+        .flatMap(policy -> policy.rules().stream())
+        .map(
+            rule ->
+                new Rule(
+                    rule,
+                    rule.groups().stream()
+                        .map(group -> SetNames.family(SetNames.peers(vni, group), false))
+                        .toList()))
+        .toList();
+  }
+
+  /** The ports on which the rules pass a peer, as a bit for each of at most 64. */
+  long passing(List<Rule> rules, IpAddress peer, List<PortRange> ports) {
+    long passing = 0;
+    for (Rule rule : rules) {
+      if (matches(rule, peer)) {
+        for (int i = 0; i < ports.size(); i++) {
+          boolean passes = rule.rule().allPorts();
+          for (PortRange range : rule.rule().ports()) {
+            passes |= range.contains(ports.get(i));
+          }
+          passing |= passes ? 1L << i : 0;
+        }
+      }
+    }
+    return passing;
+  }
+
+  private boolean matches(Rule rule, IpAddress peer) {
+    for (String set : rule.peerSets()) {
+      if (installed.of(set).contains(SetElement.of(set, peer.toBytes()))) {
+        return true;
+      }
+    }
+    for (IpBlock block : rule.rule().blocks()) {
+      if (block.contains(peer)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean has(String set, String endpointId) {
+    return installed
+        .of(set)
+        .contains(SetElement.of(set, SetElement.device(DeviceNames.port(endpointId))));
+  }
+}

@@ -1,0 +1,197 @@
+package io.weft.simulator.scenario;
+
+import io.weft.overlay.input.YamlNode;
+import io.weft.overlay.records.RecordLimits;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Reads {@link FeatureWork}. */
+final class FeatureParser {
+  private static final SortedMap<String, List<String>> KEYS =
+      new TreeMap<>(
+          Map.of(
+              "createService",
+                  List.of(
+                      "name",
+                      "network",
+                      "select",
+                      "algorithm",
+                      "healthInterval",
+                      "maxFails",
+                      "ejectTime"),
+              "removeService", List.of("name", "network"),
+              "failBackends", List.of("network", "hosts"),
+              "applyPolicy", List.of("name", "network", "select", "allow", "egress"),
+              "removePolicy", List.of("name", "network"),
+              "advertiseRoute", List.of("network", "subnet", "hosts", "metric"),
+              "withdrawRoute", List.of("network", "subnet", "hosts")));
+  static final List<String> KINDS = List.copyOf(KEYS.keySet());
+
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final Shape<String> NAME =
+      Shape.text(
+          "[a-z0-9][a-z0-9_.-]{0,62}",
+          "1 to 63 lowercase letters, digits, '.', '_' or '-', beginning with a letter or digit");
+  private static final Shape<String> ALGORITHM =
+      Shape.choice(Stream.of(Frontend.Algorithm.values()).map(Frontend.Algorithm::label).toList());
+  private static final Shape<String> PORT =
+      new Shape<>("a port such as tcp/5432, udp/8000-8100 or icmp", FeatureParser::port);
+
+  private final Shape<Integer> host;
+  private final long durationMillis;
+  private final Map<FeatureWork, Fields> read = new LinkedHashMap<>();
+
+  FeatureParser(Shape<Integer> host, long durationMillis) {
+    this.host = host;
+    this.durationMillis = durationMillis;
+  }
+
+  FeatureWork read(String kind, Fields step, YamlNode node, Shape<String> networks) {
+    Fields body =
+        Fields.open(node, step.at(kind), step.problems(), Objects.requireNonNull(KEYS.get(kind)));
+    long at = step.required("at", Shape.duration(0, durationMillis), 0L);
+    String network = body.required("network", networks, "?");
+    FeatureWork work =
+        switch (kind) {
+          case "createService" -> service(at, network, body);
+          case "removeService" -> new FeatureWork.RemoveService(at, name(body), network);
+          case "failBackends" ->
+              new FeatureWork.FailBackends(
+                  at,
+                  step.value("until", Shape.duration(at, durationMillis), durationMillis),
+                  network,
+                  hosts(body));
+          case "applyPolicy" -> policy(at, network, body);
+          case "removePolicy" -> new FeatureWork.RemovePolicy(at, name(body), network);
+          case "advertiseRoute" ->
+              new FeatureWork.AdvertiseRoute(
+                  at,
+                  network,
+                  subnet(body),
+                  hosts(body),
+                  body.value("metric", Shape.whole(0, 65_535), 100));
+          default -> new FeatureWork.WithdrawRoute(at, network, subnet(body), hosts(body));
+        };
+    read.put(work, body);
+    return work;
+  }
+
+  /** Reports the steps that could have no effect, and so would leave something unchecked. */
+  void checkAgainst(List<Work> workload) {
+    read.forEach(
+        (work, body) -> {
+          if (body.problems().errors().isEmpty()) {
+            FeatureReferences.defect(work, workload).ifPresent(message -> body.wrong("", message));
+          }
+        });
+  }
+
+  private static String name(Fields body) {
+    return body.required("name", NAME, "?");
+  }
+
+  private static String subnet(Fields body) {
+    return body.required("subnet", Shape.SUBNET, "?");
+  }
+
+  private List<Integer> hosts(Fields body) {
+    return List.copyOf(body.requiredValues("hosts", host));
+  }
+
+  private static FeatureWork service(long at, String network, Fields body) {
+    Work.Balancing defaults = Work.Balancing.DEFAULT;
+    return new Work.CreateService(
+        at,
+        name(body),
+        network,
+        labels(body, "select"),
+        new Work.Balancing(
+            body.value("algorithm", ALGORITHM, defaults.algorithm()),
+            body.value(
+                "healthInterval", Shape.duration(100, HOUR_MILLIS), defaults.intervalMillis()),
+            body.value("maxFails", Shape.whole(1, 100), defaults.maxFails()),
+            body.value("ejectTime", Shape.duration(0, 24 * HOUR_MILLIS), defaults.ejectMillis())));
+  }
+
+  private static FeatureWork policy(long at, String network, Fields body) {
+    if (!body.has("select")) {
+      body.wrong("", "'select' is missing: labels such as {app: db}, or {} for all endpoints");
+    }
+    return new FeatureWork.ApplyPolicy(
+        at,
+        name(body),
+        network,
+        labels(body, "select"),
+        body.has("allow") || !body.has("egress") ? rules(body, "allow", "from") : null,
+        body.has("egress") ? rules(body, "egress", "to") : null);
+  }
+
+  private static List<FeatureWork.Rule> rules(Fields body, String key, String peers) {
+    List<FeatureWork.Rule> rules = new ArrayList<>();
+    if (body.get(key).orElse(null) instanceof YamlNode.Sequence list
+        && list.items().stream().allMatch(YamlNode.Mapping.class::isInstance)) {
+      for (YamlNode item : list.items()) {
+        String path = body.at(key) + "[" + rules.size() + "]";
+        Fields rule = Fields.open(item, path, body.problems(), List.of(peers, "cidr", "ports"));
+        if (rule.has(peers) && rule.has("cidr")) {
+          rule.wrong("cidr", "cannot be combined with '" + peers + "'; split the rule in two");
+        }
+        rules.add(
+            new FeatureWork.Rule(
+                rule.has(peers) ? labels(rule, peers) : null,
+                rule.has("cidr") ? rule.required("cidr", Shape.SUBNET, "?") : null,
+                rule.has("ports") ? List.copyOf(rule.requiredValues("ports", PORT)) : List.of()));
+      }
+    } else if (body.has(key)) {
+      body.wrong(
+          key,
+          "must be a list of rules such as {%s: {app: web}, ports: [tcp/80]}, or []"
+              .formatted(peers));
+    }
+    return List.copyOf(rules);
+  }
+
+  static SortedMap<String, String> labels(Fields fields, String key) {
+    SortedMap<String, String> labels = new TreeMap<>();
+    boolean valid = !fields.has(key);
+    if (fields.get(key).orElse(null) instanceof YamlNode.Mapping mapping) {
+      for (YamlNode.Entry entry : mapping.entries()) {
+        if (entry.value() instanceof YamlNode.Scalar value
+            && !entry.key().isEmpty()
+            && Math.max(entry.key().length(), value.text().length()) <= RecordLimits.MAX_TEXT) {
+          labels.put(entry.key(), value.text());
+        }
+        if (entry.key().startsWith("weft.")) {
+          fields.wrong(key, "labels that begin with 'weft.' are not simulated; use another key");
+        }
+      }
+      // The simulator may add one label of its own.
+      valid = labels.size() == mapping.entries().size() && labels.size() < RecordLimits.MAX_LABELS;
+    }
+    if (!valid) {
+      fields.wrong(
+          key,
+          "must be up to %d labels such as {app: web}, with at most %d characters in a key or value"
+              .formatted(RecordLimits.MAX_LABELS - 1, RecordLimits.MAX_TEXT));
+    }
+    return Collections.unmodifiableSortedMap(labels);
+  }
+
+  private static Optional<String> port(String text) {
+    try {
+      return Optional.of(PortRange.parse(text).toString());
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+}

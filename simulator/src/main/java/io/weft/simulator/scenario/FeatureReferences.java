@@ -1,0 +1,74 @@
+package io.weft.simulator.scenario;
+
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What a {@link FeatureWork} needs from the rest of its workload. */
+public final class FeatureReferences {
+  private FeatureReferences() {}
+
+  /** The workload without the steps that a scenario file could not have. */
+  public static List<Work> withoutDefects(List<Work> workload) {
+    return workload.stream()
+        .filter(w -> !(w instanceof FeatureWork step && defect(step, workload).isPresent()))
+        .toList();
+  }
+
+  /** Why the step can have no effect, and the remedy. */
+  static Optional<String> defect(FeatureWork step, List<Work> workload) {
+    Stream<Work> siblings =
+        workload.stream()
+            .filter(w -> w instanceof FeatureWork f && f.network().equals(step.network()));
+    return switch (step) {
+      case FeatureWork.RemoveService remove ->
+          require(
+              siblings.anyMatch(
+                  w -> w instanceof Work.CreateService s && s.name().equals(remove.name())),
+              "createService",
+              remove.name());
+      case FeatureWork.RemovePolicy remove ->
+          require(
+              siblings.anyMatch(
+                  w -> w instanceof FeatureWork.ApplyPolicy p && p.name().equals(remove.name())),
+              "applyPolicy",
+              remove.name());
+      case FeatureWork.WithdrawRoute remove ->
+          require(
+              siblings.anyMatch(
+                  w ->
+                      w instanceof FeatureWork.AdvertiseRoute r
+                          && r.subnet().equals(remove.subnet())),
+              "advertiseRoute",
+              remove.subnet());
+      case FeatureWork.AdvertiseRoute route ->
+          workload.stream()
+              .flatMap(FeatureReferences::subnets)
+              .filter(
+                  subnet ->
+                      IpPrefix.parseSubnet(subnet).overlaps(IpPrefix.parseSubnet(route.subnet())))
+              .findFirst()
+              .map(
+                  subnet ->
+                      "%s overlaps the network %s; advertise a subnet outside it"
+                          .formatted(route.subnet(), subnet));
+      case Work.CreateService _, FeatureWork.ApplyPolicy _, FeatureWork.FailBackends _ ->
+          Optional.empty();
+    };
+  }
+
+  private static Optional<String> require(boolean found, String kind, String name) {
+    return found
+        ? Optional.empty()
+        : Optional.of("this network has no %s step for '%s'; add one".formatted(kind, name));
+  }
+
+  private static Stream<String> subnets(Work work) {
+    return switch (work) {
+      case Work.CreateNetwork network -> Stream.of(network.subnet());
+      case Work.Contend _ -> Stream.of(Work.Contend.SUBNETS);
+      default -> Stream.of();
+    };
+  }
+}

@@ -1,0 +1,65 @@
+package io.weft.simulator.scenario;
+
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** A workload step for the services, policies or subnet routes of one network. */
+public sealed interface FeatureWork extends Work
+    permits Work.CreateService,
+        FeatureWork.RemoveService,
+        FeatureWork.FailBackends,
+        FeatureWork.ApplyPolicy,
+        FeatureWork.RemovePolicy,
+        FeatureWork.AdvertiseRoute,
+        FeatureWork.WithdrawRoute {
+  String network();
+
+  /** Its key in scenario files. */
+  default String key() {
+    String type = getClass().getSimpleName();
+    return Character.toLowerCase(type.charAt(0)) + type.substring(1);
+  }
+
+  /** Removes a service. */
+  record RemoveService(long atMillis, String name, String network) implements FeatureWork {}
+
+  /** The endpoints on these hosts fail health checks and refuse their services' clients. */
+  record FailBackends(long atMillis, long untilMillis, String network, List<Integer> hosts)
+      implements FeatureWork {}
+
+  /** Creates or replaces a policy. It isolates the directions whose rules are not null. */
+  record ApplyPolicy(
+      long atMillis,
+      String name,
+      String network,
+      SortedMap<String, String> select,
+      @Nullable List<Rule> ingress,
+      @Nullable List<Rule> egress)
+      implements FeatureWork {
+    /** The same with other rules. */
+    public ApplyPolicy with(@Nullable List<Rule> in, @Nullable List<Rule> out) {
+      return new ApplyPolicy(atMillis, name, network, select, in, out);
+    }
+  }
+
+  /**
+   * Allows the peers with these labels, or those in a subnet, or with neither, any peer.
+   *
+   * @param ports such as {@code tcp/80}; empty for all
+   */
+  record Rule(
+      @Nullable SortedMap<String, String> peers, @Nullable String cidr, List<String> ports) {}
+
+  /** Removes a policy. */
+  record RemovePolicy(long atMillis, String name, String network) implements FeatureWork {}
+
+  /** Each of the hosts advertises a subnet behind it. */
+  record AdvertiseRoute(
+      long atMillis, String network, String subnet, List<Integer> hosts, int metric)
+      implements FeatureWork {}
+
+  /** Each of the hosts stops advertising a subnet. */
+  record WithdrawRoute(long atMillis, String network, String subnet, List<Integer> hosts)
+      implements FeatureWork {}
+}

@@ -1,0 +1,42 @@
+package io.weft.vxlan.policy;
+
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.nftables.SetContents;
+import io.weft.vxlan.nftables.SetElement;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * One agent's policy sets, including what it inherits. It does no I/O, so the simulator runs it
+ * too.
+ */
+public final class PolicySets {
+  final PreviousRun previous;
+  final Elements elements = new Elements();
+  private boolean started;
+
+  /** Begins with the elements found in the kernel. */
+  public PolicySets(Collection<SetElement> found) {
+    previous = new PreviousRun(found);
+    elements.inherit(previous.takePeers());
+  }
+
+  /** Whether the kernel has newer policies than the plan, and must be left alone. */
+  public boolean refuses(DesiredPolicy desired) {
+    return !started && previous.isAheadOf(desired);
+  }
+
+  /** {@code settled} says whether every host has reported its endpoints since the agent started. */
+  public SetContents update(DesiredPolicy desired, boolean settled) {
+    started = true;
+    elements.update(desired.networks());
+    if (settled) {
+      elements.dropInherited();
+    }
+    elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
+    elements.replace(
+        "unknown networks",
+        desired.networks().stream().flatMap(n -> previous.isolation(n).stream()).toList());
+    return elements.contents();
+  }
+}
