@@ -19,9 +19,7 @@ final class SharedNamespaceTest {
 
   @Test
   void everyAddressIsReachableAndADetachRemovesItsRules(AcceptanceLab lab) throws Exception {
-    until(
-        "sources are checked",
-        () -> lab.weft(2, "status").out().matches("(?s).*feature level +2.*"));
+    until("sources are checked", () -> lab.client(2).status().featureLevel() >= 2);
     lab.client(1)
         .createNetwork(
             new CreateNetworkRequest(
