@@ -87,6 +87,9 @@ final class VoterRules {
     if (c.rotation() != data.caRotation.number()) {
       return new Refused(RefusalCode.CONFLICT, "that is the key of a CA that was replaced");
     }
+    if (!data.wantedVoters.contains(c.voter()) && Refusals.activeHost(data, c.voter()) == null) {
+      standby(data).ifPresent(data.wrappedCaKeys::remove); // this host replaces it
+    }
     data.wrappedCaKeys.put(c.voter(), c.wrapped());
     data.revocations.mayHoldCaKey(c.voter());
     withdrawCaKeys(data);

@@ -118,6 +118,28 @@ class StandbyTest {
     world.until("the CA is replaced", () -> !world.get(1).identity.believes(Keys.CA.fingerprint()));
   }
 
+  /** Back and forth, so that the order of the IDs cannot decide. */
+  @Test
+  void aDeadStandbyIsReplacedAfterTheSameDelayAsAVoter() {
+    world.grown(2);
+    world.submit(1, new VoterCommands.SetVoterPolicy(new VoterPolicy(1, 30_000, List.of())));
+    world.joined(3, 1);
+    for (int number : List.of(2, 3)) {
+      SimHost dead = world.get(number);
+      SimHost spare = world.get(5 - number);
+      assertThat(holders()).containsExactly("host-1", "host-" + number);
+      dead.crash();
+      world.run(25_000);
+      assertThat(spare.registry().standby()).contains(dead.id);
+      world.until("the standby is replaced", () -> spare.registry().isStandby(spare.id));
+      assertThat(spare.registry().wrappedCaKey(dead.id)).isEmpty();
+      dead.restart();
+    }
+    world.get(3).crash();
+    world.submit(1, new HostCommands.RevokeHost(world.get(3).id));
+    world.until("the CA is replaced", () -> !world.get(1).identity.believes(Keys.CA.fingerprint()));
+  }
+
   @Test
   void aStandbyThatLeavesIsReplaced() {
     world.grown(2);

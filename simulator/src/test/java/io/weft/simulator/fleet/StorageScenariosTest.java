@@ -2,6 +2,9 @@ package io.weft.simulator.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.VoterPolicy;
 import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.ArrayList;
@@ -56,6 +59,34 @@ class StorageScenariosTest {
     assertThat(events("attached", 26, 55)).isEmpty();
     assertThat(events("attached", 55, 90)).isNotEmpty();
     assertThat(events("network-created", 75, 90)).anyMatch(e -> e.detail().startsWith("red"));
+  }
+
+  @Test
+  void everyHostWarnsWhileAPromotionIsStuck() {
+    SteppedFleet fleet =
+        new SteppedFleet(
+            """
+            hosts: 3
+            faults: [{at: 20s, for: 30s, fullDisk: {hosts: [3]}}]
+            """);
+    fleet.until(5);
+    setVoterCount(fleet, 1);
+    fleet.until(21);
+    setVoterCount(fleet, 3);
+    fleet.until(45);
+    for (int host = 1; host <= 3; host++) {
+      assertThat(fleet.core(host).problems())
+          .anyMatch(p -> p.code().equals("voters-pending") && p.message().endsWith(": h3"));
+    }
+    fleet.until(90);
+    for (int host = 1; host <= 3; host++) {
+      assertThat(fleet.core(host).problems()).isEmpty();
+    }
+  }
+
+  private static void setVoterCount(SteppedFleet fleet, int count) {
+    VoterPolicy policy = new VoterPolicy(count, 600_000, List.of());
+    fleet.<CommandResult.Answer>ask(1, reply -> new HostInput.SetVoterPolicy(policy, reply));
   }
 
   @Test

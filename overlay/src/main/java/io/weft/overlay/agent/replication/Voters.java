@@ -115,6 +115,14 @@ public final class Voters {
     return role.equals("follower") || role.equals("leader");
   }
 
+  /** Whether a host's engine serves, by its own record, and the configuration here includes it. */
+  public boolean votes(NodeId id) {
+    HostRecord record = directory.host(id);
+    boolean serves =
+        id.equals(self) ? engineServes() : record != null && isVoterRole(record.registryRole());
+    return serves && (!engineFollows() || status.voterIds().contains(id));
+  }
+
   /** A reachable voter: the leader at first, then in turn; null if there is none. */
   public @Nullable NodeId reachableVoter(int attempt) {
     List<NodeId> candidates = new ArrayList<>();

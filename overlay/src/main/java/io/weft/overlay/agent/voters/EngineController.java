@@ -61,6 +61,7 @@ public final class EngineController implements Controller {
   private final VoterController controller;
   private final LocalCa localCa;
   private final DemotionDetector demotion;
+  private final PendingVoters pending;
   private @Nullable EngineTask running;
   private boolean asked;
   private boolean genesisAsked;
@@ -91,6 +92,7 @@ public final class EngineController implements Controller {
     this.proposer = cluster.proposer();
     this.controller = controller;
     this.localCa = cluster.localCa();
+    this.pending = new PendingVoters(cluster);
     this.demotion = new DemotionDetector(context, voters, replica, proposer);
   }
 
@@ -113,6 +115,7 @@ public final class EngineController implements Controller {
 
   @Override
   public void problems(Consumer<Problem> report) {
+    pending.problems(report);
     String cause = voters.logFailure();
     if (cause != null) {
       report.accept(Problem.fail("raft-log-failed", cause, Storage.REMEDY));
@@ -217,6 +220,7 @@ public final class EngineController implements Controller {
       return;
     }
     lookNanos = context.inMillis(LOOK_MILLIS);
+    pending.refresh();
     if (replica.view().era() > era) {
       if (running == null && notBeforeNanos <= context.now()) {
         run(new EngineTask.EnterEra(replica.view().era()));

@@ -95,7 +95,7 @@ public final class VoterController implements Controller {
   /** The longest-standing live host, if a standby is needed and the voters are not changing. */
   Optional<NodeId> nextStandby() {
     RegistryView view = replica.view();
-    if (asked || !view.wantsStandby() || view.standby().isPresent() || !settled(view)) {
+    if (asked || !view.wantsStandby() || hasStandby(view) || !settled(view)) {
       return Optional.empty();
     }
     return view.hosts().stream()
@@ -103,6 +103,15 @@ public final class VoterController implements Controller {
         .filter(host -> standing(host, directory.member(host.id()).orElse(null)) == Standing.FIT)
         .min(Comparator.comparingLong(Host::sinceMillis))
         .map(Host::id);
+  }
+
+  /** A failed standby keeps its place for as long as a failed voter would. */
+  private boolean hasStandby(RegistryView view) {
+    return view.standby()
+        .flatMap(view::host)
+        .map(host -> standing(host, directory.member(host.id()).orElse(null)))
+        .filter(standing -> standing != Standing.LOST)
+        .isPresent();
   }
 
   /** Whether those who should vote do, and each could stand in for the others altogether. */

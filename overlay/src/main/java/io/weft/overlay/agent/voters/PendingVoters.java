@@ -1,0 +1,54 @@
+package io.weft.overlay.agent.voters;
+
+import io.weft.gossip.Member;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Reports live hosts that were chosen as voters and do not vote. */
+final class PendingVoters {
+  /** Not scaled by the election timeout: a slow promotion also leaves the registry exposed. */
+  private static final long GRACE_MILLIS = 10_000;
+
+  private final Cluster cluster;
+  private final SortedMap<NodeId, Long> overdueNanos = new TreeMap<>();
+
+  PendingVoters(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void refresh() {
+    List<NodeId> pending =
+        cluster.replica().view().wantedVoters().stream()
+            .filter(id -> !cluster.voters().votes(id) && isLive(id))
+            .toList();
+    overdueNanos.keySet().retainAll(pending);
+    pending.forEach(id -> overdueNanos.putIfAbsent(id, cluster.context().inMillis(GRACE_MILLIS)));
+  }
+
+  private boolean isLive(NodeId id) {
+    return id.equals(cluster.context().self)
+        || cluster.directory().member(id).filter(Member::present).isPresent();
+  }
+
+  void problems(Consumer<Problem> report) {
+    List<String> names =
+        overdueNanos.entrySet().stream()
+            .filter(entry -> entry.getValue() <= cluster.context().now())
+            .flatMap(entry -> cluster.replica().view().host(entry.getKey()).stream())
+            .map(host -> host.name())
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "voters-pending",
+              "chosen as voters but not voting: " + String.join(", ", names),
+              "run 'weft status' there and look for registry-engine events; stop no voter meanwhile"));
+    }
+  }
+}
