@@ -1,8 +1,11 @@
 package io.weft.simulator;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -13,6 +16,10 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.registry.atomix.EngineConfig;
+import io.weft.security.identity.NodeId;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -44,6 +51,15 @@ class SimulatorRulesTest {
               })
           .should()
           .beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule applies_settings_as_the_agent_does =
+      noClasses()
+          .should()
+          .callConstructorWhere(target(owner(type(HostOptions.class).or(type(EngineConfig.class)))))
+          .orShould()
+          .callMethod(EngineConfig.class, "defaults", Path.class, NodeId.class)
+          .because("a setting that the agent misapplies must fail here too");
 
   @ArchTest
   static final ArchRule sees_no_real_network =

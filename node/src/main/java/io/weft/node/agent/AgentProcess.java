@@ -207,8 +207,7 @@ final class AgentProcess implements AutoCloseable {
                 opened(
                     DataPlane.open(
                         Settings.dataPlane(settings, local).knownAs(underlay.advertised()))));
-    int underlayMtu =
-        settings.underlayMtu() > 0 ? Math.min(settings.underlayMtu(), linkMtu) : linkMtu;
+    int underlayMtu = settings.underlayMtu(linkMtu);
     Inbox inbox = new Inbox(this::engineFailed);
     NettyTransport transport = opened(new NettyTransport(address, identity, knownHosts));
     // The last port, taken before anything is written: a start that is refused changes no file.

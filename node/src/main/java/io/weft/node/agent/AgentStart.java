@@ -14,7 +14,6 @@ import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.events.AuditTrail;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostOptions;
-import io.weft.overlay.agent.control.HostOptions.Founding;
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ConsensusEngine;
@@ -119,33 +118,28 @@ public final class AgentStart {
       throw new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
     }
     boolean ranBefore = files.ranBefore();
-    return new HostOptions(
-        identity,
-        new PeerAddress(underlay.advertised(), settings.gossip().port()),
-        settings.labels(),
-        files.nextGeneration(System.currentTimeMillis()),
-        settings.gossip().tuning(),
-        settings.topology(),
-        files.loadGossipKeys(),
-        DriverKind.of(plane.kind().label()).orElseThrow(),
-        // Few NATs pass IP protocol 50, which has no ports.
-        settings.esp().alwaysUdp() || underlay.behindNat(),
-        settings.esp().port(),
-        plane.processors(),
-        innerMtu,
-        wrappedCaKey == null
-            ? null
-            : new Founding(wrappedCaKey, settings.registry().quarantineMillis()),
-        engine.hasState(),
-        ranBefore,
-        seeds.configured(),
-        seeds.former(),
-        new AliasFile(files.directory()).load(),
-        copy == null ? null : copy.saved(),
-        local,
-        settings.relay(),
-        WeftVersion.current(),
-        settings.registry().maxFeatureLevel());
+    return HostOptions.of(
+        settings,
+        new HostOptions.Platform(
+            new PeerAddress(underlay.advertised(), settings.gossip().port()),
+            settings.labels(),
+            underlay.behindNat(),
+            seeds.configured(),
+            DriverKind.of(plane.kind().label()).orElseThrow(),
+            plane.processors(),
+            innerMtu,
+            WeftVersion.current()),
+        new HostOptions.Stored(
+            identity,
+            files.nextGeneration(System.currentTimeMillis()),
+            files.loadGossipKeys(),
+            wrappedCaKey,
+            engine.hasState(),
+            ranBefore,
+            seeds.former(),
+            new AliasFile(files.directory()).load(),
+            copy == null ? null : copy.saved(),
+            local));
   }
 
   /** A damaged audit log stops the start; one on an unwritable disk is opened later. */

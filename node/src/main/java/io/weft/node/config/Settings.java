@@ -65,8 +65,7 @@ public final class Settings {
 
   /** The configuration of this host's Raft engine. */
   public static EngineConfig engine(WeftConfig settings, NodeId self) {
-    return EngineConfig.defaults(new HostFiles(settings.dataDir()).raft(), self)
-        .withElectionTimeout(settings.raft().electionTimeoutMillis());
+    return EngineConfig.of(settings, new HostFiles(settings.dataDir()).raft(), self);
   }
 
   /** What the data plane of a host with that underlay address is opened with. */

@@ -50,7 +50,7 @@ final class Wire {
     }
     return List.of(
         Check.ok("underlay", "peers reach this host at " + nat + IpText.of(local)),
-        mtu(config.underlayMtu() > 0 ? Math.min(config.underlayMtu(), outer) : outer),
+        mtu(config.underlayMtu(outer)),
         reversePath());
   }
 

@@ -47,6 +47,11 @@ public record WeftConfig(
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
+  /** The MTU to use on a link that has this one. */
+  public int underlayMtu(int linkMtu) {
+    return underlayMtu > 0 ? Math.min(underlayMtu, linkMtu) : linkMtu;
+  }
+
   /** Gossip and links; {@code port} is UDP and TCP. */
   public record Gossip(int port, GossipConfig tuning) {}
 

@@ -123,39 +123,33 @@ final class HostStart {
   }
 
   private EngineConfig engineConfig(Identities.Made made) {
-    return EngineConfig.defaults(Path.of("registry"), made.identity().id())
-        .withElectionTimeout(host.config().raft().electionTimeoutMillis())
+    return EngineConfig.of(host.config(), Path.of("registry"), made.identity().id())
         .withSegmentBytes(EngineConfig.MIN_SEGMENT_BYTES);
   }
 
   private HostOptions options(Identities.Made made, EraEngine madeEngine) {
-    var wrapped = disk.wrappedCaKey;
-    return new HostOptions(
-        made.identity(),
-        host.address(),
-        host.spec().allLabels(),
-        disk.runningGeneration,
-        host.config().gossip().tuning(),
-        host.config().topology(),
-        disk.gossipKeys,
-        DriverKind.KERNEL,
-        host.config().esp().alwaysUdp(),
-        host.config().esp().port(),
-        0,
-        EspOverhead.innerMtu(
-            host.environment().mtu(host.number()), host.address().ip(), Encapsulation.ESP_IN_UDP),
-        wrapped == null
-            ? null
-            : new HostOptions.Founding(wrapped, host.config().registry().quarantineMillis()),
-        madeEngine.hasState(),
-        disk.ranBefore,
-        List.of(),
-        disk.peersAtStart,
-        disk.aliased,
-        disk.registry,
-        disk.local,
-        host.config().relay(),
-        "simulated",
-        host.config().registry().maxFeatureLevel());
+    int mtu = host.config().underlayMtu(host.environment().mtu(host.number()));
+    return HostOptions.of(
+        host.config(),
+        new HostOptions.Platform(
+            host.address(),
+            host.spec().allLabels(),
+            false,
+            List.of(),
+            DriverKind.KERNEL,
+            0,
+            EspOverhead.innerMtu(mtu, host.address().ip(), Encapsulation.ESP_IN_UDP),
+            "simulated"),
+        new HostOptions.Stored(
+            made.identity(),
+            disk.runningGeneration,
+            disk.gossipKeys,
+            disk.wrappedCaKey,
+            madeEngine.hasState(),
+            disk.ranBefore,
+            disk.peersAtStart,
+            disk.aliased,
+            disk.registry,
+            disk.local));
   }
 }

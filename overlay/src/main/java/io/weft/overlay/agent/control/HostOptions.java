@@ -92,6 +92,60 @@ public record HostOptions(
     aliased = List.copyOf(aliased);
   }
 
+  /** What a starting agent finds on its machine. */
+  public record Platform(
+      PeerAddress address,
+      SortedMap<String, String> labels,
+      boolean behindNat,
+      List<PeerAddress> seeds,
+      DriverKind driver,
+      int espProcessors,
+      int innerMtu,
+      String version) {}
+
+  /** What it finds in its data directory; only a founder has a {@code wrappedCaKey} there. */
+  public record Stored(
+      NodeIdentity identity,
+      long generation,
+      GossipKeys gossipKeys,
+      @Nullable Blob wrappedCaKey,
+      boolean engineHasState,
+      boolean ranBefore,
+      List<KnownPeer> former,
+      List<NodeId> aliased,
+      @Nullable SavedRegistry registry,
+      LocalState local) {}
+
+  /** Applies the settings, for real and simulated agents alike. */
+  public static HostOptions of(WeftConfig settings, Platform platform, Stored stored) {
+    Blob caKey = stored.wrappedCaKey();
+    return new HostOptions(
+        stored.identity(),
+        platform.address(),
+        platform.labels(),
+        stored.generation(),
+        settings.gossip().tuning(),
+        settings.topology(),
+        stored.gossipKeys(),
+        platform.driver(),
+        // Few NATs pass IP protocol 50, which has no ports.
+        settings.esp().alwaysUdp() || platform.behindNat(),
+        settings.esp().port(),
+        platform.espProcessors(),
+        platform.innerMtu(),
+        caKey == null ? null : new Founding(caKey, settings.registry().quarantineMillis()),
+        stored.engineHasState(),
+        stored.ranBefore(),
+        platform.seeds(),
+        stored.former(),
+        stored.aliased(),
+        stored.registry(),
+        stored.local(),
+        settings.relay(),
+        platform.version(),
+        settings.registry().maxFeatureLevel());
+  }
+
   /** Where to look for other members: the seeds, then where members were; not here. */
   public List<PeerAddress> whereOthersMayBe() {
     return Stream.concat(seeds.stream(), former.stream().map(KnownPeer::address))

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry.atomix;
 
+import io.weft.overlay.config.WeftConfig;
 import io.weft.security.identity.NodeId;
 import java.nio.file.Path;
 
@@ -46,18 +47,18 @@ public record EngineConfig(
     return new EngineConfig(directory, self, 1_000, 250, 5_000, 30_000, 4 << 20);
   }
 
-  /**
-   * Scales the heartbeat and the membership timeout too: a join takes several election timeouts.
-   */
-  public EngineConfig withElectionTimeout(long millis) {
+  /** The engine of an agent, real or simulated. A join takes several election timeouts. */
+  public static EngineConfig of(WeftConfig settings, Path directory, NodeId self) {
+    EngineConfig defaults = defaults(directory, self);
+    long millis = settings.raft().electionTimeoutMillis();
     return new EngineConfig(
         directory,
         self,
         millis,
-        Math.max(50, millis / 4),
-        submitTimeoutMillis,
-        Math.max(membershipTimeoutMillis, MEMBERSHIP_ELECTIONS * millis),
-        segmentBytes);
+        millis / 4,
+        defaults.submitTimeoutMillis,
+        Math.max(defaults.membershipTimeoutMillis, MEMBERSHIP_ELECTIONS * millis),
+        defaults.segmentBytes);
   }
 
   public EngineConfig withSegmentBytes(int bytes) {
