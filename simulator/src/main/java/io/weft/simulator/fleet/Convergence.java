@@ -10,6 +10,8 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.checker.Exemption;
 import io.weft.vxlan.desired.DeviceNames;
@@ -217,6 +219,7 @@ final class Convergence {
       }
       if (role == EngineStatus.Role.LEADER) {
         counted(host, running.engine().voterIds(), core, missing);
+        redundancy(host, core, missing);
       }
       String hash = truth.hashAt(running.registryIndex());
       if (running.registryIndex() < needed) {
@@ -256,6 +259,27 @@ final class Convergence {
             host,
             "should be a voter, but host " + leader.number + " leads without it");
       }
+    }
+  }
+
+  /** The registry and the CA key depend on one host only if the operator chose that. */
+  private void redundancy(FleetHost leader, List<FleetHost> core, Unmet missing) {
+    RegistryView view = monitor.truth().view();
+    VoterPolicy policy = view.voterPolicy();
+    List<NodeId> live = core.stream().map(FleetHost::identity).filter(view::active).toList();
+    if (live.size() >= 3
+        && view.wantedVoters().size() < 3
+        && policy.count() != 1
+        && policy.pinned().isEmpty()) {
+      missing.add("INV-MEM-5", leader, "is the only voter of " + live.size() + " hosts");
+    }
+    boolean replacementDue =
+        2 * policy.replaceAfterMillis() <= fleet.scenario().expect().convergedWithinMillis();
+    if (live.size() >= 2
+        && view.wantsStandby()
+        && view.wrappedCaKey(leader.identity()).isPresent()
+        && view.standby().filter(id -> live.contains(id) || !replacementDue).isEmpty()) {
+      missing.add("INV-MEM-5", leader, "has no live standby for the CA key");
     }
   }
 

@@ -65,7 +65,7 @@ final class DialMonitor {
     }
     target.times.removeIf(at -> at < now - DIAL_WINDOW_NANOS);
     target.times.add(now);
-    if (target.times.size() > MAX_DIALS) {
+    if (target.times.size() > MAX_DIALS * fleet.bounds().dialFactor()) {
       fleet
           .findings()
           .violated(

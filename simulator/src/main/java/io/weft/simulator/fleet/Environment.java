@@ -13,6 +13,7 @@ import io.weft.simulator.network.PathProfile;
 import io.weft.simulator.scenario.NetworkSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
+import io.weft.simulator.scenario.TimeBounds;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ class Environment {
   private static final int GOSSIP_PORT = 7940;
 
   private final Scenario scenario;
+  private final TimeBounds bounds;
   private final World world;
   private final GossipCodec codec;
   private final RunObserver observer;
@@ -40,6 +42,7 @@ class Environment {
     // Remembers about 128 records per host.
     this.codec =
         new GossipCodec(Integer.SIZE - Integer.numberOfLeadingZeros(scenario.hosts().size() * 128));
+    this.bounds = TimeBounds.of(scenario);
     this.world = new World(seed);
     this.observer = observer;
     SortedMap<Integer, PeerAddress> addresses = new TreeMap<>();
@@ -121,6 +124,10 @@ class Environment {
 
   Scenario scenario() {
     return scenario;
+  }
+
+  TimeBounds bounds() {
+    return bounds;
   }
 
   World world() {

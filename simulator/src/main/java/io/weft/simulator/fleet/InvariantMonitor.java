@@ -36,6 +36,7 @@ final class InvariantMonitor implements HostMonitor {
   private final RaftTruth truth;
   private final Findings findings;
   private final Measures measures;
+  private final OutageMarks outages;
   private final AddressMonitor addresses;
   private final TunnelMonitor tunnels;
   private final MemberMonitor members;
@@ -60,6 +61,7 @@ final class InvariantMonitor implements HostMonitor {
   InvariantMonitor(Fleet fleet) {
     this.fleet = fleet;
     this.findings = fleet.findings();
+    this.outages = new OutageMarks(fleet);
     this.measures = new Measures(fleet);
     this.truth =
         new RaftTruth(
@@ -133,7 +135,7 @@ final class InvariantMonitor implements HostMonitor {
   @Override
   public void engineFailed(int number, RuntimeException error) {
     FleetHost host = fleet.host(number);
-    if (!(error instanceof UncheckedIOException)) { // a full disk is no fault of its own
+    if (host.disk().hasSpace() || !isIoFailure(error)) {
       thrown("engine-threw", host, error);
     }
     measures.count("engine-task-failed");
@@ -141,6 +143,12 @@ final class InvariantMonitor implements HostMonitor {
     fleet
         .observer()
         .event(fleet.world().nowNanos(), "engine-task-failed", host.number, error.toString());
+  }
+
+  /** Atomix wraps what fails during a change of role. */
+  private static boolean isIoFailure(@Nullable Throwable error) {
+    return error != null
+        && (error instanceof UncheckedIOException || isIoFailure(error.getCause()));
   }
 
   /** Whether the host's present process is not its first, and younger than this. */
@@ -154,6 +162,7 @@ final class InvariantMonitor implements HostMonitor {
   @Override
   public void started(int number) {
     FleetHost host = fleet.host(number);
+    outages.started(host);
     event("started", host, "");
     ways.started(host);
     frames.started(host);
@@ -219,7 +228,8 @@ final class InvariantMonitor implements HostMonitor {
       case "ca-retired" -> findings.mark("ca-rotated");
       case "registry-diverged", "registry-rolled-back" ->
           findings.violated("INV-RAFT-1", host, event.cause());
-      case "esp-fallback" -> findings.mark("esp-fallback");
+      case "esp-fallback", "link-relayed", "link-direct", "nat-found", "path-changed" ->
+          findings.mark(event.type());
       case "host-returns" -> findings.mark("host-returned");
       case "endpoint-given-up" -> findings.mark("endpoint-given-up");
       case "lease-granted" -> findings.mark("block-leased");
@@ -246,6 +256,7 @@ final class InvariantMonitor implements HostMonitor {
         String.join(", ", endpoint.record().ips().stream().map(IpText::of).toList()));
     findings.mark("endpoint-attached");
     features.containers().confirmed(endpoint.record().id());
+    outages.attached(host);
     if (!fleet.isLarge()) {
       addresses.check();
     }
@@ -288,6 +299,7 @@ final class InvariantMonitor implements HostMonitor {
       findings.mark("region-outlived");
     }
     features.policies().committed(truth.view());
+    outages.committed(truth.view());
     speaking = null;
   }
 

@@ -191,7 +191,7 @@ final class Nemesis {
       }
       case FaultSpec.FullDisk f -> {
         f.hosts().forEach(h -> fleet.host(h).disk().full(true));
-        lift(f, () -> f.hosts().forEach(h -> fleet.host(h).disk().full(false)));
+        lift(f, () -> f.hosts().forEach(h -> freeDisk(fleet.host(h))));
       }
       case FaultSpec.CorruptFile f -> f.hosts().forEach(h -> corrupt(fleet.host(h), f));
       case FaultSpec.Leave f -> f.hosts().forEach(h -> leave(fleet.host(h)));
@@ -256,6 +256,7 @@ final class Nemesis {
       fleet.note("skipped: rebind of host " + host + ", which is not behind a NAT");
     } else {
       fabric.rebind(host);
+      fleet.findings().mark("nat-rebound");
     }
   }
 
@@ -319,6 +320,11 @@ final class Nemesis {
     } else if (host.phase() == FleetHost.Phase.NEW) {
       host.join();
     }
+  }
+
+  private void freeDisk(FleetHost host) {
+    OutageMarks.diskFreed(fleet, host);
+    host.disk().full(false);
   }
 
   private void drift(FleetHost host, double rate) {
