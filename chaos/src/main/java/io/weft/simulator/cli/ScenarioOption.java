@@ -104,7 +104,7 @@ public final class ScenarioOption {
     return spec;
   }
 
-  private static String quoted(String path) {
+  static String quoted(String path) {
     return path.matches("[A-Za-z0-9_./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
   }
 }

@@ -17,6 +17,8 @@ import picocli.CommandLine.Command;
       SweepCommand.class,
       ReplayCommand.class,
       ShrinkCommand.class,
+      SnapshotCommand.class,
+      WhatIfCommand.class,
       ExperimentCommand.class,
       CrowdCommand.class,
       SpeedCommand.class,

@@ -16,6 +16,7 @@ import io.weft.node.resource.hosts.HostResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
 import io.weft.node.resource.members.MemberResource;
+import io.weft.node.resource.members.TopologyResource;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RecoveryResource;
@@ -61,6 +62,8 @@ public record AgentApi(
               a -> new StatusResource(a.calls, a.options, a.plane, a.engine, a.health)),
           new Resource<>(DiagnosticsResource.class, a -> a.diagnostics),
           new Resource<>(MemberResource.class, a -> new MemberResource(a.calls)),
+          new Resource<>(
+              TopologyResource.class, a -> new TopologyResource(a.calls, a.diagnostics.config())),
           new Resource<>(HostResource.class, a -> new HostResource(a.calls, a.purge)),
           new Resource<>(TokenResource.class, a -> new TokenResource(a.calls)),
           new Resource<>(VoterResource.class, a -> new VoterResource(a.calls, a.options, a.engine)),

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /** Which agent to talk to. */
-final class SocketOption {
+public final class SocketOption {
   static final String DEFAULT = "/run/weft/weft.sock";
 
   @Option(
@@ -15,7 +15,7 @@ final class SocketOption {
       description = "Agent socket; can also be set with WEFT_SOCKET (default: ${DEFAULT-VALUE}).")
   private Path socket = Path.of(DEFAULT);
 
-  ApiClient client() {
+  public ApiClient client() {
     return new ApiClient(socket);
   }
 }

@@ -24,6 +24,7 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.ReplicationController;
 import io.weft.overlay.agent.replication.UpgradeBlockers;
 import io.weft.overlay.agent.replication.UpgradeController;
+import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.tunnels.WatchedPeers;
 import io.weft.overlay.agent.underlay.MtuController;
@@ -143,6 +144,11 @@ public final class HostCore {
       }
     }
     throw new IllegalArgumentException(type.getName() + " is not in the list of controllers");
+  }
+
+  /** What a host has published about its NAT and links. */
+  public Reachability reachability(NodeId host) {
+    return cluster.routing().reachability(host);
   }
 
   /** What currently needs an operator's attention. */

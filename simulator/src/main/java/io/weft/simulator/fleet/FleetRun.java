@@ -32,16 +32,16 @@ public final class FleetRun {
 
   private final Scenario scenario;
   private final long seed;
-  private final Fleet fleet;
-  private final InvariantMonitor monitor;
+  final Fleet fleet;
+  final InvariantMonitor monitor;
   private final Rivals rivals;
   private final AddressHistory addresses;
   private final Traffic traffic;
-  private final Workload workload;
-  private final Nemesis nemesis;
+  final Workload workload;
+  final Nemesis nemesis;
   private final Convergence convergence;
 
-  private FleetRun(Scenario scenario, long seed, RunObserver observer) {
+  FleetRun(Scenario scenario, long seed, RunObserver observer) {
     this.scenario = scenario;
     this.seed = seed;
     this.fleet = new Fleet(scenario, seed, observer);
@@ -108,7 +108,7 @@ public final class FleetRun {
     return scenario.expect().convergedWithinMillis() * NANOS_PER_MILLI;
   }
 
-  private void begin() {
+  void begin() {
     RandomGenerator starts = fleet.world().random().stream("start", 0);
     Set<Integer> latecomers = scenario.latecomers();
     FleetHost founder = fleet.host(scenario.founder().orElseThrow());

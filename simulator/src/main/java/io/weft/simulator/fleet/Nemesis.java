@@ -36,7 +36,7 @@ final class Nemesis {
   private final Fleet fleet;
   private final InvariantMonitor monitor;
   private final Fabric fabric;
-  private final TunnelProbes probes;
+  final TunnelProbes probes;
   private final DiskCopies copies;
   private final RandomGenerator random;
   private final List<Runnable> undo = new ArrayList<>();

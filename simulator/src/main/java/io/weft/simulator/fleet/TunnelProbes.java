@@ -45,6 +45,13 @@ final class TunnelProbes {
     }
   }
 
+  /** Runs them whatever the scenario. */
+  void start() {
+    if (ticks == 0) {
+      tick();
+    }
+  }
+
   private void tick() {
     for (FleetHost host : fleet.running()) {
       HostCore core = host.core();

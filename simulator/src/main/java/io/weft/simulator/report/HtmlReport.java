@@ -66,7 +66,7 @@ public final class HtmlReport {
       // No text in it may end the script, whatever it says.
       String json = new ObjectMapper().writeValueAsString(data).replace("<", "\\u003c");
       String title = subject.name() + ", seed " + result.seed();
-      return template().replace(TITLE_MARK, title).replace(DATA_MARK, json);
+      return template(TEMPLATE).replace(TITLE_MARK, title).replace(DATA_MARK, json);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot serialize as JSON", e);
     }
@@ -200,14 +200,14 @@ public final class HtmlReport {
                 .add(l.worstNanos() / 1e6));
   }
 
-  private static String template() {
-    try (InputStream in = HtmlReport.class.getResourceAsStream(TEMPLATE)) {
+  static String template(String name) {
+    try (InputStream in = HtmlReport.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new AssertionError("missing from the jar: " + TEMPLATE);
+        throw new AssertionError("missing from the jar: " + name);
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + TEMPLATE, e);
+      throw new UncheckedIOException("cannot read " + name, e);
     }
   }
 }

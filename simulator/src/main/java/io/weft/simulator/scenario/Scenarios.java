@@ -19,6 +19,9 @@ public final class Scenarios {
   /** A scenario file beyond this is not read. */
   public static final int MAX_FILE_KIB = 1_024;
 
+  /** The most hosts in a scenario. */
+  public static final int MAX_HOSTS = PlaceParser.MAX_HOSTS;
+
   private static final String FOLDER = "/io/weft/simulator/scenarios/";
   private static final String SUFFIX = ".yaml";
 
@@ -30,6 +33,11 @@ public final class Scenarios {
   public record Named(String name, String description) {}
 
   private Scenarios() {}
+
+  /** Whether a scenario, a host or a region may have this name. */
+  public static boolean isName(String text) {
+    return Shape.NAME.read().apply(text).filter(text::equals).isPresent();
+  }
 
   /**
    * Reads a file.

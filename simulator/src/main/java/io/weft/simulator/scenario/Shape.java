@@ -29,8 +29,8 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
   /** What people and files call things by. */
   static final Shape<String> NAME =
       text(
-          "[A-Za-z][A-Za-z0-9._-]{0,62}",
-          "1 to 63 letters, digits, '.', '_' or '-', beginning with a letter");
+          "(?![0-9]+$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}",
+          "1 to 63 letters, digits, '.', '_' or '-', beginning with a letter or digit, and not a number");
 
   /** true or false. */
   static final Shape<Boolean> FLAG = new Shape<>("true or false", Literals::bool);

@@ -50,8 +50,8 @@ final class WorkParser {
   /** As the registry takes them. */
   private static final Shape<String> NETWORK_NAME =
       Shape.text(
-          "[a-z][a-z0-9-]{0,30}",
-          "1 to 31 lowercase letters, digits or '-', beginning with a letter");
+          "[a-z0-9][a-z0-9_.-]{0,62}",
+          "1 to 63 lowercase letters, digits, '.', '_' or '-', beginning with a letter or digit");
 
   private final Fields top;
   private final Fields.Problems problems;

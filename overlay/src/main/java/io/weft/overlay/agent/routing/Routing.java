@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The routing service: who may be contacted directly, and through which relays otherwise. */
 public final class Routing {
   public static final String REGION_LABEL = "region";
+  public static final String ZONE_LABEL = "zone";
 
   /** Set to {@code true}, it confines the outside traffic of the host's region to such hosts. */
   public static final String GATEWAY_LABEL = "region-gateway";

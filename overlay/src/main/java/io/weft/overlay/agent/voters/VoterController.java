@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VoterController implements Controller {
 
-  /** The label that says in which zone of its region a host is. */
-  static final String ZONE = "zone";
-
   private final HostContext context;
   private final Directory directory;
   private final Voters voters;
@@ -141,7 +138,7 @@ public final class VoterController implements Controller {
                 host.id(),
                 standing,
                 labels.getOrDefault(Routing.REGION_LABEL, ""),
-                labels.getOrDefault(ZONE, ""),
+                labels.getOrDefault(Routing.ZONE_LABEL, ""),
                 paths.unreachableFrom(host.id())));
       }
     }

@@ -1,0 +1,50 @@
+package io.weft.simulator.whatif;
+
+import io.weft.simulator.fleet.Rehearsal;
+import io.weft.simulator.scenario.Scenario;
+import java.util.List;
+import java.util.function.Function;
+
+/** Predicts losses. Each replays the same start in a run of its own, so threads may share this. */
+public final class WhatIf {
+  private final SteadyState state;
+  private final Baseline baseline;
+
+  /**
+   * Simulates the cluster without a loss.
+   *
+   * @throws WhatIfException if it does not form
+   */
+  public WhatIf(Scenario scenario) {
+    state = new SteadyState(scenario);
+    baseline = run(Trial::baseline);
+  }
+
+  /** With {@code grouped}, one host stands for those like it. */
+  public List<Loss> losses(boolean grouped) {
+    return Losses.of(state, baseline, grouped);
+  }
+
+  public Prediction predict(Loss loss) {
+    try {
+      return Prediction.of(loss, run(trial -> trial.lose(loss.hosts())));
+    } catch (WhatIfException e) {
+      return Prediction.unknown(loss, String.valueOf(e.getMessage()));
+    }
+  }
+
+  public Analysis analysis(List<Prediction> predictions) {
+    return new Analysis(
+        state.scenario().name(),
+        state.scenario().seed(),
+        Trial.OBSERVED_MILLIS * state.slowness() / 1_000,
+        baseline,
+        predictions);
+  }
+
+  private <T> T run(Function<Trial, T> measure) {
+    try (Rehearsal cluster = new Rehearsal(state.scenario())) {
+      return measure.apply(new Trial(state, cluster));
+    }
+  }
+}
