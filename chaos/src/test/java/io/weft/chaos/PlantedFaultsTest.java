@@ -182,6 +182,17 @@ final class PlantedFaultsTest {
             "replay:all",
             once,
             "INV-SEC-2"),
+        // These bugs are independent, and share a lab.
+        new Plant(
+            "reuse",
+            Mutant.of(
+                "an address keeps the permissions and the name of its former owner",
+                new DoesNothing("io.weft.vxlan.nftables.SetContents", "remove"),
+                new DoesNothing(OVERLAY + "dns.Zone", "lambda$update$0")),
+            "features",
+            "none",
+            once,
+            allOf("INV-POL-1: heir to server", "INV-DNS-1: tenant")),
         new Plant(
             "twice",
             Mutant.of(
@@ -191,6 +202,10 @@ final class PlantedFaultsTest {
             "kill:leader",
             busy,
             "INV-RAFT-1"));
+  }
+
+  private static String allOf(String... patterns) {
+    return "(?s)^(?=.*" + String.join(")(?=.*", patterns) + ")";
   }
 
   static Stream<Plant> chosen() {

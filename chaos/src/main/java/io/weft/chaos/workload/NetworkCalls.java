@@ -36,8 +36,12 @@ final class NetworkCalls {
 
   OperationType create(
       Client client, String host, String name, String subnet, @Nullable Integer hostBlock) {
-    CreateNetworkRequest request =
-        new CreateNetworkRequest(name, subnet, null, null, null, hostBlock, null);
+    return create(
+        client, host, new CreateNetworkRequest(name, subnet, null, null, null, hostBlock, null));
+  }
+
+  OperationType create(Client client, String host, CreateNetworkRequest request) {
+    String name = request.name();
     return client.write(
         NetworkNames.CREATE,
         keyed(name, null),

@@ -6,6 +6,7 @@ import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.simulator.history.OperationType;
 import java.util.Collections;
@@ -21,7 +22,7 @@ final class RoundNetwork {
   /** Removed networks rest for a while, and runs may share a cluster: each has a new subnet. */
   private static final AtomicInteger MADE = new AtomicInteger();
 
-  /** By cluster and host: all endpoints of a host live in one namespace. */
+  /** By cluster, then by host and role. Rounds reuse them. */
   private static final Map<LiveCluster, Map<String, Namespace>> PLACES =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -37,24 +38,60 @@ final class RoundNetwork {
   }
 
   Namespace place(String host) {
+    return place(host, "");
+  }
+
+  Namespace place(String host, String role) {
     return PLACES
         .computeIfAbsent(cluster, _ -> new ConcurrentHashMap<>())
-        .computeIfAbsent(host, cluster::newNamespace);
+        .computeIfAbsent(host + " " + role, _ -> cluster.newNamespace(host));
+  }
+
+  private String address(int last) {
+    return "10.%d.%d.%d".formatted(128 + number / 64 % 64, number % 64 * 4, last);
+  }
+
+  /** An address in the range of {@link #makeWithReserved}. */
+  String reserved(int index) {
+    return address(240 + index);
+  }
+
+  void makeWithReserved(Client client) {
+    make(client, 28, reserved(0) + "/28");
   }
 
   /** Afterwards all hosts know it. */
   void make(Client client, @Nullable Integer hostBlock) {
+    make(client, hostBlock, null);
+  }
+
+  private void make(Client client, @Nullable Integer hostBlock, @Nullable String reserved) {
     NetworkCalls calls = new NetworkCalls(cluster);
     int length = hostBlock == null ? 24 : 22; // of small blocks each host takes several
-    String subnet = "10.%d.%d.0/%d".formatted(128 + number / 64 % 64, number % 64 * 4, length);
+    String subnet = address(0) + "/" + length;
+    CreateNetworkRequest request =
+        new CreateNetworkRequest(name(), subnet, null, null, null, hostBlock, reserved);
     String first = cluster.hosts().getFirst();
     Insistence.until(
         "the network of the round is created",
-        () -> calls.create(client, first, name(), subnet, hostBlock) == OperationType.OK);
+        () -> calls.create(client, first, request) == OperationType.OK);
     for (String host : cluster.hosts()) {
       Namespace _ = place(host); // before a fault is in the way
       calls.catchUp(client, host);
     }
+  }
+
+  void awaitDirectTunnels() {
+    // A tunnel that the last round left on a relay would suffer from faults of a third host.
+    if (cluster.hosts().stream().noneMatch(cluster::isBehindNat)) {
+      Insistence.until(
+          "all tunnels are direct", () -> cluster.hosts().stream().allMatch(this::isDirect));
+    }
+  }
+
+  private boolean isDirect(String host) {
+    return cluster.client(host).tunnels().tunnels().stream()
+        .allMatch(tunnel -> tunnel.via().isEmpty() && !tunnel.overTls());
   }
 
   EndpointView attach(String host) {

@@ -69,17 +69,8 @@ final class TrafficRound implements Workload.Round {
           () -> parties.add(new Conversation.Party(host, network.attach(host).ip(), place)));
     }
     conversation.begin(parties, mark, pace, recorder::nowNanos);
-    // A tunnel that the last round left on a relay would suffer from faults of a third host.
-    if (cluster.hosts().stream().noneMatch(cluster::isBehindNat)) {
-      Insistence.until(
-          "all tunnels are direct", () -> cluster.hosts().stream().allMatch(this::isDirect));
-    }
+    network.awaitDirectTunnels();
     readyNanos = allReach("before any fault", recorder.nowNanos());
-  }
-
-  private boolean isDirect(String host) {
-    return cluster.client(host).tunnels().tunnels().stream()
-        .allMatch(tunnel -> tunnel.via().isEmpty() && !tunnel.overTls());
   }
 
   /** Waits for it, and says when it was so. */

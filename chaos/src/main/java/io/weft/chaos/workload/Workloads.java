@@ -14,6 +14,7 @@ public final class Workloads {
           TrafficWorkload.LIGHT,
           new WatchWorkload(),
           new RotationWorkload(),
+          new FeaturesWorkload(),
           TrafficWorkload.FULL);
 
   private Workloads() {}

@@ -52,6 +52,10 @@ final class Script {
     recorder.ok(process, f, value);
   }
 
+  List<Operation> history() {
+    return recorder.history();
+  }
+
   /** The outcome, and then each violation and gap. */
   String judgedBy(Checker checker) {
     Verdict verdict = checker.check(recorder.history());
