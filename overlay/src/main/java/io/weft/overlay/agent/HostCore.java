@@ -63,6 +63,9 @@ public final class HostCore {
   private final GossipCore gossip;
   private final Cluster cluster;
   private final List<Controller> controllers;
+  private final Controller[] running;
+  private final Controller[] settling;
+  private final Controller[] timed;
 
   /**
    * A host that is about to start; its first input is {@link HostInput.Start}.
@@ -106,6 +109,9 @@ public final class HostCore {
             codec);
     cluster = Cluster.of(context, gossip);
     controllers = Controllers.of(cluster, gossip, keyring, exchange, signer);
+    running = Controllers.overriding(controllers, "runDue");
+    settling = Controllers.overriding(controllers, "settle");
+    timed = Controllers.overriding(controllers, "nextDeadlineNanos");
     context.bus.on(HostInput.Start.class, _ -> controllers.forEach(Controller::start));
     context.bus.on(HostInput.Timer.class, _ -> {});
     controllers.forEach(controller -> controller.subscribe(context.bus));
@@ -123,14 +129,18 @@ public final class HostCore {
   public void step(long nowNanos, List<HostInput> inputs, HostEffects out) {
     context.enter(nowNanos, out);
     inputs.forEach(context.bus::deliver);
-    controllers.forEach(Controller::runDue);
-    controllers.forEach(Controller::settle);
+    for (Controller controller : running) {
+      controller.runDue();
+    }
+    for (Controller controller : settling) {
+      controller.settle();
+    }
   }
 
   /** When the next {@link HostInput.Timer} is due. */
   public long nextDeadlineNanos() {
     long next = Long.MAX_VALUE;
-    for (Controller controller : controllers) {
+    for (Controller controller : timed) {
       next = Math.min(next, controller.nextDeadlineNanos());
     }
     return next;

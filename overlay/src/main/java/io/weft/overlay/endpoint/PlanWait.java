@@ -23,7 +23,9 @@ final class PlanWait {
 
   private final EndpointHost host;
 
+  /** In order of their deadlines. */
   private final List<Waiting> waiting = new ArrayList<>();
+
   private long appliedVersion;
   private List<PlanFailure> appliedFailures = List.of();
 
@@ -94,12 +96,15 @@ final class PlanWait {
 
   /** Removes before anyone is told, as a reply may call back into this class. */
   private List<Waiting> take(Predicate<Waiting> due) {
+    if (waiting.isEmpty()) {
+      return List.of();
+    }
     List<Waiting> taken = waiting.stream().filter(due).toList();
     waiting.removeIf(due);
     return taken;
   }
 
   long nextDeadlineNanos() {
-    return waiting.stream().mapToLong(Waiting::deadlineNanos).min().orElse(Long.MAX_VALUE);
+    return waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().deadlineNanos();
   }
 }

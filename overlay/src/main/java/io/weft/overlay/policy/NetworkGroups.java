@@ -9,6 +9,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
@@ -44,6 +45,7 @@ final class NetworkGroups {
   private String name = "";
   private long revision = UNKNOWN;
   private List<PublishedAccess.Target> published = List.of();
+  private List<Service> services = List.of();
   private List<Policy> definitions = List.of();
   private List<FilterPolicy> policies = List.of();
   private SortedMap<String, LabelSelector> selectors = new TreeMap<>();
@@ -90,8 +92,11 @@ final class NetworkGroups {
   }
 
   private boolean isOutdated(RegistryView registry, Network network) {
+    List<Service> before = services;
+    services = registry.services();
     return revision != registry.policyRevision()
-        || !published.equals(PublishedAccess.targets(registry, network));
+        || (!services.equals(before)
+            && !published.equals(PublishedAccess.targets(registry, network)));
   }
 
   /** Returns whether the endpoints' identities may have changed. */

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Turns policies and labels into a {@link DesiredPolicy}. It revisits only the endpoints that
@@ -34,18 +33,20 @@ public final class PolicyPlanner {
    */
   public DesiredState addTo(Plan plan, RegistryView registry, UnaryOperator<String> namespaces) {
     List<DesiredNetwork> devices = new ArrayList<>(plan.desired().networks());
+    Map<Integer, List<IpPrefix>> gateways = new TreeMap<>();
+    for (DesiredNetwork device : devices) {
+      var own = device.routing().gateway();
+      if (own != null) {
+        gateways.put(device.vni(), own.addresses());
+      }
+    }
     Map<String, NetworkGroups> next = new TreeMap<>();
     List<FilterNetwork> planned = new ArrayList<>();
     for (NetworkEndpoints network : plan.networks()) {
       NetworkGroups groups =
           Objects.requireNonNullElseGet(networks.get(network.id()), NetworkGroups::new);
       next.put(network.id(), groups);
-      List<IpPrefix> gateway =
-          devices.stream()
-              .filter(n -> n.vni() == network.vni())
-              .flatMap(n -> Stream.ofNullable(n.routing().gateway()))
-              .flatMap(own -> own.addresses().stream())
-              .toList();
+      List<IpPrefix> gateway = gateways.getOrDefault(network.vni(), List.of());
       planned.add(groups.plan(registry, network, namespaces, gateway));
       // On some kernels the filter lives in the endpoint's namespace, so the port waits for one.
       groups

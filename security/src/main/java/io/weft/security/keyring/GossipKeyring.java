@@ -48,7 +48,11 @@ public final class GossipKeyring {
   private final NodeId self;
   private final byte[] selfBytes;
   private final long generation;
-  private final Cipher cipher;
+
+  // Separate, because a cipher repeats the key schedule whenever its key changes.
+  private final Cipher sealer;
+  private final Cipher opener;
+
   private final KDF hkdf;
   private final Map<SubkeyName, Subkey> senders = new LinkedHashMap<>(64, 0.75f, true);
 
@@ -77,7 +81,8 @@ public final class GossipKeyring {
     this.generation = generation;
     this.keys = keys;
     try {
-      this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      this.sealer = Cipher.getInstance("AES/GCM/NoPadding");
+      this.opener = Cipher.getInstance("AES/GCM/NoPadding");
       this.hkdf = KDF.getInstance("HKDF-SHA256");
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java platform has no AES-GCM or no HKDF", e);
@@ -123,9 +128,9 @@ public final class GossipKeyring {
     byte[] header = DatagramHeader.write(label, keys.sealEpoch(), selfBytes, generation, number);
     byte[] datagram = Arrays.copyOf(header, OVERHEAD_BYTES + plain.length);
     try {
-      cipher.init(Cipher.ENCRYPT_MODE, sealKey, nonce(number));
-      cipher.updateAAD(header);
-      cipher.doFinal(plain, 0, plain.length, datagram, DatagramHeader.BYTES);
+      sealer.init(Cipher.ENCRYPT_MODE, sealKey, nonce(number));
+      sealer.updateAAD(header);
+      sealer.doFinal(plain, 0, plain.length, datagram, DatagramHeader.BYTES);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM encryption failed", e);
     }
@@ -166,10 +171,10 @@ public final class GossipKeyring {
             : new Subkey(derive(epoch, sender, senderGeneration), new ReplayFilter());
     byte[] plain;
     try {
-      cipher.init(Cipher.DECRYPT_MODE, subkey.key, nonce(number));
-      cipher.updateAAD(datagram, 0, DatagramHeader.BYTES);
+      opener.init(Cipher.DECRYPT_MODE, subkey.key, nonce(number));
+      opener.updateAAD(datagram, 0, DatagramHeader.BYTES);
       plain =
-          cipher.doFinal(datagram, DatagramHeader.BYTES, datagram.length - DatagramHeader.BYTES);
+          opener.doFinal(datagram, DatagramHeader.BYTES, datagram.length - DatagramHeader.BYTES);
     } catch (AEADBadTagException e) {
       return new Opened.Rejected(Opened.Cause.BAD_TAG);
     } catch (GeneralSecurityException e) {

@@ -144,7 +144,7 @@ final class HostDisk {
   }
 
   private double factor() {
-    return factors.stream().reduce(1.0, Math::max);
+    return factors.isEmpty() ? 1 : factors.stream().reduce(1.0, Math::max);
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.weft.vxlan.desired;
 
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -46,8 +48,9 @@ public record DesiredState(
     networks = List.copyOf(networks);
     tunnels = List.copyOf(tunnels);
 
-    long distinct = networks.stream().mapToInt(DesiredNetwork::vni).distinct().count();
-    if (distinct != networks.size()) {
+    Set<Integer> vnis = new HashSet<>();
+    networks.forEach(network -> vnis.add(network.vni()));
+    if (vnis.size() != networks.size()) {
       throw new IllegalArgumentException("a VNI appears twice in the desired state");
     }
   }

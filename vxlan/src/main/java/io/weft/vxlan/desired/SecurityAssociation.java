@@ -95,6 +95,9 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int proce
 
   @Override
   public boolean equals(Object other) {
+    if (other == this) {
+      return true;
+    }
     return other instanceof SecurityAssociation that
         && spi == that.spi
         && processors == that.processors

@@ -58,6 +58,11 @@ public final class XfrmReconciler {
   private final Set<Id> added = new HashSet<>();
   private final Set<Id> inherited = new HashSet<>();
   private Set<Policy> wantedBefore = Set.of();
+  private final List<Policy> blocks;
+
+  /** The last reconcile's UDP twins by their original, to derive each key only once. */
+  private Map<SecurityAssociation, SecurityAssociation> twinsBefore = Map.of();
+
   private boolean looked;
 
   /**
@@ -72,6 +77,7 @@ public final class XfrmReconciler {
     this.local = local;
     this.vxlanPort = vxlanPort;
     this.espUdpPort = espUdpPort;
+    this.blocks = blocks(vxlanPort);
   }
 
   /**
@@ -83,7 +89,7 @@ public final class XfrmReconciler {
   public List<String> guard() {
     List<String> missing = new ArrayList<>();
     Set<Policy> present = new HashSet<>(xfrm.policies());
-    for (Policy block : blocks()) {
+    for (Policy block : blocks) {
       if (!present.contains(block)) {
         xfrm.put(block);
         missing.add(block.words() + ", was missing");
@@ -94,6 +100,7 @@ public final class XfrmReconciler {
 
   /** Takes all of Weft's associations away and leaves the policies: nothing passes any more. */
   public void removeKeys() {
+    twinsBefore = Map.of();
     xfrm.associations().forEach(sa -> xfrm.removeAssociation(sa.destination(), sa.spi()));
   }
 
@@ -107,7 +114,7 @@ public final class XfrmReconciler {
     looked = true;
   }
 
-  private List<Policy> blocks() {
+  private static List<Policy> blocks(int vxlanPort) {
     List<Policy> blocks = new ArrayList<>();
     for (Direction direction : Direction.values()) {
       for (IpPrefix any : List.of(ANY_IPV4, ANY_IPV6)) {
@@ -136,13 +143,13 @@ public final class XfrmReconciler {
    */
   public XfrmReport reconcile(List<DesiredTunnel> tunnels, Predicate<InetAddress> settled) {
     Run run = new Run();
-    Set<Policy> wantedPolicies = new HashSet<>(blocks());
+    Set<Policy> wantedPolicies = new HashSet<>(blocks);
     List<Policy> afterwards = new ArrayList<>();
     Map<Id, SaSpec> wanted = new LinkedHashMap<>();
     Set<Policy> presentPolicies = new HashSet<>(xfrm.policies());
     Map<Id, SaState> present = new LinkedHashMap<>();
     xfrm.associations().forEach(sa -> present.put(new Id(sa.destination(), sa.spi()), sa));
-    blocks().forEach(block -> run.put(block, presentPolicies));
+    blocks.forEach(block -> run.put(block, presentPolicies));
     for (DesiredTunnel tunnel : tunnels) {
       int refusalsBefore = run.refusals;
       for (SecurityAssociation inbound : tunnel.inbound()) {
@@ -193,6 +200,7 @@ public final class XfrmReconciler {
         send -> run.attempt(send.words() + ", was for a single CPU", () -> xfrm.put(send)));
     added.retainAll(wanted.keySet());
     wantedBefore = wantedPolicies;
+    twinsBefore = run.twins;
     return new XfrmReport(run.found, run.damage, run.failures, run.lost, run.refusedPeers);
   }
 
@@ -215,6 +223,9 @@ public final class XfrmReconciler {
     if (!looked) {
       inherited.addAll(present.keySet());
       looked = true;
+    }
+    if (inherited.isEmpty()) {
+      return List.of();
     }
     inherited.retainAll(present.keySet());
     inherited.removeAll(wanted);
@@ -260,12 +271,14 @@ public final class XfrmReconciler {
       Set<Policy> presentPolicies,
       Set<Id> wanted,
       Map<Id, SaState> present) {
-    Set<Policy> kept = new HashSet<>();
-    wantedPolicies.forEach(policy -> kept.add(policy.withRule(new Policy.Block())));
-    for (Policy policy : presentPolicies) {
-      // A policy of the same selector with another SPI has just been replaced in place.
-      if (!kept.contains(policy.withRule(new Policy.Block()))) {
-        run.attempt(policy.words() + ", was unexpected", () -> xfrm.remove(policy));
+    if (!wantedPolicies.containsAll(presentPolicies)) {
+      Set<Policy> kept = new HashSet<>();
+      wantedPolicies.forEach(policy -> kept.add(policy.withRule(new Policy.Block())));
+      for (Policy policy : presentPolicies) {
+        // A policy of the same selector with another SPI has just been replaced in place.
+        if (!kept.contains(policy.withRule(new Policy.Block()))) {
+          run.attempt(policy.words() + ", was unexpected", () -> xfrm.remove(policy));
+        }
       }
     }
     for (Id id : present.keySet()) {
@@ -307,6 +320,7 @@ public final class XfrmReconciler {
     private final List<String> failures = new ArrayList<>();
     private final Map<InetAddress, Set<Integer>> lost = new HashMap<>();
     private final Set<InetAddress> refusedPeers = new HashSet<>();
+    private final Map<SecurityAssociation, SecurityAssociation> twins = new HashMap<>();
     private int refusals;
 
     private void put(Policy policy, Set<Policy> present) {
@@ -344,9 +358,10 @@ public final class XfrmReconciler {
           original.source().equals(local)
               ? new UdpEncapsulation(espUdpPort, tunnel.udpPort())
               : new UdpEncapsulation(tunnel.udpPort(), espUdpPort);
-      SaSpec twin =
-          new SaSpec(
-              original.source(), original.destination(), vxlanPort, original.keys().inUdp(), udp);
+      SecurityAssociation keys =
+          Objects.requireNonNullElseGet(twinsBefore.get(original.keys()), original.keys()::inUdp);
+      twins.put(original.keys(), keys);
+      SaSpec twin = new SaSpec(original.source(), original.destination(), vxlanPort, keys, udp);
       return addOne(twin, spi, present, wanted);
     }
 

@@ -82,6 +82,10 @@ public final class KeyringController implements Controller {
 
   private GossipKeys saved;
 
+  // Caches held(), which every step reads.
+  private HostRecord.@Nullable HeldKeys held;
+  private int heldUpTo;
+
   /** A peer's keyring that is ahead of the replica. */
   private @Nullable GossipKeys offered;
 
@@ -131,12 +135,13 @@ public final class KeyringController implements Controller {
 
   /** What this host tells all others that it holds: not what it only proposes. */
   public HostRecord.HeldKeys held() {
-    GossipKeys keys = saved;
-    TreeSet<Integer> accepted = new TreeSet<>(keys.secrets().keySet());
-    if (registryKnows()) {
-      accepted.removeIf(epoch -> epoch > epochs().newest());
+    int newest = registryKnows() ? epochs().newest() : Integer.MAX_VALUE;
+    if (held == null || heldUpTo != newest) {
+      TreeSet<Integer> accepted = new TreeSet<>(saved.secrets().keySet());
+      held = new HostRecord.HeldKeys(accepted.headSet(newest, true), saved.sealEpoch());
+      heldUpTo = newest;
     }
-    return new HostRecord.HeldKeys(accepted, keys.sealEpoch());
+    return held;
   }
 
   /** What a host that joins is given. */
@@ -189,6 +194,7 @@ public final class KeyringController implements Controller {
     boolean written = context.out().saveGossipKeys(keys);
     if (written) {
       saved = keys;
+      held = null;
       keyring.use(keys);
       disproved = false;
     } else {

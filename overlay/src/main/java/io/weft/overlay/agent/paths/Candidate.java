@@ -2,8 +2,10 @@ package io.weft.overlay.agent.paths;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One possible path to a peer, with the results of its recent probes. */
@@ -55,6 +57,17 @@ final class Candidate {
 
   static Candidate relayed(List<NodeId> relays) {
     return new Candidate(Kind.RELAY, null, relays);
+  }
+
+  /** A mutable copy. Every probe response filters six short lists, where streams cost too much. */
+  static List<Candidate> filter(List<Candidate> all, Predicate<Candidate> wanted) {
+    List<Candidate> kept = new ArrayList<>();
+    for (Candidate candidate : all) {
+      if (wanted.test(candidate)) {
+        kept.add(candidate);
+      }
+    }
+    return kept;
   }
 
   boolean isUdp() {

@@ -86,8 +86,9 @@ final class CandidateSet {
     }
     List<Candidate> next = new ArrayList<>();
     for (Candidate candidate : wanted) {
-      if (isPermitted(candidate) && next.stream().noneMatch(candidate::sameAs)) {
-        next.add(all.stream().filter(candidate::sameAs).findFirst().orElse(candidate));
+      if (isPermitted(candidate) && Candidate.filter(next, candidate::sameAs).isEmpty()) {
+        List<Candidate> known = Candidate.filter(all, candidate::sameAs);
+        next.add(known.isEmpty() ? candidate : known.getFirst());
       }
     }
     all = next;

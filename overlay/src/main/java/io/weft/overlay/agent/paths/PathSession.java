@@ -316,8 +316,8 @@ final class PathSession {
   private void select() {
     boolean challenged = isChallenged();
     Candidate before = path.current();
-    hop.update(context.now(), candidates.all().stream().filter(c -> !c.isRelayed()).toList());
-    path.update(context.now(), candidates.all().stream().filter(this::isEligible).toList());
+    hop.update(context.now(), Candidate.filter(candidates.all(), c -> !c.isRelayed()));
+    path.update(context.now(), Candidate.filter(candidates.all(), this::isEligible));
     Candidate selected = path.current();
     if (!selected.isRelayed()) {
       use(direct(selected));

@@ -32,6 +32,10 @@ final class ProbeHistory {
 
   private final List<Sample> outstanding = new ArrayList<>();
 
+  // Derived from the settled probes, and read far more often than those change.
+  private long minRttNanos;
+  private int lost;
+
   Sample sent(long now) {
     var sample = new Sample(now);
     outstanding.add(sample);
@@ -51,10 +55,24 @@ final class ProbeHistory {
     }
     passed.clear();
     trim(settled);
+    summarize();
+  }
+
+  private void summarize() {
+    int answers = 0;
+    for (int i = settled.size() - 1; i >= 0; i--) {
+      Sample sample = settled.get(i);
+      if (sample.answered() && ++answers <= RTT_SAMPLES) {
+        minRttNanos = answers == 1 ? sample.rttNanos : Math.min(minRttNanos, sample.rttNanos);
+      }
+    }
+    lost = settled.size() - answers;
   }
 
   private static void trim(List<Sample> samples) {
-    samples.subList(0, Math.max(0, samples.size() - WINDOW)).clear();
+    while (samples.size() > WINDOW) {
+      samples.removeFirst();
+    }
   }
 
   int samples() {
@@ -63,24 +81,22 @@ final class ProbeHistory {
 
   /** The recent minimum, which excludes delays in the agents; 0 if there is none. */
   long rttNanos() {
-    return settled.reversed().stream()
-        .filter(Sample::answered)
-        .limit(RTT_SAMPLES)
-        .mapToLong(s -> s.rttNanos)
-        .min()
-        .orElse(0);
+    return minRttNanos;
   }
 
   /** From 0 to 1. One lost probe is ignored, since it weighs too much in so small a window. */
   double loss() {
-    long lost = settled.stream().filter(s -> !s.answered()).count();
     return lost <= 1 ? 0 : (lost - 1.0) / settled.size();
   }
 
   /** How many of the latest probes are overdue. */
   long misses(long now) {
     long timeout = Math.max(MIN_TIMEOUT_NANOS, 2 * rttNanos());
-    return outstanding.stream().filter(s -> now - s.sentNanos >= timeout).count();
+    int overdue = outstanding.size();
+    while (overdue > 0 && now - outstanding.get(overdue - 1).sentNanos < timeout) {
+      overdue--;
+    }
+    return overdue;
   }
 
   boolean works(long now) {

@@ -7,6 +7,7 @@ import io.weft.overlay.agent.paths.proto.ProbeResponse;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Answers the probes that end at this host, and forwards those that it relays. */
@@ -47,13 +48,16 @@ final class ProbeResponder {
 
   /** Empty if the route is malformed or has a loop. */
   private List<NodeId> route(ProbeRequest request) {
-    List<ByteString> ids = request.getRouteList();
-    if (ids.size() > MAX_ROUTE
-        || ids.stream().filter(id -> id.size() == NodeId.BYTES).distinct().count() != ids.size()) {
-      cluster.context().reject("MALFORMED_PATH_PROBE");
-      return List.of();
+    List<NodeId> route = new ArrayList<>();
+    for (ByteString bytes : request.getRouteList()) {
+      NodeId id = bytes.size() == NodeId.BYTES ? NodeId.ofBytes(bytes.toByteArray()) : null;
+      if (id == null || route.size() == MAX_ROUTE || route.contains(id)) {
+        cluster.context().reject("MALFORMED_PATH_PROBE");
+        return List.of();
+      }
+      route.add(id);
     }
-    return ids.stream().map(id -> NodeId.ofBytes(id.toByteArray())).toList();
+    return route;
   }
 
   private void answer(Neighbour from, NodeId origin, ProbeRequest request) {

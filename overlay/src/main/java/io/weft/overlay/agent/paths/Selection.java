@@ -54,10 +54,8 @@ final class Selection {
    */
   void update(long now, List<Candidate> candidates) {
     List<Candidate> others =
-        candidates.stream()
-            .filter(c -> c != current && c.history.works(now))
-            .sorted(Comparator.comparingDouble(Candidate::costMillis))
-            .toList();
+        Candidate.filter(candidates, c -> c != current && c.history.works(now));
+    others.sort(Comparator.comparingDouble(Candidate::costMillis));
     boolean withdrawn = !candidates.contains(current);
     for (Candidate other : others) {
       if (withdrawn || failsOverTo(other, now)) {
@@ -68,7 +66,7 @@ final class Selection {
         return;
       }
     }
-    List<Candidate> better = others.stream().filter(this::isBetter).toList();
+    List<Candidate> better = Candidate.filter(others, this::isBetter);
     if (better.isEmpty() || !current.history.works(now)) {
       challenger = null;
     } else if (challenger == null || !better.contains(challenger)) {
@@ -92,8 +90,8 @@ final class Selection {
       return current.history.misses(now) > 0;
     }
     int needed = other.tls || current.history.loss() > 0 ? CAREFUL_PROBES : FAILOVER_PROBES;
-    return other.history.answersSince(current.history) >= needed
-        && current.history.misses(now) >= needed - 1;
+    return current.history.misses(now) >= needed - 1
+        && other.history.answersSince(current.history) >= needed;
   }
 
   /** The margin applies in one direction only, so it never delays the return to a direct path. */

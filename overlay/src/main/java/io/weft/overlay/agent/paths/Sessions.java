@@ -152,7 +152,8 @@ final class Sessions implements PathSession.Environment {
     if (!now.path().equals(before.path())) {
       context.planIsStale();
     }
-    if (!now.selected().describe().equals(before.selected().describe())) {
+    if (!now.selected().equals(before.selected())
+        && !now.selected().describe().equals(before.selected().describe())) {
       context.event(
           "path-changed",
           cluster.directory().nameOf(peer),

@@ -61,7 +61,7 @@ final class RouteSearch {
     Collection<Partial> frontier = List.of(new Partial(source, null, 0));
     Partial best = null;
     double bound = Double.POSITIVE_INFINITY;
-    for (int hops = 0; hops < RelayRoute.MAX_RELAYS; hops++) {
+    for (int hops = 0; hops < RelayRoute.MAX_RELAYS && !frontier.isEmpty(); hops++) {
       frontier = extend(frontier, reached, bound);
       for (Partial route : frontier) {
         double total = route.cost() + cost.applyAsDouble(route.last(), destination);

@@ -77,9 +77,9 @@ public final class Directory {
 
   /** All members but this host and those that are expelled, by id. */
   public List<Member> others() {
-    return gossip.members().stream()
-        .filter(m -> !m.id().equals(self) && !expelled.contains(m.id()))
-        .toList();
+    List<Member> others = new ArrayList<>(gossip.members());
+    others.removeIf(m -> m.id().equals(self) || expelled.contains(m.id()));
+    return others;
   }
 
   /** One of {@link #others}. */

@@ -133,14 +133,13 @@ public final class RegistryReplica {
     if (afterIndex == index) {
       return Optional.of(List.of());
     }
-    List<Entry> entries = new ArrayList<>();
-    boolean joined = false;
-    for (Entry entry : kept) {
-      joined |= entry.afterIndex() == afterIndex;
-      if (joined) {
-        entries.add(entry);
+    List<Entry> newestFirst = new ArrayList<>();
+    for (Entry entry : kept.reversed()) {
+      newestFirst.add(entry);
+      if (entry.afterIndex() == afterIndex) {
+        return Optional.of(newestFirst.reversed());
       }
     }
-    return joined ? Optional.of(entries) : Optional.empty();
+    return Optional.empty();
   }
 }

@@ -41,7 +41,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The security associations with each peer, as the planner needs them. */
@@ -386,12 +385,14 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** The SPIs that this host sends with, or is about to. */
   public List<Integer> outboundSpis(NodeId peer) {
     Tunnel tunnel = tunnels.get(peer);
-    return tunnel == null
-        ? List.of()
-        : Stream.of(tunnel.outbound, tunnel.staged)
-            .filter(Objects::nonNull)
-            .map(SecurityAssociation::spi)
-            .toList();
+    List<Integer> spis = new ArrayList<>(2);
+    if (tunnel != null && tunnel.outbound != null) {
+      spis.add(tunnel.outbound.spi());
+    }
+    if (tunnel != null && tunnel.staged != null) {
+      spis.add(tunnel.staged.spi());
+    }
+    return spis;
   }
 
   /** Starts to send with the held association, if there is one. */
