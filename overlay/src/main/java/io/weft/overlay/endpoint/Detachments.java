@@ -100,6 +100,9 @@ public final class Detachments {
   }
 
   void runDue() {
+    if (leaving.isEmpty()) {
+      return;
+    }
     for (Leaving entry : List.copyOf(leaving.values())) {
       if (entry.dueNanos > host.now()) {
         continue;

@@ -94,6 +94,9 @@ public final class NodeId implements Comparable<NodeId> {
 
   @Override
   public int compareTo(NodeId other) {
+    if (other == this) {
+      return 0;
+    }
     int order = Long.compareUnsigned(first, other.first);
     if (order == 0) {
       order = Long.compareUnsigned(second, other.second);

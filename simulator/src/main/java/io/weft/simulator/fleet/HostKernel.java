@@ -187,11 +187,10 @@ final class HostKernel {
 
   /** INV-SEC-1: no VXLAN device is up without the blocks in front of it. */
   private void checkGuarded() {
-    boolean up =
-        kernel.links().stream()
-            .anyMatch(l -> l.up() && DeviceNames.vniOfVxlan(l.name()).isPresent());
     long guards = xfrm.policies().stream().filter(p -> p.rule() instanceof Policy.Block).count();
-    if (up && guards < GUARDS) {
+    if (guards < GUARDS
+        && kernel.links().stream()
+            .anyMatch(l -> l.up() && DeviceNames.vniOfVxlan(l.name()).isPresent())) {
       watch.broken(
           "INV-SEC-1", "a VXLAN device is up with only " + guards + " of 4 block policies");
     }

@@ -10,8 +10,10 @@ import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,7 +51,7 @@ final class RaftTruth {
   private final SortedMap<Long, String> stateHashes = new TreeMap<>();
 
   /** When the leader's clock last showed a time, which it may have put on an entry. */
-  private final SortedMap<Long, Long> shownNanos = new TreeMap<>();
+  private final Map<Long, Long> shownNanos = new LinkedHashMap<>();
 
   /** Hosts that were said to be gone for good, and the entry with which they came back. */
   private final SortedMap<NodeId, Long> removed = new TreeMap<>();

@@ -88,7 +88,12 @@ public final class XfrmReconciler {
    */
   public List<String> guard() {
     List<String> missing = new ArrayList<>();
-    Set<Policy> present = new HashSet<>(xfrm.policies());
+    Set<Policy> present = new HashSet<>();
+    for (Policy policy : xfrm.policies()) {
+      if (policy.rule() instanceof Policy.Block) {
+        present.add(policy);
+      }
+    }
     for (Policy block : blocks) {
       if (!present.contains(block)) {
         xfrm.put(block);

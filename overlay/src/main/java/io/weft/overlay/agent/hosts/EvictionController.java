@@ -14,7 +14,8 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
-import java.util.stream.Stream;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * Hosts that are in the cluster no more by an operator's word: those that are shut out, and those
@@ -40,11 +41,10 @@ public final class EvictionController implements Controller {
    */
   void registryChanged() {
     // A replica that was far behind may see only the tombstone.
-    Stream.concat(links.up().stream(), directory.others().stream().map(Member::id))
-        .filter(replica.view()::revoked)
-        .distinct()
-        .toList()
-        .forEach(this::cut);
+    Set<NodeId> revoked = new LinkedHashSet<>(links.up());
+    directory.others().forEach(member -> revoked.add(member.id()));
+    revoked.removeIf(peer -> !replica.view().revoked(peer));
+    revoked.forEach(this::cut);
     for (Host host : replica.view().hosts()) {
       NodeId peer = host.id();
       if (host.state() == HostState.REVOKED && !directory.isExpelled(peer)) {

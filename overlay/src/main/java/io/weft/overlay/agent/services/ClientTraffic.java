@@ -83,7 +83,8 @@ final class ClientTraffic {
 
   /** Ends the ejections that are due, and returns whether there were any. */
   boolean expire() {
-    return ejectedUntil.values().removeIf(nanos -> nanos <= context.now());
+    return !ejectedUntil.isEmpty()
+        && ejectedUntil.values().removeIf(nanos -> nanos <= context.now());
   }
 
   long nextDeadlineNanos() {
