@@ -1,0 +1,50 @@
+package io.weft.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+
+class JoinSecretTest {
+
+  @Test
+  void aMissingSecretNamesTheRemedy() {
+    assertThatThrownBy(() -> JoinSecret.of(null)).hasMessageContaining("apply the chart");
+  }
+
+  @Test
+  void aNewSecretIsUnclaimed() {
+    JoinSecret secret = secret("metadata: {uid: a}");
+    assertThat(secret.cluster()).isEmpty();
+    assertThat(secret.seeds()).isEmpty();
+  }
+
+  @Test
+  void valuesMayHaveWhitespaceAndAreNeverPrinted() {
+    JoinSecret secret =
+        secret("data: {token: %s, seeds: %s}".formatted(base64("word\n"), base64(",a:1, b\nc,")));
+    assertThat(secret.token()).isEqualTo("word");
+    assertThat(secret.seeds()).containsExactly("a:1", "b", "c");
+    assertThat(secret).hasToString("weft-join");
+  }
+
+  @Test
+  void aClaimBelongsToOneNodeAndOneInstallation() {
+    assertThat(secret("metadata: {uid: a}").clusterFoundedBy("one"))
+        .isEqualTo(secret("metadata: {uid: a, resourceVersion: '2'}").clusterFoundedBy("one"))
+        .isNotEqualTo(secret("metadata: {uid: a}").clusterFoundedBy("two"))
+        .isNotEqualTo(secret("metadata: {uid: b}").clusterFoundedBy("one"));
+  }
+
+  private static JoinSecret secret(String yaml) {
+    return JoinSecret.of(Serialization.unmarshal(yaml, Secret.class));
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+}

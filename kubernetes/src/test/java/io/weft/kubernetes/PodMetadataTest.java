@@ -1,0 +1,73 @@
+package io.weft.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.weft.overlay.records.RecordLimits;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PodMetadataTest {
+
+  @Test
+  void sidecarsNamePortsButInitContainersAndLabelsDoNot() {
+    Pod pod =
+        pod(
+            """
+            metadata: {namespace: shop, name: a, uid: u, labels: {weft.port.http: tcp/22}}
+            spec:
+              containers: [{ports: [{name: http, protocol: TCP, containerPort: 80}, {containerPort: 1}]}]
+              initContainers:
+              - {ports: [{name: setup, protocol: TCP, containerPort: 2}]}
+              - restartPolicy: Always
+                ports:
+                - {name: dns, protocol: UDP, containerPort: 53}
+                - {name: http, protocol: TCP, containerPort: 3}
+            """);
+    assertThat(labels(pod))
+        .containsEntry("weft.port.http", "tcp/80")
+        .containsEntry("weft.port.dns", "udp/53")
+        .doesNotContainKey("weft.port.setup");
+  }
+
+  @Test
+  void aStaticPodHasTheKubeletsUid() {
+    assertThat(PodMetadata.uid(pod("metadata: {uid: a}"))).isEqualTo("a");
+    assertThat(
+            PodMetadata.uid(
+                pod("metadata: {uid: a, annotations: {kubernetes.io/config.mirror: b}}")))
+        .isEqualTo("b");
+  }
+
+  @Test
+  void anOversizedLabelLeavesThePodsIdentity() {
+    String key = "k".repeat(RecordLimits.MAX_TEXT + 1);
+    assertThat(
+            labels(
+                pod(
+                    "spec: {}\nmetadata: {namespace: shop, name: a, uid: u, labels: {"
+                        + key
+                        + ": v}}")))
+        .isEqualTo(
+            Map.of(PodMetadata.NAMESPACE, "shop", PodMetadata.POD, "a", PodMetadata.UID, "u"));
+  }
+
+  @Test
+  void longNamesAreShortenedAndStayDistinct() {
+    String longest = "x".repeat(63);
+    assertThat(Names.fit(longest, 63)).isEqualTo(longest);
+    assertThat(Names.fit(longest + "a", 63)).hasSize(63).isNotEqualTo(Names.fit(longest + "b", 63));
+  }
+
+  private static Pod pod(String yaml) {
+    return Serialization.unmarshal(yaml, Pod.class);
+  }
+
+  private static Map<String, String> labels(Pod pod) {
+    return PodMetadata.of(pod, Serialization.unmarshal("metadata: {}", Namespace.class), List.of())
+        .labels();
+  }
+}
