@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.weft.node.acceptance.ServiceRig;
 import io.weft.node.acceptance.TestBackend;
 import io.weft.node.policy.PolicyRig.Pod;
+import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
@@ -219,6 +220,7 @@ class ModuleOrderCases {
       ServiceNetwork network =
           new ServiceNetwork(
               rig.network.vni(),
+              ConntrackZones.of(List.of(rig.network.vni())).get(rig.network.vni()),
               List.of(IpPrefix.parse("10.32.0.0/16"), IpPrefix.parse("fd00::/64")),
               false,
               !rig.registry.policies().isEmpty(),

@@ -62,6 +62,18 @@ class PolicyEnforcerTest {
     assertDelivery(web, db, 53, false);
   }
 
+  @Test
+  void repliesPassAfterAnotherVniTakesTheConntrackZone() throws IOException {
+    rig.enforce(DB, "{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}");
+    assertDelivery(web, db, 53, true);
+    DesiredPolicy alone = host.plan(rig.pods);
+    FilterNetwork own = alone.networks().getFirst();
+    List<FilterNetwork> both = List.of(FilterNetwork.empty(own.vni() - 28_672), own);
+    host.apply(new DesiredPolicy(alone.revision(), both, false, true), true);
+    assertDelivery(db, web, 53, true);
+    assertDelivery(db, web, ++nextPort, false);
+  }
+
   /** Other software, such as Cilium, uses the same mark bits. */
   @Test
   void aMarkFromTheTunnelIsNoReply() {

@@ -8,6 +8,7 @@ import io.weft.node.acceptance.TestBackend;
 import io.weft.node.policy.PolicyRig.Pod;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;
@@ -253,6 +254,7 @@ class PublishedPortsTest {
               Map.of(remote.addresses().getFirst().address(), remote.mac()));
       return new ServiceNetwork(
           vni,
+          ConntrackZones.of(List.of(vni)).get(vni),
           gateway.subnets(),
           true,
           !rig.registry.policies().isEmpty(),

@@ -3,9 +3,11 @@ package io.weft.vxlan.policy;
 import io.weft.vxlan.conntrack.ZoneMove;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.netlink.NetlinkException;
 import java.net.InetAddress;
@@ -116,7 +118,9 @@ final class HostFilter implements AutoCloseable {
     migration.finish(desired, settled);
   }
 
-  /** A network changes its zone when it gains or loses a gateway. */
+  /**
+   * A network changes its zone when it gains or loses a gateway, or when another VNI displaces it.
+   */
   private List<ZoneMove> zoneMoves(Layout layout) {
     Map<Integer, Integer> before = applied.zones();
     List<ZoneMove> moves = new ArrayList<>();
@@ -126,8 +130,12 @@ final class HostFilter implements AutoCloseable {
             (vni, to) -> {
               int from = before.getOrDefault(vni, to);
               if (from != to && layout.stateful()) {
-                moves.add(
-                    new ZoneMove(host, (to == 0 ? layout : applied).gatewayOf(vni), from, to));
+                // Only zone 0 is shared.
+                List<IpPrefix> subnets =
+                    from != 0 && to != 0
+                        ? IpBlock.ANY.stream().map(IpBlock::cidr).toList()
+                        : (to == 0 ? layout : applied).gatewayOf(vni);
+                moves.add(new ZoneMove(host, subnets, from, to));
               }
             });
     return moves;

@@ -1,12 +1,12 @@
 package io.weft.vxlan.policy;
 
+import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -16,8 +16,6 @@ import java.util.function.BiConsumer;
  */
 record Layout(
     KernelSupport kernel, List<Network> networks, List<String> prefixSets, boolean anyEgress) {
-  private static final int FIRST_ZONE = 0x8000;
-  private static final int ZONES = 0x7000;
 
   /**
    * A network on this host.
@@ -52,19 +50,16 @@ record Layout(
                 .anyMatch(p -> p.direction() == PolicyDirection.EGRESS));
   }
 
-  /** Conntrack zones by VNI. In a shared zone, one network could forge another's connections. */
+  /** The conntrack zones of the restricted networks, by VNI. */
   SortedMap<Integer, Integer> zones() {
-    SortedMap<Integer, Integer> zones = new TreeMap<>();
+    SortedMap<Integer, Integer> zones =
+        ConntrackZones.of(networks.stream().map(Network::vni).toList());
     for (Network network : networks) {
-      if (network.restricted() && network.routed()) {
-        zones.put(
-            network.vni(), 0); // NAT needs the host's zone; GatewayRules checks sources instead
-      } else if (network.restricted()) {
-        int slot = network.vni();
-        while (zones.containsValue(zone(slot))) {
-          slot++;
-        }
-        zones.put(network.vni(), zone(slot));
+      if (!network.restricted()) {
+        zones.remove(network.vni());
+      } else if (network.routed()) {
+        // NAT needs the host's zone; GatewayRules checks sources instead.
+        zones.put(network.vni(), 0);
       }
     }
     return zones;
@@ -75,10 +70,6 @@ record Layout(
         .filter(n -> n.vni() == vni)
         .flatMap(n -> n.gateway().stream())
         .toList();
-  }
-
-  static int zone(int slot) {
-    return FIRST_ZONE + slot % ZONES;
   }
 
   /**

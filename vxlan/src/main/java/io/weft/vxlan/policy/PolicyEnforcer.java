@@ -70,11 +70,6 @@ public final class PolicyEnforcer implements AutoCloseable {
     TableHolder.stopAll();
   }
 
-  /** The zone that a network's connections must be in to survive its first policy. */
-  public static int conntrackZone(int vni) {
-    return Layout.zone(vni);
-  }
-
   /** Makes the next {@link #apply} look for damage that no notification reported. */
   public void resync() {
     if (onHost != null) {

@@ -25,7 +25,6 @@ import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
-import io.weft.vxlan.policy.PolicyEnforcer;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -128,7 +127,7 @@ final class ServiceRuleset {
 
   /** A bridge with a gateway shares the host's zone, because its connections are also routed. */
   static int zone(ServiceNetwork network) {
-    return network.gateway() ? 0 : PolicyEnforcer.conntrackZone(network.vni());
+    return network.gateway() ? 0 : network.ownZone();
   }
 
   private static void setZone(Ruleset rules, ServiceNetwork network) {
