@@ -270,6 +270,26 @@ final class VerifyTest {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void aPeerThatStallsUntilItIsDeclaredFailedStillPasses() throws Exception {
+    Run run;
+    try (var _ = rig.drop(2, "ip", "ct status dnat")) {
+      run = Run.start(lab.client(1), 120);
+      run.untilRunning("service");
+      lab.lab().stop(2);
+      try {
+        until(
+            "host 2 is declared failed",
+            () -> !run.poll(0).done() && lab.weft(1, "members").out().contains("failed"));
+        Thread.sleep(2_000);
+      } finally {
+        lab.lab().cont(2);
+      }
+    }
+    assertThat(failures(run.result())).isEmpty();
+  }
+
   private void restart(int host) throws Exception {
     lab.lab().start(host);
     lab.untilAllAlive();

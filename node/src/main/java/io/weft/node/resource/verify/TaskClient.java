@@ -26,6 +26,9 @@ final class TaskClient {
   private static final long MIN_PAUSE_MILLIS = 25;
   private static final long MAX_PAUSE_MILLIS = 1_000;
 
+  /** The test's own load can make gossip declare a busy host failed, until it refutes that. */
+  private static final long REFUTE_MILLIS = 10_000;
+
   private final CoreClient calls;
   private final TaskServer local;
   private final NodeId self;
@@ -56,12 +59,22 @@ final class TaskClient {
   TaskResult run(Pair pair, Task task, long timeoutMillis, BooleanSupplier cancelled) {
     long startNanos = System.nanoTime();
     long elapsedMillis = 0;
+    long aliveAtMillis = 0;
     while (true) {
       Task attempt = task.waiting(Math.max(FIRST_WAIT_MILLIS, elapsedMillis));
-      TaskResult result =
-          down(pair.from()).or(() -> down(pair.to())).orElseGet(() -> once(pair.from(), attempt));
+      Optional<TaskResult> down = down(pair.from()).or(() -> down(pair.to()));
+      TaskResult result = down.orElseGet(() -> once(pair.from(), attempt));
       elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-      if (!result.unexplained() || elapsedMillis >= timeoutMillis || cancelled.getAsBoolean()) {
+      if (down.isEmpty()) {
+        aliveAtMillis = elapsedMillis;
+      }
+      boolean mayReturn =
+          down.isPresent()
+              && task.kind() != Task.Kind.HELLO
+              && elapsedMillis - aliveAtMillis < REFUTE_MILLIS;
+      if (!(result.unexplained() || mayReturn)
+          || elapsedMillis >= timeoutMillis
+          || cancelled.getAsBoolean()) {
         return result;
       }
       LockSupport.parkNanos(
