@@ -15,9 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Faults planted into the product, each found by a sweep of the random scenario. */
+/** Faults planted into the product, each found by a fixed scenario file. */
 @Tag("slow")
 class MutantsTest {
+  private static final String EVERYDAY = "mutants/everyday.yaml";
+
+  /** Timing shifts as the product changes, so one seed would be brittle. */
+  private static final int SEEDS = 3;
+
   static Stream<Arguments> mutants() {
     String overlay = "io.weft.overlay.";
     String gossip = "io.weft.gossip.";
@@ -28,65 +33,65 @@ class MutantsTest {
                 new Mutant.RunsInstead(
                     "io.weft.security.keyring.GossipKeyring", "derive", KeyOfAll.class)),
             "INV-SEC-4",
-            5),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "the forwarding entries of a departed host are kept",
                 new DoesNothing("io.weft.vxlan.reconcile.EntryPlan", "removeFdb")),
             "INV-NET-2",
-            20),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "clear frames are not blocked",
                 new DoesNothing("io.weft.vxlan.xfrm.XfrmReconciler", "blocks")),
             "INV-SEC-1",
-            5),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "an address in use counts as free, and a restart forgets which was given last",
                 new DoesNothing(overlay + "endpoint.EndpointTable", "addTaken"),
                 new DoesNothing(overlay + "endpoint.AddressRing", "lastGiven")),
             "INV-IPAM-1",
-            5),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "a block is given though another host holds it",
                 new DoesNothing(overlay + "ipam.TakenRanges", "take"),
                 new DoesNothing(overlay + "ipam.TakenRanges", "free")),
             "INV-IPAM-2",
-            5),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "a block is reused without a quarantine",
                 new Answers(
                     overlay + "registry.ClusterCommands$CreateGenesis", "quarantineMillis", 0)),
             "INV-IPAM-2",
-            60),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "a host uses blocks that are leased to others",
                 new CallAnswers(overlay + "registry.LeaseTable$Held", "compareTo", "equals", true)),
             "INV-IPAM-1",
-            5),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "a key message does not wait until the data plane has the new association",
                 new StoreIsLost(
                     overlay + "agent.tunnels.HeldMessages", "inboundInstalled", "unplannedKeys")),
             "INV-SEC-3",
-            5),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "a gossip key that a host lacks is not asked for",
                 new DoesNothing(overlay + "agent.keys.KeyringController", "ask")),
             "INV-SEC-3",
-            20),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "an older word about a member counts as much as a newer one",
                 new Answers(gossip + "wire.MemberItem", "precedence", 1)),
             "INV-MEM-4",
-            20),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "tombstones are collected early, a peer behind them gets no baseline, and no sums"
@@ -95,46 +100,38 @@ class MutantsTest {
                 new DoesNothing(gossip + "core.OwnerRecords", "sweep"),
                 new DoesNothing(gossip + "core.Sync", "settle")),
             "INV-SYN-1",
-            60),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "links are tried again without backoff",
                 new Answers(gossip + "GossipConfig", "reconnectMinMillis", 1),
                 new Answers(gossip + "GossipConfig", "reconnectMaxMillis", 1)),
             "INV-SYN-4",
-            20),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "links are tried again after whole steps of the backoff, without jitter",
                 new CallEchoes(gossip + "link.DialPlan", "backOff", "nextLong")),
             "reconnect delays had no jitter",
-            20),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "the old key of a tunnel is taken for ever",
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1L << 40)),
             "still accepts",
-            20),
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "whatever VXLAN device and bridge is not wanted is removed, whosever it is",
                 new Answers("io.weft.vxlan.reconcile.Reconciler", "stale", 1)),
             "devices that are not Weft's",
-            5));
-  }
-
-  /** Those that few seeds find, each with one that did. */
-  static Stream<Arguments> rare() {
-    String overlay = "io.weft.overlay.";
-    String gossip = "io.weft.gossip.";
-    return Stream.of(
+            EVERYDAY),
         Arguments.of(
             Mutant.of(
                 "the beginning of a new life's records counts as all of them",
                 new Answers(gossip + "core.Leftovers", "outlastTheHead", 0)),
             "INV-NET-4",
-            200,
-            68),
+            "mutants/restarts-with-many-records.yaml"),
         Arguments.of(
             Mutant.of(
                 "a tunnel's old association goes as soon as the new one is agreed on, not when it is"
@@ -143,14 +140,16 @@ class MutantsTest {
                     overlay + "agent.tunnels.HeldMessages", "outboundInstalled", "unplannedKeys"),
                 new Answers("io.weft.security.tunnel.TunnelKeyConfig", "drainMillis", 1)),
             "during tunnel key rotation",
-            60,
-            12));
+            EVERYDAY));
   }
 
   /** Else a fault of the product's own would pass for each that is planted. */
   @Test
   void withoutAPlantedFaultTheSameSeedsFindNothing() throws Exception {
-    assertThat(new MutantLoader(Mutant.of("none")).firstFound(MutantTrial.RANDOM, "", 20)).isZero();
+    MutantLoader unchanged = new MutantLoader(Mutant.of("none"));
+    for (String file : ScenarioFiles.in("mutants")) {
+      assertThat(unchanged.firstFound(file, "", SEEDS)).as(file).isZero();
+    }
   }
 
   /** No judge of the simulator's own sees it: the chaos suite's checker does. */
@@ -166,24 +165,9 @@ class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void aSweepFindsThePlantedFault(Mutant mutant, String as, int withinSeeds) throws Exception {
-    long found = new MutantLoader(mutant).firstFound(MutantTrial.RANDOM, as, withinSeeds);
+  void aScenarioFindsThePlantedFault(Mutant mutant, String as, String file) throws Exception {
+    long found = new MutantLoader(mutant).firstFound(file, as, SEEDS);
     System.out.printf("found by seed %d: %s%n", found, mutant);
-    assertThat(found).as("%s, within %d seeds", mutant, withinSeeds).isPositive();
-  }
-
-  /** The product changes, and with it what a seed meets: then all are swept again. */
-  @ParameterizedTest
-  @MethodSource("rare")
-  void aSeedThatHoldsWithoutThePlantedFaultFindsIt(
-      Mutant mutant, String as, int withinSeeds, long foundBefore) throws Exception {
-    MutantLoader loader = new MutantLoader(mutant);
-    long found =
-        loader.finds(MutantTrial.RANDOM, as, foundBefore)
-            ? foundBefore
-            : loader.firstFound(MutantTrial.RANDOM, as, withinSeeds);
-    System.out.printf("found by seed %d: %s%n", found, mutant);
-    assertThat(found).as("%s, within %d seeds", mutant, withinSeeds).isPositive();
-    assertThat(new MutantTrial(MutantTrial.RANDOM).apply(found)).isEmpty();
+    assertThat(found).as("%s, in %s", mutant, file).isPositive();
   }
 }
