@@ -55,7 +55,10 @@ final class FeatureMonitor implements Probes {
     used =
         fleet.scenario().workload().stream()
             .anyMatch(w -> w instanceof FeatureWork || (w instanceof Work.Attach a && a.dns()));
-    boundMillis = Invariants.featureBoundMillis(fleet.scenario().expect());
+    boundMillis =
+        Math.max(
+            Invariants.featureBoundMillis(fleet.scenario().expect()),
+            fleet.bounds().featureMillis());
   }
 
   Containers containers() {

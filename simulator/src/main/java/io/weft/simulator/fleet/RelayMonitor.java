@@ -75,14 +75,15 @@ final class RelayMonitor {
 
   private boolean isSettled(FaultSpec fault, long nowMillis) {
     long endMillis = fleet.scenario().endMillis(fault);
+    long settleMillis = SETTLE_MILLIS + fleet.bounds().relayMillis();
     boolean steady =
         switch (fault.kind()) {
           case PARTITION, ISOLATE, RING, BLOCK, CRASH -> true;
           default -> false;
         };
     return nowMillis < fault.atMillis()
-        || nowMillis >= endMillis + SETTLE_MILLIS
-        || (steady && nowMillis >= fault.atMillis() + SETTLE_MILLIS && nowMillis < endMillis);
+        || nowMillis >= endMillis + settleMillis
+        || (steady && nowMillis >= fault.atMillis() + settleMillis && nowMillis < endMillis);
   }
 
   private List<Pair> connectedPairs() {

@@ -26,6 +26,12 @@ final class Draw {
     return least + step * random.nextLong((most - least) / step + 1);
   }
 
+  /** From least to most, both taken, with each order of magnitude equally likely. */
+  long logarithmic(long least, long most) {
+    double value = (least + 1) * StrictMath.pow((most + 2.0) / (least + 1), random.nextDouble());
+    return Math.clamp((long) value - 1, least, most);
+  }
+
   <T> T one(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }

@@ -94,7 +94,7 @@ public final class Scenarios {
     all.add(
         new Named(
             RANDOM,
-            "Generated from the seed: 3 to 9 hosts, settings, network, workload and faults."));
+            "Generated from the seed: 2 to 9 hosts, settings, network, workload and faults."));
     return all;
   }
 

@@ -20,7 +20,8 @@ final class Swarm {
   /** What the scenario is called. */
   static final String NAME = "random";
 
-  private static final int LEAST_HOSTS = 3;
+  private static final int LEAST_HOSTS = 2;
+  private static final int FEW_HOSTS = 5;
   private static final int MOST_HOSTS = 9;
   private static final long SECOND = 1_000;
   private static final long FIRST_FAULT_MILLIS = 8 * SECOND;
@@ -34,7 +35,6 @@ final class Swarm {
 
   private final Draw size;
   private final Draw net;
-  private final Draw settings;
   private final Draw users;
   private final Draw nemesis;
   private final Draw keys;
@@ -49,7 +49,6 @@ final class Swarm {
     this.seed = seed;
     this.size = new Draw(streams.stream("swarm-size", -1));
     this.net = new Draw(streams.stream("swarm-network", -1));
-    this.settings = new Draw(streams.stream("swarm-settings", -1));
     this.users = new Draw(streams.stream("swarm-users", -1));
     this.nemesis = new Draw(streams.stream("swarm-faults", -1));
     this.keys = new Draw(streams.stream("swarm-keys", -1));
@@ -61,7 +60,8 @@ final class Swarm {
 
   /** The scenario of a seed, concrete in all things. */
   static Scenario of(long seed) {
-    return SwarmTopology.addTo(withOneLossOnly(Expansion.of(new Swarm(seed).scenario(), seed)));
+    return SwarmTopology.addTo(
+        withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed))));
   }
 
   /**
@@ -94,7 +94,8 @@ final class Swarm {
   }
 
   private Scenario scenario() {
-    int count = size.whole(LEAST_HOSTS, MOST_HOSTS);
+    SortedMap<String, String> config = SwarmSettings.of(seed);
+    int count = size.whole(LEAST_HOSTS, SwarmSettings.isCostly(config) ? FEW_HOSTS : MOST_HOSTS);
     boolean regions = size.chance(0.3);
     List<ScenarioHost> hosts =
         IntStream.rangeClosed(1, count)
@@ -108,7 +109,6 @@ final class Swarm {
     long duration = faultsEnd + size.stepped(0, 20 * SECOND, SECOND);
     NetworkSpec network = network();
     List<LinkSpec> links = regions ? List.of(between(network)) : List.of();
-    SortedMap<String, String> config = config();
     return new Scenario(
         NAME,
         seed,
@@ -120,11 +120,8 @@ final class Swarm {
         config,
         workload(duration, count),
         List.of(faults(faultsEnd)),
-        new Expect(CONVERGENCE_MILLIS, new TreeSet<>(), List.of()));
+        new Expect(TimeBounds.of(config, count).convergenceMillis(), new TreeSet<>(), List.of()));
   }
-
-  /** How long after the faults all must be well, under any settings that are drawn here. */
-  private static final long CONVERGENCE_MILLIS = 60 * SECOND;
 
   private NetworkSpec network() {
     long median = net.one(List.of(100L, 200L, 500L, 1_000L, 2_000L, 5_000L, 10_000L));
@@ -153,30 +150,6 @@ final class Swarm {
             base.reorder(),
             base.bandwidthBitsPerSecond(),
             base.mtu()));
-  }
-
-  private SortedMap<String, String> config() {
-    SortedMap<String, String> config = new TreeMap<>();
-    maybe(config, "gossip.probeInterval", "800ms", "1s", "1500ms");
-    maybe(config, "gossip.suspicionMultiplier", "3", "4", "5");
-    maybe(config, "gossip.gossipInterval", "100ms", "200ms", "400ms");
-    maybe(config, "gossip.gossipNodes", "2", "3", "4");
-    maybe(config, "gossip.syncInterval", "3s", "10s", "15s");
-    maybe(config, "gossip.datagramBudget", "600B", "1200B", "1400B");
-    maybe(config, "gossip.tombstone", "1m", "1h");
-    maybe(config, "gossip.deadRetention", "1m", "1d");
-    maybe(config, "gossip.reconnectMax", "3s", "10s");
-    maybe(config, "raft.electionTimeout", "800ms", "1s", "2s");
-    maybe(config, "registry.quarantine", "10s", "30s", "10m");
-    return config;
-  }
-
-  private void maybe(SortedMap<String, String> config, String key, String... values) {
-    boolean set = settings.chance(0.4);
-    String value = settings.one(List.of(values));
-    if (set) {
-      config.put(key, value);
-    }
   }
 
   private List<Work> workload(long duration, int hosts) {
@@ -213,7 +186,7 @@ final class Swarm {
     }
     if (operators.chance(0.3)) {
       long at = operators.stepped(2 * SECOND, duration, 100);
-      int count = operators.one(List.of(0, 3, 5, 7));
+      int count = operators.one(List.of(0, 1, 3, 5, 7));
       long replaceAfter = operators.one(List.of(20 * SECOND, 600 * SECOND));
       work.add(new Work.SetVoters(at, List.of(), count, replaceAfter));
     }

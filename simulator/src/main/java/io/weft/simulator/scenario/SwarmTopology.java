@@ -40,8 +40,9 @@ final class SwarmTopology {
 
   private Scenario vary(Scenario flat) {
     Scenario scenario = flat;
-    boolean nats = draw.chance(0.25);
-    if (flat.hosts().getFirst().region() != null && draw.chance(0.4)) {
+    boolean relays = SwarmSettings.allowsRelays(flat.config());
+    boolean nats = draw.chance(0.25) && relays;
+    if (flat.hosts().getFirst().region() != null && draw.chance(0.4) && relays) {
       scenario =
           pinned(scenario, GATEWAYS)
               .withHosts(flat.hosts().stream().map(SwarmTopology::asGateway).toList());
@@ -52,7 +53,7 @@ final class SwarmTopology {
     } else if (nats) {
       scenario = withNats(pinned(scenario, PUBLIC_HOSTS));
     }
-    if (draw.chance(0.2)) {
+    if (draw.chance(0.2) && flat.hosts().size() > 2) {
       scenario = withChain(scenario);
     }
     if (!scenario.equals(flat)) {
@@ -60,7 +61,8 @@ final class SwarmTopology {
     }
     if (draw.chance(0.1)) {
       SortedMap<String, String> config = new TreeMap<>(scenario.config());
-      config.putAll(Map.of("mesh.fullMeshLimit", "2", "mesh.tunnelIdle", "10s"));
+      config.putIfAbsent("mesh.fullMeshLimit", "2");
+      config.putIfAbsent("mesh.tunnelIdle", "10s");
       scenario = scenario.configured(config);
     }
     return scenario;
@@ -78,7 +80,7 @@ final class SwarmTopology {
     List<Integer> hosts = numbers(scenario);
     List<NatProfile> nats = new ArrayList<>();
     List<FaultSpec> rebinds = new ArrayList<>();
-    int next = draw.whole(PUBLIC_HOSTS, hosts.size() - 1);
+    int next = draw.whole(Math.min(PUBLIC_HOSTS, hosts.size() - 1), hosts.size() - 1);
     while (next < hosts.size()) {
       List<Integer> lan = hosts.subList(next, Math.min(hosts.size(), next + draw.whole(1, 2)));
       next += lan.size();

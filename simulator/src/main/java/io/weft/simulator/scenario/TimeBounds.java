@@ -27,7 +27,7 @@ public record TimeBounds(
     long dialFactor) {
   private static final long CONVERGENCE_MILLIS = 60_000;
 
-  /** The part of that bound that the default settings do not need. */
+  /** Moderately slower settings must still meet the default bounds. */
   private static final long SLACK_MILLIS = 20_000;
 
   /** The dial limit holds unchanged down to this {@code gossip.reconnectMax}. */
@@ -65,7 +65,14 @@ public record TimeBounds(
             + values.added(v -> v.max("gossip.leaveLinger")),
         values.added(v -> v.max("gossip.reconnectMax") + v.max("gossip.deadProbeMax")),
         values.added(v -> ELECTIONS * v.max("raft.electionTimeout")),
-        Math.ceilDiv(BACKOFF_MILLIS, values.min("gossip.reconnectMax")));
+        dialFactor(values));
+  }
+
+  /** A lower ceiling raises the steady rate; a lower start adds a few doublings to each burst. */
+  private static long dialFactor(Values values) {
+    boolean startsLower =
+        values.min("gossip.reconnectMin") < Values.DEFAULTS.min("gossip.reconnectMin");
+    return Math.ceilDiv(BACKOFF_MILLIS, values.min("gossip.reconnectMax")) + (startsLower ? 1 : 0);
   }
 
   /** A round of probes, one probe in the worst local health, and an unconfirmed suspicion. */
@@ -79,8 +86,18 @@ public record TimeBounds(
   }
 
   /** Added until hosts agree on the members and have their links. */
-  public long meshMillis() {
+  private long meshMillis() {
     return detectionMillis + gossipMillis + reconnectMillis;
+  }
+
+  /** Added until frames take a relayed path. */
+  public long relayMillis() {
+    return Math.max(0, meshMillis() - SLACK_MILLIS);
+  }
+
+  /** The least bound for services, policy, DNS and routes, which follow members and records. */
+  public long featureMillis() {
+    return CONVERGENCE_MILLIS / 2 + relayMillis() + lingerMillis;
   }
 
   /** The whole bound for convergence after the last fault. */

@@ -211,10 +211,10 @@ class ScenarioFormatTest {
   }
 
   @Test
-  void the_random_scenario_has_three_to_nine_hosts_and_every_kind_of_fault_in_some_seed() {
+  void the_random_scenario_has_two_to_nine_hosts_and_every_kind_of_fault_in_some_seed() {
     List<Scenario> drawn = LongStream.range(0, 300).mapToObj(Scenarios::random).toList();
-    assertThat(drawn).allSatisfy(s -> assertThat(s.hosts()).hasSizeBetween(3, 9));
-    assertThat(drawn.stream().map(s -> s.hosts().size()).distinct()).hasSize(7);
+    assertThat(drawn).allSatisfy(s -> assertThat(s.hosts()).hasSizeBetween(2, 9));
+    assertThat(drawn.stream().map(s -> s.hosts().size()).distinct()).hasSize(8);
     assertThat(drawn.stream().flatMap(s -> s.faults().stream()).map(FaultSpec::kind).distinct())
 
         // Drawing these would change what every recorded seed means.

@@ -1,0 +1,64 @@
+package io.weft.simulator.scenario;
+
+import io.weft.simulator.world.RandomStreams;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Adds combinations that independent faults rarely produce to a random scenario. */
+final class SwarmOutages {
+  private static final long SECOND = 1_000;
+  private static final long EARLIEST_MILLIS = 12 * SECOND;
+  private static final long OUTAGE_MILLIS = 15 * SECOND;
+
+  private final Scenario scenario;
+  private final Draw draw;
+  private final List<FaultSpec> faults;
+  private final List<Work> workload;
+
+  private SwarmOutages(Scenario scenario) {
+    this.scenario = scenario;
+    draw = new Draw(new RandomStreams(scenario.seed()).stream("swarm-outages", -1));
+    faults = new ArrayList<>(scenario.faults());
+    workload = new ArrayList<>(scenario.workload());
+  }
+
+  static Scenario addTo(Scenario scenario) {
+    return new SwarmOutages(scenario).add();
+  }
+
+  private Scenario add() {
+    if (draw.chance(0.15)) {
+      restartDuring(new FaultSpec.Isolate(time(), OUTAGE_MILLIS, hosts(1)), true);
+    }
+    if (draw.chance(0.15)) {
+      List<Integer> hosts = hosts(draw.whole(1, scenario.hosts().size()));
+      restartDuring(new FaultSpec.FullDisk(time(), OUTAGE_MILLIS, hosts), draw.chance(0.5));
+    }
+    if (scenario.hosts().size() == 2 && draw.chance(0.5)) {
+      // Host 2 is the standby, and its new identity must take over.
+      workload.add(new Work.SetVoters(2 * SECOND, List.of(), 0, 10 * SECOND));
+      faults.add(new FaultSpec.Wipe(time(), List.of(2)));
+    }
+    faults.sort(Comparator.comparingLong(FaultSpec::atMillis));
+    workload.sort(Comparator.comparingLong(Work::atMillis));
+    return scenario.withFaults(faults).withWorkload(workload);
+  }
+
+  /** Containers start as soon as the agent does, while the outage lasts. */
+  private void restartDuring(FaultSpec outage, boolean reboot) {
+    List<Integer> hosts = FaultHosts.of(outage);
+    long at = outage.atMillis() + draw.stepped(0, 4 * SECOND, 100);
+    faults.add(outage);
+    faults.add(new FaultSpec.Crash(at, SECOND, hosts, reboot, false));
+    workload.add(new Work.Attach(at + 2 * SECOND, "blue", 1, hosts));
+  }
+
+  private long time() {
+    return draw.stepped(EARLIEST_MILLIS, scenario.durationMillis() - OUTAGE_MILLIS, 100);
+  }
+
+  private List<Integer> hosts(int count) {
+    return draw.some(scenario.hosts().stream().map(ScenarioHost::number).toList(), count);
+  }
+}
