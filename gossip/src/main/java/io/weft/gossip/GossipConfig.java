@@ -10,7 +10,8 @@ import java.util.function.Consumer;
  *     makes a suspicion
  * @param probeTimeoutMillis after this time without a direct answer others are asked to probe, and
  *     the link is tried, as long as the member's round trip is not known; then after three round
- *     trips, at least 100 ms (or this, if it is less) and at most three probe intervals
+ *     trips, at least 100 ms (or this, if it is less) and at most three probe intervals or 2 s,
+ *     whichever is longer
  * @param indirectProbes how many others are asked
  * @param suspicionMultiplier a suspicion that too few share is at its shortest this times
  *     log10(members) (at least 1) times the probe interval. What three have found, of five members

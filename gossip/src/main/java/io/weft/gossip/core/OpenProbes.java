@@ -13,12 +13,16 @@ final class OpenProbes {
   /** Answers that come late still tell the round trip, for this many probe intervals. */
   private static final int LATE_INTERVALS = 4;
 
+  /** A round trip this long is measured and awaited, however short the probe interval. */
+  static final long LONG_PATH_MILLIS = 2_000;
+
   private final long lateNanos;
   private final Agenda agenda;
   private @Nullable Probe first;
 
   OpenProbes(long probeIntervalMillis, Agenda agenda) {
-    this.lateNanos = LATE_INTERVALS * probeIntervalMillis * Turn.NANOS_PER_MILLI;
+    this.lateNanos =
+        Math.max(LATE_INTERVALS * probeIntervalMillis, LONG_PATH_MILLIS) * Turn.NANOS_PER_MILLI;
     this.agenda = agenda;
   }
 

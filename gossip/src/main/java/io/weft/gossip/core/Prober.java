@@ -171,7 +171,8 @@ final class Prober {
         : Math.clamp(
             (long) (ROUND_TRIPS * rttMillis),
             Math.min(MIN_TIMEOUT_MILLIS, config.probeTimeoutMillis()),
-            MAX_TIMEOUT_INTERVALS * config.probeIntervalMillis());
+            Math.max(
+                MAX_TIMEOUT_INTERVALS * config.probeIntervalMillis(), OpenProbes.LONG_PATH_MILLIS));
   }
 
   /**

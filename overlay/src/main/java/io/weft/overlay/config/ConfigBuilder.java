@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the record tree of checked values. */
 final class ConfigBuilder {
+  private static final int REPAIR_ROUNDS = 3;
+
   private final SortedMap<String, Setting> settings;
 
   ConfigBuilder(SortedMap<String, Setting> settings) {
@@ -74,13 +76,22 @@ final class ConfigBuilder {
         whole("gossip.datagramBudget"),
         millis("gossip.deadRetention"),
         millis("gossip.tombstone"),
-        millis("gossip.superseded"),
+        supersededMillis(),
         millis("gossip.reconnectMin"),
         millis("gossip.reconnectMax"),
         millis("gossip.deadProbeMax"),
         millis("gossip.leaveLinger"),
         millis("gossip.refutationHold"),
         Detector.WEFT);
+  }
+
+  /** Anti-entropy needs time to bring the rest of a restarted host's endpoints (INV-NET-4). */
+  private long supersededMillis() {
+    long repairMillis =
+        Math.min(
+            REPAIR_ROUNDS * millis("gossip.syncInterval"),
+            GossipConfig.defaults().supersededMillis());
+    return Math.max(millis("gossip.superseded"), repairMillis);
   }
 
   private Object value(String path) {

@@ -200,7 +200,7 @@ final class Schema {
               100,
               HOUR,
               "How long records from a member's previous generation are kept after the last republished"
-                  + " one arrives."),
+                  + " one arrives. At least three sync intervals or 30s apply, whichever is shorter."),
           duration(
               "gossip.reconnectMin",
               "500ms",
