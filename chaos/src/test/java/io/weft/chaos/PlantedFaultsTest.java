@@ -182,7 +182,7 @@ final class PlantedFaultsTest {
             "replay:all",
             once,
             "INV-SEC-2"),
-        // These bugs are independent, and share a lab.
+        // The bugs in each of the next two are independent, and share a lab.
         new Plant(
             "reuse",
             Mutant.of(
@@ -193,6 +193,21 @@ final class PlantedFaultsTest {
             "none",
             once,
             allOf("INV-POL-1: heir to server", "INV-DNS-1: tenant")),
+        new Plant(
+            "updates",
+            Mutant.of(
+                "a replaced policy, a failed health check and a new next hop are ignored",
+                new Mutant.Answers(OVERLAY + "registry.RegistryState", "policyRevision()", 1),
+                new Mutant.StoreIsLost(OVERLAY + "agent.services.CheckRun", "finished", "failures"),
+                new Mutant.Answers("io.weft.vxlan.attach.EndpointRoutes$Target", "equals", 1)),
+            "features",
+            "none",
+            once,
+            allOf(
+                "INV-POL-1: client to server:7003",
+                "INV-POL-2: client to server:7004",
+                "INV-SVC-1: service on port 7002",
+                "INV-RTE-1: subnet 203")),
         new Plant(
             "twice",
             Mutant.of(
