@@ -113,10 +113,10 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
             omissions.add(new Comparison.Omission("workload contend", "use --workload names"));
         case FeatureWork step ->
             omissions.add(
-                new Comparison.Omission("workload " + step.key(), "lab endpoints run no server"));
+                new Comparison.Omission("workload " + step.key(), "use --workload features"));
         case Work.Attach attach when attach.dns() || !attach.labels().isEmpty() -> {
           omissions.add(
-              new Comparison.Omission("attach labels and dns", "only the simulator checks them"));
+              new Comparison.Omission("attach labels and dns", "use --workload features"));
           kept.add(
               new Work.Attach(
                   attach.atMillis(), attach.network(), attach.perHost(), attach.hosts()));

@@ -10,6 +10,20 @@ import org.junit.jupiter.api.Test;
 
 final class LabPlanTest {
   @Test
+  void featureStepsAreLeftToTheFeaturesWorkload() {
+    LabPlan plan =
+        LabPlan.of(
+            Scenarios.named("backends-fail").orElseThrow(),
+            new LabPlan.Machine(false, false, false));
+    assertThat(plan.scenario().workload()).hasSize(3);
+    assertThat(plan.omissions())
+        .filteredOn(o -> o.why().equals("use --workload features"))
+        .extracting(Comparison.Omission::what)
+        .containsExactly(
+            "attach labels and dns", "workload createService", "workload failBackends");
+  }
+
+  @Test
   void whatTheLabCannotDoIsRemovedAndExplained() {
     String text =
         """

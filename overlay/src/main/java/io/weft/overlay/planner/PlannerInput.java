@@ -6,6 +6,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 
 /**
  * All that the desired state of one host's data plane depends on, apart from endpoints.
@@ -17,6 +18,7 @@ import java.util.List;
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
  * @param registry networks and leases
  * @param peers all other members, in any order
+ * @param unreachable the peers whose tunnels stay down, although gossip may reach them
  */
 public record PlannerInput(
     NodeId self,
@@ -25,7 +27,19 @@ public record PlannerInput(
     UdpWish udp,
     int innerMtu,
     RegistryView registry,
-    List<PlannedPeer> peers) {
+    List<PlannedPeer> peers,
+    Set<NodeId> unreachable) {
+  /** With working tunnels. */
+  public PlannerInput(
+      NodeId self,
+      InetAddress localVtep,
+      DriverKind driver,
+      UdpWish udp,
+      int innerMtu,
+      RegistryView registry,
+      List<PlannedPeer> peers) {
+    this(self, localVtep, driver, udp, innerMtu, registry, peers, Set.of());
+  }
 
   /** Copies the list. */
   public PlannerInput {

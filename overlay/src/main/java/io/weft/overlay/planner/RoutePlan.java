@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans a network's local gateway, and elects a gateway for each advertised subnet. */
 final class RoutePlan {
-  private record Candidate(Advertisement route, InetAddress via, boolean present, boolean local) {}
+  private record Candidate(Advertisement route, InetAddress via, boolean usable, boolean local) {}
 
-  /** A failed host stays the last resort, since its kernel may still forward (INV-NET-4). */
+  /**
+   * A failed or unreachable host stays the last resort, since its kernel may still forward
+   * (INV-NET-4).
+   */
   private static final Comparator<Candidate> BEST_FIRST =
-      Comparator.comparing((Candidate c) -> !c.present())
+      Comparator.comparing((Candidate c) -> !c.usable())
           .thenComparing(c -> !c.route().direct())
           .thenComparing(c -> !c.local())
           .thenComparing(Candidate::route, Advertisement.BEST_FIRST);
@@ -57,7 +60,11 @@ final class RoutePlan {
               if (route.subnet().isIpv6() == IpAddress.of(via).isIpv6()) {
                 best.merge(
                     route.subnet(),
-                    new Candidate(route, via, host.present(), local),
+                    new Candidate(
+                        route,
+                        via,
+                        host.present() && !hosts.input().unreachable().contains(placed.host()),
+                        local),
                     BinaryOperator.minBy(BEST_FIRST));
               }
             }

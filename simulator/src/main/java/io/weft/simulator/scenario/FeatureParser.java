@@ -37,6 +37,7 @@ final class FeatureParser {
               "withdrawRoute", List.of("network", "subnet", "hosts")));
   static final List<String> KINDS = List.copyOf(KEYS.keySet());
 
+  private static final int MAX_SELECTOR_LENGTH = 1_024;
   private static final long HOUR_MILLIS = 3_600_000;
   private static final Shape<String> NAME =
       Shape.text(
@@ -109,12 +110,16 @@ final class FeatureParser {
   }
 
   private static FeatureWork service(long at, String network, Fields body) {
+    SortedMap<String, String> select = labels(body, "select");
+    if (select.toString().length() > MAX_SELECTOR_LENGTH) {
+      body.wrong("select", "exceeds " + MAX_SELECTOR_LENGTH + " characters; use fewer labels");
+    }
     Work.Balancing defaults = Work.Balancing.DEFAULT;
     return new Work.CreateService(
         at,
         name(body),
         network,
-        labels(body, "select"),
+        select,
         new Work.Balancing(
             body.value("algorithm", ALGORITHM, defaults.algorithm()),
             body.value(

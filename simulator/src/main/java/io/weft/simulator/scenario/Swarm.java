@@ -60,8 +60,9 @@ final class Swarm {
 
   /** The scenario of a seed, concrete in all things. */
   static Scenario of(long seed) {
-    return SwarmTopology.addTo(
-        withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed))));
+    return SwarmFeatures.addTo(
+        SwarmTopology.addTo(
+            withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed)))));
   }
 
   /**

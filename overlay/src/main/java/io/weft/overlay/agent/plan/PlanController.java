@@ -17,7 +17,9 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.planner.Finding;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
@@ -27,6 +29,7 @@ import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.FeatureLevel;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -55,6 +58,7 @@ public final class PlanController implements Controller {
   private @Nullable DesiredState applied;
   private Set<Finding> findings = Set.of();
   private long topologyRevision;
+  private final UnreachablePeers unreachable = new UnreachablePeers();
 
   public PlanController(
       Cluster cluster,
@@ -81,6 +85,7 @@ public final class PlanController implements Controller {
     String name = context.options.identity().name();
     bus.on(Signal.RegistryUpdated.class, signal -> registryUpdated(signal.update()));
     bus.on(HostInput.PlanApplied.class, p -> applied(p.version()));
+    bus.on(UnderlayInput.Paths.class, report -> measured(report.statuses()));
     bus.on(HostInput.Mended.class, m -> context.event("dataplane-mended", name, m.found()));
   }
 
@@ -114,6 +119,17 @@ public final class PlanController implements Controller {
     }
   }
 
+  private void measured(List<PathStatus> statuses) {
+    if (unreachable.update(statuses, context.now())) {
+      context.planIsStale();
+    }
+  }
+
+  /** Whether routes and services should avoid a peer, because its tunnel carries nothing. */
+  public boolean isUnreachable(NodeId peer) {
+    return unreachable.peers().contains(peer);
+  }
+
   private PlannerInput input() {
     List<PlannedPeer> peers = new ArrayList<>();
     for (Member member : directory.others()) {
@@ -135,7 +151,8 @@ public final class PlanController implements Controller {
         nats.wish(),
         context.tunnelMtu,
         replica.view(),
-        peers);
+        peers,
+        unreachable.peers());
   }
 
   private void replan(boolean hostsChanged) {

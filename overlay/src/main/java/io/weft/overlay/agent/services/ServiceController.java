@@ -246,7 +246,9 @@ public final class ServiceController implements Controller {
       Optional<Member> host = gossip.member(placed.host());
       BackendState state = reportedState(service, checkId, placed);
       boolean reachable =
-          host.filter(Member::present).isPresent() && !tunnelsDown.contains(placed.host());
+          host.filter(Member::present).isPresent()
+              && !tunnelsDown.contains(placed.host())
+              && !plans.isUnreachable(placed.host());
       if (!reachable && (state == BackendState.HEALTHY || state == BackendState.EJECTED)) {
         state = BackendState.UNREACHABLE;
       } else if (state == BackendState.HEALTHY && traffic.isEjected(service, endpoint)) {

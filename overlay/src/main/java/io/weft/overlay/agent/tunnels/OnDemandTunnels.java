@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.tunnels;
 
+import io.weft.gossip.Member;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -143,6 +144,11 @@ public final class OnDemandTunnels implements Controller {
     return idleNanos.getOrDefault(peer, Long.MIN_VALUE) <= context.now();
   }
 
+  /** Services and routes take a closed tunnel for a working one, so a live peer's stays wanted. */
+  private boolean isAwaited(NodeId peer) {
+    return directory.member(peer).filter(Member::present).isPresent();
+  }
+
   private void close(NodeId peer) {
     forget(peer);
     tunnels.close(peer);
@@ -180,7 +186,7 @@ public final class OnDemandTunnels implements Controller {
       if (links.isUp(peer)) {
         closing.add(peer);
         send(peer, TunnelUse.TUNNEL_IDLE);
-      } else if (tunnels.keys(peer).isEmpty()) {
+      } else if (tunnels.keys(peer).isEmpty() && !isAwaited(peer)) {
         close(peer);
       }
     }
