@@ -10,14 +10,17 @@ import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.NetworkCommands;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moved and restored hosts, after the start check has let them run (INV-IPAM-1). */
 class InstanceTest {
+  private static final long CLONE_BOUND_MILLIS = 30_000;
+
   @TempDir Path directory = Path.of("set by JUnit");
   private HostWorld world = new HostWorld(0, directory);
 
@@ -66,19 +69,35 @@ class InstanceTest {
     world.submit(9, NetworkCommands.CreateNetwork.named("red"));
   }
 
-  @Test
-  void anIndistinguishableCloneStopsAllocating() {
-    SimHost clone = startCopyOf(secondHost(), 0);
+  @ParameterizedTest
+  @ValueSource(longs = {67, 68, 69, 70})
+  void anIndistinguishableCloneYieldsAddressesAndTunnels(long seed) {
+    world.close();
+    world = new HostWorld(seed, directory);
+    SimHost original = secondHost();
+    SimHost clone = startCopyOf(original, 0);
+    clone.cloneYieldsByNanos = world.clock.nowNanos() + CLONE_BOUND_MILLIS * 1_000_000;
+    original.cloneYieldsByNanos = clone.cloneYieldsByNanos;
     world.until("it yields", () -> clone.problems().contains("identity-conflict"));
     assertThat(world.await(world.attaching(9, world.order("blue"))).refusal().message())
         .contains("weft join");
 
-    clone.crash();
-    world.run(60_000);
-    var tunnel = Objects.requireNonNull(world.get(1).applied).tunnels().getFirst();
-    assertThat(tunnel.peer()).isEqualTo(world.get(2).address.ip());
-    assertThat(Objects.requireNonNull(world.get(2).applied).tunnels().getFirst().inbound())
-        .contains(tunnel.outbound());
+    world.run(CLONE_BOUND_MILLIS);
+    assertThat(world.clock.runUntil(() -> !tunnelWorks(1, 2) || !tunnelWorks(2, 1), 120_000))
+        .as("the clone took the original's tunnel")
+        .isFalse();
+
+    original.crash();
+    world.until("the clone takes over", () -> tunnelWorks(1, 9) && tunnelWorks(9, 1));
+  }
+
+  private boolean tunnelWorks(int from, int to) {
+    var sender = ModelUnderlay.tunnel(world.get(from), world.get(to));
+    var receiver = ModelUnderlay.tunnel(world.get(to), world.get(from));
+    return sender != null
+        && receiver != null
+        && sender.outbound() != null
+        && receiver.inbound().contains(sender.outbound());
   }
 
   @Test

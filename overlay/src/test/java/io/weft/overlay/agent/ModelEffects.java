@@ -149,14 +149,6 @@ final class ModelEffects implements HostEffects {
     }
   }
 
-  /** Peers cannot tell clones apart: they may agree on keys with one and address the other. */
-  private static boolean isCloned(SimHost one) {
-    return one.world.live().stream()
-            .filter(h -> h.id.equals(one.id) && h.instance.epoch() == one.instance.epoch())
-            .count()
-        > 1;
-  }
-
   private static boolean sends(@Nullable DesiredState plan, SecurityAssociation association) {
     return plan != null && plan.tunnels().stream().anyMatch(t -> association.equals(t.outbound()));
   }
@@ -174,7 +166,9 @@ final class ModelEffects implements HostEffects {
       }
       for (SimHost peer : host.world.live()) {
         DesiredState applied = peer.applied;
-        if (peer.address.ip().equals(tunnel.peer()) && !isCloned(peer) && !isCloned(host)) {
+        if (peer.address.ip().equals(tunnel.peer())
+            && !peer.isNewlyCloned()
+            && !host.isNewlyCloned()) {
           boolean has =
               applied != null
                   && applied.tunnels().stream()

@@ -77,6 +77,7 @@ final class SimHost {
   int peersSaved;
   GossipKeys savedKeys = Keys.gossip();
   final TreeSet<String> interfaces = new TreeSet<>();
+  long cloneYieldsByNanos = Long.MIN_VALUE;
   long generation;
   Instance instance = Instance.UNKNOWN;
   Duration clockAhead = Duration.ZERO;
@@ -121,6 +122,11 @@ final class SimHost {
     this.id = identity.id();
     this.engineDirectory = engineDirectory;
     this.address = ModelNetwork.address(number);
+  }
+
+  /** Until a clone yields, a peer may agree on keys with one copy and address the other. */
+  boolean isNewlyCloned() {
+    return world.clock.nowNanos() < cloneYieldsByNanos;
   }
 
   boolean isRunning() {

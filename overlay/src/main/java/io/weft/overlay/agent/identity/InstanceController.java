@@ -50,6 +50,11 @@ public final class InstanceController implements Controller {
     bus.on(Signal.Greeted.class, greeted -> checkSuperseded(greeted.hello().getReceiverMove()));
   }
 
+  @Override
+  public void runDue() {
+    cluster.links().yielded(gossip.yieldedTo().isPresent());
+  }
+
   private void announce(Instance started) {
     instance = started;
     if (instance.epoch() == 0) {

@@ -51,6 +51,9 @@ public final class LinkController implements Controller {
     if (replica.view().revoked(link.peer())) {
       context.out().closeLink(link.linkId());
       links.step(new LinkInput.DialFailed(link.linkId(), "the peer's identity is revoked"));
+    } else if (links.hasYielded()) {
+      context.out().closeLink(link.linkId());
+      links.step(new LinkInput.DialFailed(link.linkId(), Links.YIELDED));
     } else {
       links.step(new LinkInput.Dialed(link.linkId(), link.peer()));
     }
@@ -60,6 +63,8 @@ public final class LinkController implements Controller {
   void accepted(HostInput.Accepted link) {
     if (replica.view().revoked(link.peer())) {
       context.reject("LINK_OF_REVOKED");
+      LinkOutput.close(context, link.linkId());
+    } else if (links.hasYielded()) {
       LinkOutput.close(context, link.linkId());
     } else {
       links.step(new LinkInput.Accepted(link.linkId(), link.peer(), link.from()));

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class Links {
   public static final String CONFINED = "traffic between the regions is confined to their gateways";
 
+  static final String YIELDED = "another agent has this host's identity";
+
   private final HostContext context;
   private final LinkCore core;
   private final LinkLevels levels;
@@ -55,6 +57,7 @@ public final class Links {
 
   private long revision;
   private boolean stepping;
+  private boolean yielded;
 
   private final LinkEffects effects =
       new LinkEffects() {
@@ -213,6 +216,9 @@ public final class Links {
 
   /** Why the address must not be dialled, or null. */
   private @Nullable String obstacle(PeerAddress to, @Nullable NodeId peer) {
+    if (yielded) {
+      return YIELDED;
+    }
     if (peer != null && to.equals(context.options.address())) {
       return "the peer advertises this host's own address";
     }
@@ -349,6 +355,18 @@ public final class Links {
       feed(fence.release(linkId));
       context.bus.publish(new Signal.Greeted(peer, hello));
     }
+  }
+
+  /** A clone that has yielded keeps no links: they would displace the original's, and its keys. */
+  public void yielded(boolean now) {
+    yielded = now;
+    if (yielded) {
+      List.copyOf(peerOf.keySet()).forEach(link -> close(link, YIELDED));
+    }
+  }
+
+  boolean hasYielded() {
+    return yielded;
   }
 
   public InstanceFence fence() {
