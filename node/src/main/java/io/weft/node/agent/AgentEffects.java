@@ -4,9 +4,9 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.api.Json;
-import io.weft.node.datadir.AliasFile;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.InstanceFile;
+import io.weft.node.datadir.PeerIdFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.dns.HostProber;
@@ -296,9 +296,20 @@ final class AgentEffects implements HostEffects {
   }
 
   @Override
+  public boolean saveDetours(List<NodeId> peers) {
+    try {
+      PeerIdFile.detoured(files.directory()).save(peers);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("event=detours-not-saved cause=\"{}\"", e.getMessage());
+      return false;
+    }
+  }
+
+  @Override
   public boolean saveAliased(List<NodeId> peers) {
     try {
-      new AliasFile(files.directory()).save(peers);
+      PeerIdFile.aliased(files.directory()).save(peers);
       return true;
     } catch (IOException e) {
       LOG.warn("event=aliases-not-saved cause=\"{}\"", e.getMessage());

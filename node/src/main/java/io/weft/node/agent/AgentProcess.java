@@ -21,6 +21,7 @@ import io.weft.node.control.Inbox;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.InstanceFile;
+import io.weft.node.datadir.PeerIdFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.AddressMonitor;
 import io.weft.node.dataplane.DataPlaneWorker;
@@ -55,6 +56,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.Storage;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
@@ -314,6 +316,7 @@ final class AgentProcess implements AutoCloseable {
     opened(paths);
     inbox.open(loop::put);
     loop.put(new HostInput.Start(instance));
+    loop.put(new UnderlayInput.FormerDetours(PeerIdFile.detoured(files.directory()).load()));
     files.pending().onFailure(cause -> loop.put(new Storage.WriteFailed(cause)));
     HostMonitor monitor = opened(new HostMonitor(settings, local, plane, loop));
     kernelCleaner =

@@ -8,8 +8,8 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
-import io.weft.node.datadir.AliasFile;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.PeerIdFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.events.AuditTrail;
 import io.weft.overlay.agent.HostCore;
@@ -137,7 +137,7 @@ public final class AgentStart {
             engine.hasState(),
             ranBefore,
             seeds.former(),
-            new AliasFile(files.directory()).load(),
+            PeerIdFile.aliased(files.directory()).load(),
             copy == null ? null : copy.saved(),
             local));
   }

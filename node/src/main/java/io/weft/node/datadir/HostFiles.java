@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * instance        where this directory was last used (docs/internals/identity.md)
  * underlay        the address and link of the last start
  * peers.json      where the other members were, under a checksum
+ * detoured-peers  the peers whose tunnel is off its default path
  * aliased-peers   the peers that have a tunnel alias (docs/internals/paths.md)
  * endpoints.json  the endpoints attached here, under a checksum
  * registry        the registry as this host last knew it
@@ -77,7 +78,8 @@ public final class HostFiles {
           "ca-key.wrapped",
           "generation",
           InstanceFile.NAME,
-          AliasFile.NAME,
+          PeerIdFile.ALIASED,
+          PeerIdFile.DETOURED,
           LastUnderlay.NAME,
           "peers.json",
           "endpoints.json",

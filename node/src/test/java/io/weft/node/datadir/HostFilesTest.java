@@ -219,12 +219,14 @@ class HostFilesTest {
   @Test
   void aliasedPeersAreRestoredUnlessDamagedAndArePurged() throws IOException {
     HostFiles files = initialised();
-    AliasFile file = new AliasFile(data());
+    PeerIdFile file = PeerIdFile.aliased(data());
     assertThat(file.load()).isEmpty();
     List<NodeId> peers = List.of(NodeId.ofBytes(new byte[32]), files.loadIdentity().id());
     file.save(peers);
+    PeerIdFile.detoured(data()).save(peers.subList(0, 1));
+    assertThat(PeerIdFile.detoured(data()).load()).containsExactly(peers.getFirst());
     assertThat(file.load()).isEqualTo(peers);
-    Files.writeString(data().resolve(AliasFile.NAME), "not an ID");
+    Files.writeString(data().resolve(PeerIdFile.ALIASED), "not an ID");
     assertThat(file.load()).isEmpty();
     files.purge();
     assertThat(data()).doesNotExist();

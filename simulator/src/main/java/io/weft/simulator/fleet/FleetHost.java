@@ -8,6 +8,7 @@ import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.agent.topology.Topology;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.registry.HostState;
@@ -297,6 +298,9 @@ final class FleetHost implements Machine {
     timerNanos = Long.MAX_VALUE;
     environment.monitor().started(number);
     put(ours, new HostInput.Start(disk.instance));
+    if (!disk.detours.isEmpty()) {
+      put(ours, new UnderlayInput.FormerDetours(disk.detours));
+    }
     if (!disk.hasSpace()) {
       put(ours, new Storage.WriteFailed(HostDisk.FULL));
     }

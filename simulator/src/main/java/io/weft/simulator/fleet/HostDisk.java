@@ -38,6 +38,7 @@ final class HostDisk {
   @Nullable List<KnownPeer> peers;
 
   List<NodeId> aliased = List.of();
+  List<NodeId> detours = List.of();
 
   /** What the cluster is founded with, until something else is saved. */
   GossipKeys gossipKeys = Identities.gossipKeys();
@@ -99,6 +100,7 @@ final class HostDisk {
     registry = other.registry;
     peers = other.peers;
     aliased = other.aliased;
+    detours = other.detours;
     gossipKeys = other.gossipKeys;
     wrappedCaKey = other.wrappedCaKey;
   }
@@ -117,6 +119,7 @@ final class HostDisk {
     registry = null;
     peers = null;
     aliased = List.of();
+    detours = List.of();
     gossipKeys = Identities.gossipKeys();
     wrappedCaKey = null;
   }

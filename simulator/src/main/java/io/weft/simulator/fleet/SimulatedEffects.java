@@ -368,6 +368,16 @@ final class SimulatedEffects implements HostEffects {
   }
 
   @Override
+  public boolean saveDetours(List<NodeId> peers) {
+    host.strike();
+    boolean written = host.disk().written();
+    if (written) {
+      host.disk().detours = List.copyOf(peers);
+    }
+    return written;
+  }
+
+  @Override
   public boolean saveAliased(List<NodeId> peers) {
     host.strike();
     boolean written = host.disk().written();

@@ -84,6 +84,18 @@ public record DesiredState(
     return with(new DesiredForwarding(forwarding.pathProbes(), hold, forwarding.relays()));
   }
 
+  /** The same state, with these peers' tunnels ready to receive on any path. */
+  public DesiredState expectingDetours(Set<InetAddress> peers) {
+    if (peers.isEmpty()) {
+      return this;
+    }
+    List<DesiredTunnel> ready =
+        tunnels.stream()
+            .map(tunnel -> peers.contains(tunnel.peer()) ? tunnel.expectingDetour() : tunnel)
+            .toList();
+    return new DesiredState(localVtep, networks, ready, settled, policy, formerKeys, forwarding);
+  }
+
   private DesiredState with(DesiredForwarding next) {
     return next.equals(forwarding)
         ? this

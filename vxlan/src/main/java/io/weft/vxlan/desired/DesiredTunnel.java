@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param inbound what we accept from the peer: those that are draining, and last the newest
  * @param outbound what we send with; null until keys are agreed, and then nothing is sent
  * @param path where its packets go first
+ * @param expectsDetour whether the peer may be about to leave the default path
  */
 public record DesiredTunnel(
     InetAddress peer,
@@ -22,7 +23,20 @@ public record DesiredTunnel(
     Encapsulation encapsulation,
     List<SecurityAssociation> inbound,
     @Nullable SecurityAssociation outbound,
-    TunnelPath path) {
+    TunnelPath path,
+    boolean expectsDetour) {
+
+  /** A tunnel whose peer is not about to leave the default path. */
+  public DesiredTunnel(
+      InetAddress peer,
+      int udpPort,
+      Encapsulation encapsulation,
+      List<SecurityAssociation> inbound,
+      @Nullable SecurityAssociation outbound,
+      TunnelPath path) {
+    this(peer, udpPort, encapsulation, inbound, outbound, path, false);
+  }
+
   /** A tunnel to the peer's home address. */
   public DesiredTunnel(
       InetAddress peer,
@@ -45,7 +59,7 @@ public record DesiredTunnel(
 
   /** The same path under other keys. */
   public DesiredTunnel withKeys(List<SecurityAssociation> in, @Nullable SecurityAssociation out) {
-    return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path);
+    return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path, expectsDetour);
   }
 
   /** Whether this host's kernel or encryptor sends and receives it as ESP in UDP. */
@@ -55,6 +69,16 @@ public record DesiredTunnel(
 
   /** The same keys on another path. */
   public DesiredTunnel withPath(TunnelPath next) {
-    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, next);
+    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, next, expectsDetour);
+  }
+
+  /** The same tunnel, ready to receive on any path. */
+  public DesiredTunnel expectingDetour() {
+    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, path, true);
+  }
+
+  /** Whether the peer's packets are accepted in UDP, from any source. */
+  public boolean acceptsDetour() {
+    return expectsDetour || path instanceof TunnelPath.Hop;
   }
 }

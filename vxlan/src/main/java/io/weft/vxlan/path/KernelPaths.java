@@ -101,7 +101,7 @@ public final class KernelPaths implements AutoCloseable {
                 before.stream().filter(spis.inbound(peer)::contains).collect(Collectors.toSet())));
     hops.keySet().forEach(peer -> next.put(peer, spis.inbound(peer)));
     desired.tunnels().stream()
-        .filter(tunnel -> tunnel.path() instanceof Hop)
+        .filter(DesiredTunnel::acceptsDetour)
         .forEach(tunnel -> next.put(tunnel.peer(), spis.inbound(tunnel.peer())));
     next.values().removeIf(Set::isEmpty);
     return next;

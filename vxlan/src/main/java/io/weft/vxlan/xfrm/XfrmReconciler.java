@@ -349,14 +349,15 @@ public final class XfrmReconciler {
     }
 
     /**
-     * Adds the UDP twin of a protocol 50 SA once its tunnel leaves home, and returns whether there
-     * is one. It stays as long as the original, since it must not be added twice.
+     * Adds the UDP twin of a protocol 50 SA once its tunnel needs it, and returns whether there is
+     * one. It stays as long as the original, since it must not be added twice.
      */
     private boolean addInUdp(
         DesiredTunnel tunnel, SaSpec original, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
       int spi = original.keys().spi();
       Id id = new Id(original.destination(), SecurityAssociation.udpSpi(spi));
-      if (!added.contains(id) && (original.encapsulation() != null || !tunnel.usesUdp())) {
+      boolean needed = original.source().equals(local) ? tunnel.usesUdp() : tunnel.acceptsDetour();
+      if (!added.contains(id) && (original.encapsulation() != null || !needed)) {
         return false;
       }
       UdpEncapsulation udp =

@@ -69,6 +69,18 @@ abstract class RelayContract {
   }
 
   @Test
+  void aTunnelOnItsDefaultPathAcceptsAnExpectedDetour() throws Exception {
+    try (RelayHosts hosts = new RelayHosts(driver(), false)) {
+      hosts.relay(hosts.three, udp(hosts.one), udp(hosts.two));
+      hosts.paths(udp(hosts.three), TunnelPath.HOME);
+      KernelHosts.apply(
+          hosts.two,
+          hosts.state(hosts.two, hosts.tunnel(hosts.two, TunnelPath.HOME).expectingDetour()));
+      carries(hosts);
+    }
+  }
+
+  @Test
   void aliasedPeersTalkThroughFirewallsAndARotation() throws Exception {
     InetAddress alias = InetAddress.ofLiteral("240.0.0.7");
     try (RelayHosts hosts = new RelayHosts(driver(), false)) {

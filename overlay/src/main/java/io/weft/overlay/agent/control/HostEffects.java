@@ -118,6 +118,11 @@ public interface HostEffects {
    */
   boolean savePeers(List<KnownPeer> peers);
 
+  /** Saves which peers have a tunnel off its default path, and returns whether that is durable. */
+  default boolean saveDetours(List<NodeId> peers) {
+    return false;
+  }
+
   /** Saves which peers have a tunnel alias, and returns whether that is durable. */
   default boolean saveAliased(List<NodeId> peers) {
     return false;

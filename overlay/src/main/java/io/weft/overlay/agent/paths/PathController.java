@@ -23,17 +23,25 @@ import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.TunnelPath;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Connects path selection and relaying to the tunnels, the plan and the operator. */
 public final class PathController implements Controller {
-  /** How long new keys wait for a path. After that, frames are lost either way. */
+  /** How long new keys wait for a path before they try the default one. */
   private static final long KEY_HOLD_MILLIS = 4_000;
+
+  /** On a detour, the old keys may still work where the new ones would not. */
+  private static final long DETOUR_KEY_HOLD_MILLIS = 60_000;
 
   private final Cluster cluster;
   private final HostContext context;
@@ -42,9 +50,11 @@ public final class PathController implements Controller {
   private final ProbeTransport transport;
   private final Sessions sessions;
   private final Circuits circuits;
+  private final ExpectedDetours expected;
+  private final SavedDetours saved;
   private final ProbeResponder responder;
 
-  /** The peers whose new outbound SA is held, with the deadlines, earliest first. */
+  /** The peers whose new outbound SA is held, and since when. */
   private final LinkedHashMap<NodeId, Long> heldKeys = new LinkedHashMap<>();
 
   /** Offers that arrived before their sender's host record, as they do after a restart. */
@@ -60,7 +70,9 @@ public final class PathController implements Controller {
     this.tunnels = tunnels;
     local = new OwnAddresses(context);
     transport = new ProbeTransport(cluster, keyring, local);
-    sessions = new Sessions(cluster, tunnels, transport);
+    expected = new ExpectedDetours(context);
+    saved = new SavedDetours(context);
+    sessions = new Sessions(cluster, tunnels, transport, expected, saved);
     circuits = new Circuits(context, cluster.routing()::isPresent);
     responder = new ProbeResponder(cluster, transport, sessions, circuits);
   }
@@ -79,6 +91,7 @@ public final class PathController implements Controller {
     bus.onMessage(
         RegistryMessage.BodyCase.PATH,
         (peer, message) -> received(new Neighbour(peer, null), message.getPath()));
+    bus.on(UnderlayInput.FormerDetours.class, former -> saved.restore(former.peers()));
     bus.on(UnderlayInput.Bound.class, bound -> local.bound(bound.address()));
     bus.on(UnderlayInput.Paths.class, paths -> paths.statuses().forEach(this::measured));
     bus.on(HostInput.PlanApplied.class, plan -> circuits.applied(plan.version()));
@@ -153,7 +166,7 @@ public final class PathController implements Controller {
               session.need();
               session.search();
             });
-    heldKeys.putIfAbsent(peer, context.inMillis(KEY_HOLD_MILLIS));
+    heldKeys.putIfAbsent(peer, context.now());
     return true;
   }
 
@@ -184,19 +197,31 @@ public final class PathController implements Controller {
     }
     for (var held = heldKeys.entrySet().iterator(); held.hasNext(); ) {
       Map.Entry<NodeId, Long> entry = held.next();
-      if (isReady(entry.getKey()) || context.now() >= entry.getValue()) {
+      if (isReady(entry.getKey()) || context.now() >= releaseNanos(entry)) {
         held.remove();
         tunnels.releaseOutbound(entry.getKey());
       }
     }
     sessions.runDue();
     circuits.runDue();
+    expected.runDue();
+    saved.runDue();
   }
 
   @Override
   public long nextDeadlineNanos() {
     long next = Math.min(sessions.nextDeadlineNanos(), circuits.nextDeadlineNanos());
-    return heldKeys.isEmpty() ? next : Math.min(next, heldKeys.firstEntry().getValue());
+    next = Math.min(next, Math.min(expected.nextDeadlineNanos(), saved.nextDeadlineNanos()));
+    return heldKeys.isEmpty()
+        ? next
+        : heldKeys.entrySet().stream().mapToLong(this::releaseNanos).reduce(next, Math::min);
+  }
+
+  private long releaseNanos(Map.Entry<NodeId, Long> held) {
+    NodeId peer = held.getKey();
+    boolean detour = sessions.published().containsKey(peer) || saved.contains(peer);
+    return held.getValue()
+        + (detour ? DETOUR_KEY_HOLD_MILLIS : KEY_HOLD_MILLIS) * HostContext.NANOS_PER_MILLI;
   }
 
   /** Where the data plane is to send a peer's frames. */
@@ -208,9 +233,16 @@ public final class PathController implements Controller {
     return cluster.directory().isAliased(peer) ? new Neighbour(peer, null).hop() : TunnelPath.HOME;
   }
 
-  /** Adds the relay table to a plan. */
+  /** Adds the relay table to a plan, and the detours that a kernel must be told to accept. */
   public DesiredState addedTo(DesiredState plan) {
-    return enabled ? plan.relaying(circuits.entries()) : plan;
+    Set<InetAddress> handles = new LinkedHashSet<>();
+    if (context.options.driver() == DriverKind.KERNEL) {
+      Stream.concat(expected.peers().stream(), saved.peers().stream())
+          .map(cluster.directory()::tunnelHandle)
+          .filter(Objects::nonNull)
+          .forEach(handles::add);
+    }
+    return enabled ? plan.relaying(circuits.entries()).expectingDetours(handles) : plan;
   }
 
   /** The plan of this step has this version. */

@@ -39,6 +39,8 @@ final class PathSession {
 
     void discoverAddresses();
 
+    void expectDetour(NodeId peer);
+
     /** The session changed outside a call from its owner. */
     void changed(NodeId peer);
   }
@@ -155,6 +157,9 @@ final class PathSession {
 
   void peerDetours(boolean detour) {
     peerHasDetoured |= detour;
+    if (detour) {
+      environment.expectDetour(peer);
+    }
     if (detour != peerDetours) {
       peerDetours = detour;
       schedule.burst();
@@ -298,6 +303,9 @@ final class PathSession {
         response -> {
           candidate.history.answered(sample, context.now());
           candidate.tls = response.getTls();
+          if (!candidate.isUdp()) {
+            environment.expectDetour(peer);
+          }
           if (candidate == home) {
             PeerAddress observed = ProbeTransport.decode(response.getObserved());
             translated = observed != null && !observed.ip().equals(context.options.address().ip());

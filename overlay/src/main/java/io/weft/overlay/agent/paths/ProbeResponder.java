@@ -61,6 +61,13 @@ final class ProbeResponder {
   }
 
   private void answer(Neighbour from, NodeId origin, ProbeRequest request) {
+    boolean relayed = !from.id().equals(origin);
+    if (relayed && !request.getDetour() && !sessions.canAcceptDetour(origin)) {
+      return;
+    }
+    if (relayed || from.udp() == null) {
+      sessions.expectDetour(origin);
+    }
     if (request.getMutual() || request.getDetour()) {
       sessions.open(origin);
     }

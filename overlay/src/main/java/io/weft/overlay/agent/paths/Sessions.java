@@ -9,6 +9,7 @@ import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.TunnelPath;
 import java.util.Comparator;
@@ -32,6 +33,8 @@ final class Sessions implements PathSession.Environment {
   private final HostContext context;
   private final TunnelController tunnels;
   private final ProbeTransport transport;
+  private final ExpectedDetours expected;
+  private final SavedDetours saved;
   private final TreeMap<NodeId, PathSession> sessions = new TreeMap<>();
   private final TreeMap<NodeId, Published> published = new TreeMap<>();
   private final TreeSet<NodeId> changed = new TreeSet<>();
@@ -43,11 +46,18 @@ final class Sessions implements PathSession.Environment {
   private long discoveryNanos = Long.MIN_VALUE;
   private long sequence;
 
-  Sessions(Cluster cluster, TunnelController tunnels, ProbeTransport transport) {
+  Sessions(
+      Cluster cluster,
+      TunnelController tunnels,
+      ProbeTransport transport,
+      ExpectedDetours expected,
+      SavedDetours saved) {
     this.cluster = cluster;
     context = cluster.context();
     this.tunnels = tunnels;
     this.transport = transport;
+    this.expected = expected;
+    this.saved = saved;
   }
 
   /** The peer's session, for the caller to change. */
@@ -83,6 +93,15 @@ final class Sessions implements PathSession.Environment {
 
   /** Ends the sessions of peers that have moved or left. */
   void prune() {
+    saved.removeIf(
+        peer ->
+            home(peer) == null
+                && cluster
+                    .replica()
+                    .view()
+                    .host(peer)
+                    .filter(host -> host.state() != HostState.ACTIVE)
+                    .isPresent());
     detoured.removeIf(peer -> home(peer) == null);
     List.copyOf(sessions.keySet())
         .forEach(
@@ -143,6 +162,7 @@ final class Sessions implements PathSession.Environment {
     var now = new Published(session.tunnelPath(), session.selected());
     if (tunnels.keys(peer).outbound() != null) {
       detoured.remove(peer);
+      saved.set(peer, now.path() instanceof TunnelPath.Hop);
     }
     if (now.equals(standard)) {
       published.remove(peer);
@@ -202,6 +222,7 @@ final class Sessions implements PathSession.Environment {
             .filter(m -> cluster.links().isTranslated(peer, m.address()))
             .isPresent()
         || detoured.contains(peer)
+        || (saved.contains(peer) && tunnels.keys(peer).outbound() == null)
         || cluster.routing().reachability(peer).udpBlocked()
         || cluster.routing().reachability(context.self).udpBlocked()
         || cluster.directory().isAliased(peer)
@@ -250,6 +271,16 @@ final class Sessions implements PathSession.Environment {
                 .equals(routing.reachability(context.self).natAddress())
         ? Optional.empty()
         : Optional.of(new Neighbour(host, CandidateSet.dialled(cluster, host, home)));
+  }
+
+  @Override
+  public void expectDetour(NodeId peer) {
+    expected.add(peer);
+  }
+
+  /** False after a restart: an inherited SA has no known key to derive a UDP twin from. */
+  boolean canAcceptDetour(NodeId peer) {
+    return !tunnels.keys(peer).inbound().isEmpty();
   }
 
   boolean detours(NodeId peer) {

@@ -3,6 +3,7 @@ package io.weft.overlay.agent.underlay;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.path.PathStatus;
+import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -14,6 +15,9 @@ public sealed interface UnderlayInput extends HostInput {
 
   /** The previous agent had lowered the tunnel MTU to this because of a narrow path. */
   record FormerMtu(int innerMtu) implements UnderlayInput {}
+
+  /** The previous agent had these peers' tunnels off their default paths. */
+  record FormerDetours(List<NodeId> peers) implements UnderlayInput {}
 
   /** The ESP socket is bound to this address, which may differ from the advertised one. */
   record Bound(InetAddress address) implements UnderlayInput {}

@@ -11,15 +11,24 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The IDs of the peers that have a tunnel alias, one per line. */
-public final class AliasFile {
-  static final String NAME = "aliased-peers";
+/** A set of peers that the next agent needs for its inherited tunnels, one ID per line. */
+public final class PeerIdFile {
+  static final String ALIASED = "aliased-peers";
+  static final String DETOURED = "detoured-peers";
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
   private final Path file;
 
-  public AliasFile(Path dataDir) {
-    file = dataDir.resolve(NAME);
+  private PeerIdFile(Path file) {
+    this.file = file;
+  }
+
+  public static PeerIdFile aliased(Path dataDir) {
+    return new PeerIdFile(dataDir.resolve(ALIASED));
+  }
+
+  public static PeerIdFile detoured(Path dataDir) {
+    return new PeerIdFile(dataDir.resolve(DETOURED));
   }
 
   /** A damaged file reads as empty, which at worst interrupts tunnels until they have new keys. */
@@ -29,7 +38,7 @@ public final class AliasFile {
           ? Files.readAllLines(file).stream().map(NodeId::new).toList()
           : List.of();
     } catch (IOException | IllegalArgumentException _) {
-      LOG.warn("event=aliases-not-loaded cause=\"{} is damaged; reassigning aliases\"", file);
+      LOG.warn("event=aliases-not-loaded cause=\"{} is damaged; ignoring it\"", file);
       return List.of();
     }
   }
