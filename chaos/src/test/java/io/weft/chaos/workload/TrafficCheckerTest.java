@@ -27,12 +27,17 @@ class TrafficCheckerTest {
   private final List<Talk.Break> breaks = new ArrayList<>();
   private long duplicates;
   private long wrong;
+  private long readyNanos = 2 * Script.SECOND;
   private @Nullable Long steadyNanos = 80 * Script.SECOND;
   private Talked.@Nullable Capture capture;
 
   private String under(String f, String value) {
     script.strike(20, f, value);
     script.lift(30, "over", value);
+    return verdict();
+  }
+
+  private String verdict() {
     Talk talk =
         new Talk(
             "a",
@@ -44,8 +49,7 @@ class TrafficCheckerTest {
             duplicates,
             wrong,
             breaks);
-    script.told(
-        90, Talked.F, new Talked(2 * Script.SECOND, steadyNanos, List.of(talk), capture).toJson());
+    script.told(90, Talked.F, new Talked(readyNanos, steadyNanos, List.of(talk), capture).toJson());
     return script.judgedBy(new TrafficChecker());
   }
 
@@ -96,6 +100,25 @@ class TrafficCheckerTest {
   void aNarrowWayIsNotShut(String f, long ofTen, String verdict) {
     Collections.fill(arrived.subList(50, 60), ofTen);
     assertThat(under(f, OF_B)).startsWith(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"55, VALID", "65, INVALID"})
+  void aLaterFaultExtendsAnExemptionOnlyIfItInterruptsTheRecovery(int at, String verdict) {
+    script.strike(20, "crash", OF_B);
+    script.lift(30, "over", OF_B);
+    script.strike(at, "crash", "{'hosts':['c']}");
+    script.lift(75, "over", "{'hosts':['c']}");
+    arrived.set(2 * 70, 9L);
+    assertThat(verdict()).startsWith(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"29, VALID", "32, INVALID"})
+  void theFirstDatagramsMustArriveWithinTheBound(int at, String verdict) {
+    readyNanos = at * Script.SECOND;
+    Collections.fill(arrived.subList(0, 2 * at), 0L);
+    assertThat(verdict()).startsWith(verdict);
   }
 
   @Test

@@ -117,6 +117,7 @@ class SimCommandTest {
     assertThat(good.json().path("failed").isArray()).isTrue();
     assertThat(good.json().has("eventsPerSecond")).isTrue();
     assertThat(good.json().has("virtualSecondsPerSecond")).isTrue();
+    assertThat(good.json().path("exemptions").isObject()).isTrue();
     String never = SMALL.replace("60s}", "60s, sometimes: [host-left]}");
     Answer bad = weft("sim", "sweep", file(never), "--seeds", "1..1");
     assertThat(bad.code()).isEqualTo(1);

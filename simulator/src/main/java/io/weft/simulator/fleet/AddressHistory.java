@@ -9,6 +9,7 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.checker.AddressChecker;
+import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.checker.SetFullChecker;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.HistoryRecorder;
@@ -76,7 +77,11 @@ final class AddressHistory {
 
   /** Reads and judges; at a moment at which all hosts agree. */
   void judge() {
-    if (calls == 0 || fleet.world().halted() || !canBeJudged(fleet.scenario())) {
+    if (calls == 0 || fleet.world().halted()) {
+      return;
+    }
+    if (!canBeJudged(fleet.scenario())) {
+      fleet.findings().exempt(Exemption.ADDRESS_HISTORY);
       return;
     }
     for (FleetHost host : fleet.running().stream().limit(READERS).toList()) {

@@ -4,6 +4,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Lease;
+import io.weft.simulator.checker.Exemption;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
@@ -53,9 +54,12 @@ final class AddressMonitor {
       if (host.hasLeft()) {
         continue;
       }
-      boolean overruled = truth.isOverruled(host.identity(), known(host));
+      boolean overruled =
+          fleet.disruptions().everLost(host.number)
+              && truth.isOverruled(host.identity(), known(host));
       for (LocalEndpoint endpoint : host.disk().local.endpoints()) {
         if (overruled) {
+          fleet.findings().exempt(Exemption.HOST_REMOVED);
           checkHeeded(host, endpoint);
           continue;
         }

@@ -170,7 +170,8 @@ final class Convergence {
   }
 
   private boolean comesBack(FleetHost host) {
-    return host.running() || (!gone.contains(host.number) && !host.hasLeft());
+    boolean left = host.hasLeft() && fleet.disruptions().everLost(host.number);
+    return host.running() || (!gone.contains(host.number) && !left);
   }
 
   private void membership(List<FleetHost> core, Unmet missing) {
@@ -356,6 +357,7 @@ final class Convergence {
           continue;
         }
         if (silent.contains(entry.vtep()) && !vteps.contains(entry.vtep())) {
+          fleet.findings().exempt(Exemption.FAILED_HOST_ENTRIES);
           continue;
         }
         if (!entry.mac().equals(MacAddress.ZERO)) {

@@ -19,7 +19,8 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
   static FaultLines struck(Fleet fleet, FaultSpec fault, int number) {
     FaultLines lines = new FaultLines(fleet, fault, number);
     ObjectNode value = lines.value(FaultSpan.STRIKES).put("text", FaultText.of(fault));
-    if (!fleet.hosts().stream().allMatch(host -> host.kernel().paths().allHome())) {
+    if (lines.mayMeetDetours()
+        && !fleet.hosts().stream().allMatch(host -> host.kernel().paths().allHome())) {
       value.put(FaultSpan.DETOURS, true);
     }
     switch (fault) {
@@ -32,6 +33,20 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
     }
     fleet.history().fault(lines.kind(), value);
     return lines;
+  }
+
+  /** A history has no routes; {@link FrameWatch} checks the same frames hop by hop. */
+  private boolean mayMeetDetours() {
+    return !fleet.scenario().nats().isEmpty()
+        || !fleet.scenario().links().isEmpty()
+        || fleet.hosts().stream().anyMatch(RelayGraph::isGateway)
+        || fleet
+            .disruptions()
+            .recent(
+                other ->
+                    !other.fault().equals(fault)
+                        && (other.fault().kind().cuts()
+                            || other.is(FaultKind.LOSS, FaultKind.DELAY)));
   }
 
   /** Whether it holds for a time; else it is over as soon as it has struck. */

@@ -21,6 +21,7 @@ final class Fleet extends Environment {
   private static final int AUDITED = 16;
 
   private final Findings findings;
+  private final Disruptions disruptions;
   private final HistoryRecorder history;
   private final SortedMap<Integer, FleetHost> hosts = new TreeMap<>();
   private int endpointCount;
@@ -28,6 +29,7 @@ final class Fleet extends Environment {
   Fleet(Scenario scenario, long seed, RunObserver observer) {
     super(scenario, seed, observer);
     this.findings = new Findings(this);
+    this.disruptions = new Disruptions(scenario, world());
     this.history = new HistoryRecorder(world()::nowNanos);
     WeftConfig settings = configuration(Map.of());
     for (ScenarioHost spec : scenario.hosts()) {
@@ -47,6 +49,10 @@ final class Fleet extends Environment {
   /** What contending users asked and were told, and the faults when they began. */
   HistoryRecorder history() {
     return history;
+  }
+
+  Disruptions disruptions() {
+    return disruptions;
   }
 
   Findings findings() {

@@ -39,6 +39,16 @@ final class Flow {
     this.to = to;
   }
 
+  FrameWays.Way way() {
+    return new FrameWays.Way(
+        from.host(),
+        from.host().address().ip(),
+        from.port(),
+        to.host(),
+        to.host().address().ip(),
+        to.port());
+  }
+
   List<End> ends() {
     return List.of(from, to);
   }

@@ -2,8 +2,8 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.HostState;
-import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.TunnelPath;
+import io.weft.simulator.checker.Exemption;
+import io.weft.simulator.scenario.FaultKind;
 import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.Map;
@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/** Finds ways for frames that are open, and tells whether one still must be, and still is. */
+/** Finds pairs of endpoints to send frames between, and tracks whether they still exist. */
 final class FrameWays {
   /** From one endpoint to another, each with its host's address when the way was found. */
   record Way(
@@ -23,36 +22,26 @@ final class FrameWays {
       FleetHost to,
       InetAddress toAddress,
       HostKernel.Port receiver) {
-    /** Where the sender's forwarding entry points. */
-    InetAddress vtep() {
-      return from
-          .kernel()
-          .forwarding()
-          .vteps(DeviceNames.vxlan(sender.order().vni()), HostKernel.mac(receiver))
-          .stream()
-          .findFirst()
-          .orElse(toAddress);
-    }
-
-    boolean touches(FleetHost host) {
-      return from == host || to == host;
-    }
-
     boolean touches(String shortId) {
       return from.identity().shortForm().equals(shortId)
           || to.identity().shortForm().equals(shortId);
     }
   }
 
-  /** Why a frame does not come to where it should. */
-  record Broken(String invariant, String where) {}
+  /** A restarted agent drops inherited tunnels to unknown hosts between these two times. */
+  private static final long PATIENCE_NANOS = 40_000_000_000L;
+
+  private static final long SETTLED_NANOS = 55_000_000_000L;
 
   private final Fleet fleet;
   private final RaftTruth truth;
-  private final PacketWalk walk;
+  private final LossExemptions exemptions;
 
   /** Endpoints that users take away: others hear of it before their interfaces are gone. */
   private final Set<String> leaving = new TreeSet<>();
+
+  /** A detach that was refused may still take effect. */
+  private final Set<String> everDetached = new TreeSet<>();
 
   /** Hosts whose process has ended, and when each last started again. */
   private final Map<Integer, Long> restartedNanos = new TreeMap<>();
@@ -60,7 +49,7 @@ final class FrameWays {
   FrameWays(Fleet fleet, RaftTruth truth) {
     this.fleet = fleet;
     this.truth = truth;
-    this.walk = new PacketWalk(fleet);
+    this.exemptions = new LossExemptions(fleet);
   }
 
   /** Its process has ended. */
@@ -82,24 +71,36 @@ final class FrameWays {
   void detached(String endpointId, boolean goes) {
     if (goes) {
       leaving.add(endpointId);
+      everDetached.add(endpointId);
     } else {
       leaving.remove(endpointId);
     }
   }
 
-  /** The way between the first two endpoints of one network, if it is open. */
-  Optional<Way> open(FleetHost from, FleetHost to) {
-    if (from.tunnelIsIdle(to) || to.tunnelIsIdle(from)) {
-      return Optional.empty();
-    }
-    // By a forwarding entry, not by chance: to whom all is sent may know nothing of it.
-    return between(from, to)
-        .filter(
-            way ->
-                stands(way)
-                    && end(way) instanceof PacketWalk.Delivered there
-                    && !there.flooded()
-                    && there.endpointId().equals(way.receiver().endpointId()));
+  LossExemptions exemptions() {
+    return exemptions;
+  }
+
+  /** Whether a fault may have kept the peer's identity or address from a restarted host's disk. */
+  boolean mayNotKnow(FleetHost host, FleetHost peer) {
+    long restarted = restartedNanos(host);
+    Disruptions faults = fleet.disruptions();
+    return restarted >= 0
+        && fleet.world().nowNanos() - restarted > PATIENCE_NANOS
+        && fleet.world().nowNanos() - restarted < SETTLED_NANOS
+        && (faults.everLost(peer.number)
+            || faults.since(
+                0,
+                fault ->
+                    (fault.is(FaultKind.JOIN) && fault.names(peer.number))
+                        || (fault.is(FaultKind.FULL_DISK) && fault.names(host.number))));
+  }
+
+  /** As {@link #between}, if both endpoints exist and their tunnel is in use. */
+  Optional<Way> inUse(FleetHost from, FleetHost to) {
+    return from.tunnelIsIdle(to) || to.tunnelIsIdle(from)
+        ? Optional.empty()
+        : between(from, to).filter(this::hasEnds);
   }
 
   /** The way between the first two endpoints of one network. */
@@ -115,37 +116,35 @@ final class FrameWays {
     return Optional.empty();
   }
 
-  /**
-   * Sends a frame along a way.
-   *
-   * @param invariant what it is against when the frame gets lost
-   * @return null when it arrives
-   */
-  @Nullable Broken broken(Way way, String invariant) {
-    return switch (end(way)) {
-      case PacketWalk.Lost lost -> new Broken(invariant, lost.where());
-      case PacketWalk.InClear clear -> new Broken("INV-SEC-1", clear.where());
-      case PacketWalk.Delivered there ->
-          there.endpointId().equals(way.receiver().endpointId())
-              ? null
-              : new Broken(invariant, "it is delivered to endpoint " + there.endpointId());
-    };
+  /** Whether an endpoint is gone, which is a violation unless a user or a fault caused it. */
+  boolean hasEnded(Way way, String invariant) {
+    return hasEnded(way.from(), way.fromAddress(), way.sender(), invariant)
+        || hasEnded(way.to(), way.toAddress(), way.receiver(), invariant);
   }
 
-  private PacketWalk.End end(Way way) {
-    return walk.walk(way.from(), way.sender(), way.receiver());
-  }
-
-  /** Whether both ends are there, and there is a path for what is sent. */
-  boolean stands(Way way) {
-    int from = way.from().number;
-    int to = way.to().number;
-    if (!hasEnds(way) || fleet.fabric().tunnelFaults().affects(from, to)) {
+  private boolean hasEnded(
+      FleetHost host, InetAddress address, HostKernel.Port port, String invariant) {
+    if (isThere(host, address, port)) {
       return false;
     }
-    return way.from().kernel().paths().path(way.vtep()) instanceof TunnelPath.Home
-        ? fleet.fabric().udpPasses(from, to)
-        : !(end(way) instanceof PacketWalk.Lost lost && lost.onDetour());
+    if (everDetached.contains(port.endpointId())
+        || truth.view().networks().stream()
+            .noneMatch(network -> network.vni() == port.order().vni())) {
+      return true;
+    }
+    Disruptions faults = fleet.disruptions();
+    if (faults.everLost(host.number)
+        || faults.since(0, fault -> fault.is(FaultKind.CORRUPT_FILE) && fault.names(host.number))) {
+      fleet.findings().exempt(Exemption.ENDPOINT_LOST);
+    } else {
+      fleet
+          .findings()
+          .violated(
+              invariant,
+              host,
+              "lost endpoint " + port.endpointId() + " or its lease, although nobody detached it");
+    }
+    return true;
   }
 
   boolean hasEnds(Way way) {

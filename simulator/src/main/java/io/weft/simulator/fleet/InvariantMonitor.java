@@ -12,6 +12,7 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.request.Refusal;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
+import io.weft.simulator.checker.Exemption;
 import io.weft.vxlan.desired.DesiredState;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -137,6 +138,8 @@ final class InvariantMonitor implements HostMonitor {
     FleetHost host = fleet.host(number);
     if (host.disk().hasSpace() || !isIoFailure(error)) {
       thrown("engine-threw", host, error);
+    } else {
+      findings.exempt(Exemption.DISK_FULL);
     }
     measures.count("engine-task-failed");
     fleet.world().trace().add(9);
@@ -220,6 +223,7 @@ final class InvariantMonitor implements HostMonitor {
       case "member-left" -> findings.mark("host-left");
       case "host-removed" -> {
         findings.mark("host-removed");
+        ways.exemptions().removed(event.subject());
         frames.removed(event.subject());
         rotations.removed(event.subject());
       }
@@ -409,6 +413,7 @@ final class InvariantMonitor implements HostMonitor {
     addresses.look();
     members.look();
     frames.look();
+    rotations.look();
     relays.look();
     deletions.look();
     features.look();

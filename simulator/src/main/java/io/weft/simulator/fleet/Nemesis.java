@@ -92,6 +92,7 @@ final class Nemesis {
     long until = fault.forMillis() == 0 ? 0 : fault.endMillis() * NANOS_PER_MILLI;
     fleet.observer().fault(at, until, fault.kind().key(), FaultText.of(fault));
     fleet.world().trace().add(fault.kind().key());
+    fleet.disruptions().injected(fault);
     strike(fault);
     FaultLines lines = FaultLines.struck(fleet, fault, ++struck);
     if (lines.lasts()) {

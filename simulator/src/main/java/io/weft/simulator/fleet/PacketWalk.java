@@ -52,16 +52,8 @@ final class PacketWalk {
     }
   }
 
-  /**
-   * It got lost, and where.
-   *
-   * @param onDetour the underlay dropped it on a path other than home
-   */
-  record Lost(String where, boolean onDetour) implements End {
-    Lost(String where) {
-      this(where, false);
-    }
-  }
+  /** It got lost, and where. */
+  record Lost(String where) implements End {}
 
   /** It left the host in clear (INV-SEC-1). */
   record InClear(String where) implements End {}
@@ -159,7 +151,7 @@ final class PacketWalk {
     TunnelPath path = kernel.paths().path(vtep);
     boolean home = path instanceof TunnelPath.Home;
     return switch (send(from, path, sa, innerMtu)) {
-      case UnderlayWalk.Dropped(var why) -> new Lost(way + why, !home);
+      case UnderlayWalk.Dropped(var why) -> new Lost(way + why);
       case UnderlayWalk.Arrived route -> arrive(new Packet(from, route, home, sa, vni, mac));
     };
   }
@@ -186,11 +178,6 @@ final class PacketWalk {
     MacAddress mac = packet.mac();
     String where = "host " + packet.to().number + " from host " + packet.from().number + ": ";
     SaSpec inbound = kernel.xfrm().association(kernel.local(), sa.keys().spi());
-    if (inbound == null
-        && !packet.home()
-        && kernel.xfrm().association(kernel.local(), sa.keys().spi() & Integer.MAX_VALUE) != null) {
-      return new Lost(where + "the receiver has the keys, but has not left protocol 50 yet", true);
-    }
     if (inbound == null
         || !inbound.keys().equals(sa.keys())
         || (packet.home() && (inbound.encapsulation() == null) != (sa.encapsulation() == null))) {

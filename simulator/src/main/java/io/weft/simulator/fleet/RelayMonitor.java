@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.registry.FeatureLevel;
+import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.network.Addressing;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.vxlan.desired.RelayEntry;
@@ -36,6 +37,7 @@ final class RelayMonitor {
   private final PacketWalk frames;
   private final UnderlayWalk packets;
   private Map<Pair, Integer> failures = Map.of();
+  private final Map<Pair, FrameWatch> watches = new LinkedHashMap<>();
   private final RandomGenerator random;
   private List<FleetHost> sampledMembers = List.of();
   private List<Pair> sample = List.of();
@@ -70,6 +72,7 @@ final class RelayMonitor {
     } else {
       sampledMembers = List.of();
       sample = List.of();
+      watches.clear();
     }
   }
 
@@ -92,11 +95,13 @@ final class RelayMonitor {
             .filter(ways::isMember)
             .filter(
                 host ->
-                    Objects.requireNonNull(host.core()).registry().featureLevel()
-                        > FeatureLevel.BASE)
+                    !fleet.disruptions().holdsFeatureLevel()
+                        || Objects.requireNonNull(host.core()).registry().featureLevel()
+                            > FeatureLevel.BASE)
             .toList();
     if (!members.equals(sampledMembers)) {
       sampledMembers = members;
+      watches.clear();
       sample = sample(members);
     }
     return sample;
@@ -123,14 +128,25 @@ final class RelayMonitor {
 
   private void check(Pair pair, int failed) {
     FrameWays.Way way = ways.between(pair.from(), pair.to()).filter(ways::hasEnds).orElse(null);
+    watches.computeIfPresent(pair, (_, known) -> known.way().equals(way) ? known : null);
     if (way == null) {
       return;
+    }
+    FrameWatch watch =
+        watches.computeIfAbsent(pair, _ -> FrameWatch.open(fleet, ways, way, false).orElse(null));
+    if (watch != null) {
+      watch.check("INV-NET-6", "although a route exists");
     }
     switch (frames.walk(way.from(), way.sender(), way.receiver())) {
       case PacketWalk.Delivered delivered -> mark(pair, delivered.packet().route());
       case PacketWalk.InClear clear ->
           fleet.findings().violated("INV-SEC-1", pair.from(), clear.where());
-      case PacketWalk.Lost _ when failed < MAX_FAILURES -> failures.put(pair, failed + 1);
+      case PacketWalk.Lost _ when failed < MAX_FAILURES -> {
+        failures.put(pair, failed + 1);
+        if (watch == null) {
+          fleet.findings().exempt(Exemption.ROUTE_SETUP);
+        }
+      }
       case PacketWalk.Lost lost ->
           fleet
               .findings()

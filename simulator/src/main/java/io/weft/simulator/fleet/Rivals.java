@@ -211,7 +211,16 @@ final class Rivals {
         new LinearizabilityChecker(
                 new NetworkNames(), "INV-RAFT-1", LinearizabilityChecker.MOST_POSITIONS)
             .check(history.history());
-    verdict.gaps().forEach(gap -> fleet.note("not checked: " + gap));
+    verdict
+        .gaps()
+        .forEach(
+            gap ->
+                fleet
+                    .findings()
+                    .violated(
+                        "INV-RAFT-1",
+                        null,
+                        "could not be checked: " + gap + "; use fewer users or more networks"));
     verdict
         .violations()
         .forEach(v -> fleet.findings().violated(v.timeNanos(), v.invariant(), null, v.detail()));

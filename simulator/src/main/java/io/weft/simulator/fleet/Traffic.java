@@ -4,9 +4,12 @@ import io.weft.simulator.checker.traffic.CaptureChecker;
 import io.weft.simulator.checker.traffic.Talk;
 import io.weft.simulator.checker.traffic.Talked;
 import io.weft.simulator.checker.traffic.TrafficChecker;
+import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.Work;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Traffic {
   /** So many hosts talk, each to each: the first that have an endpoint in the network. */
   private static final int MOST_HOSTS = 5;
+
+  /** A relay that was asked to leave may forward for this long. */
+  private static final long LEAVING_NANOS = 15_000_000_000L;
 
   private static final String USER = "talker";
 
@@ -89,6 +95,7 @@ final class Traffic {
     /** A flow ends with either of its endpoints. */
     private final List<Flow> going = new ArrayList<>();
 
+    private final Map<Flow, FrameWatch> watches = new LinkedHashMap<>();
     private long beganNanos = fleet.world().nowNanos();
     private int struck = nemesis.struck();
     private @Nullable Long readyNanos;
@@ -113,10 +120,15 @@ final class Traffic {
         steadyNanos = null;
       }
       struck = nemesis.struck();
+      watches.values().removeIf(watch -> monitor.ways().hasEnded(watch.way(), "INV-NET-1"));
       going.removeIf(flow -> !flow.ends().stream().allMatch(Traffic.this::isThere));
       boolean all = true;
       for (Flow flow : going) {
         all &= flow.send();
+        watch(flow);
+      }
+      if (!all && fleet.disruptions().since(now - LEAVING_NANOS, f -> f.is(FaultKind.LEAVE))) {
+        steadyNanos = null;
       }
       if (all && readyNanos == null) {
         readyNanos = now;
@@ -128,6 +140,15 @@ final class Traffic {
         }
       }
       fleet.world().after(Talk.SLOT_NANOS, this::slot);
+    }
+
+    private void watch(Flow flow) {
+      FrameWatch watch =
+          watches.computeIfAbsent(
+              flow, _ -> FrameWatch.open(fleet, monitor.ways(), flow.way(), true).orElse(null));
+      if (watch != null) {
+        watch.check("INV-NET-1", "with no fault to explain it");
+      }
     }
 
     /** A model's wire misses nothing, and is not tried with packets in clear. */

@@ -77,11 +77,16 @@ final class TunnelProbes {
   void checkWorkedAround() {
     for (FleetHost host : fleet.running()) {
       HostCore core = host.core();
-      if (core == null || core.registry().featureLevel() == FeatureLevel.BASE) {
+      if (core == null
+          || (fleet.disruptions().holdsFeatureLevel()
+              && core.registry().featureLevel() == FeatureLevel.BASE)) {
         continue;
       }
       for (WatchedPeer peer : core.watchedPeers()) {
-        if (peer.present() && walk.probe(host, peer.address(), peer.fullBytes()) == null) {
+        FleetHost other = fleet.byId(peer.id());
+        if (other != null
+            && other.running()
+            && walk.probe(host, peer.address(), peer.fullBytes()) == null) {
           fleet
               .findings()
               .violated(

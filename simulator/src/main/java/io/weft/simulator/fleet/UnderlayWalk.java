@@ -6,12 +6,12 @@ import io.weft.simulator.network.Addressing;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.RelayEntry;
-import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Follows an ESP packet through NATs, links and relays. */
@@ -29,6 +29,14 @@ final class UnderlayWalk {
 
   record Dropped(String why) implements Outcome {}
 
+  /** One hop that a packet attempts, by host numbers. */
+  record Leg(int from, int to, boolean link) {
+    @Override
+    public String toString() {
+      return from + (link ? " TLS " : " > ") + to;
+    }
+  }
+
   private record Forwarded(FleetHost relay, RelayEntry entry) {}
 
   private final Fleet fleet;
@@ -36,7 +44,14 @@ final class UnderlayWalk {
   /** False for a checker's packets, which must not create or refresh NAT mappings. */
   private final boolean sent;
 
+  private final Consumer<Leg> tracer;
+
   UnderlayWalk(Fleet fleet, boolean sent) {
+    this(fleet, sent, _ -> {});
+  }
+
+  UnderlayWalk(Fleet fleet, boolean sent, Consumer<Leg> tracer) {
+    this.tracer = tracer;
     this.sent = sent;
     this.fleet = fleet;
   }
@@ -58,9 +73,6 @@ final class UnderlayWalk {
     while (outcome instanceof Arrived at) {
       overLink |= at.overLink();
       RelayEntry entry = at.host().kernel().paths().relay(at.from(), spi).orElse(null);
-      if (entry == null && expectsRetiredAddress(at.host(), spi)) {
-        return new Dropped("the NAT before relay " + at.host().number + " has a new address");
-      }
       if (entry == null) {
         return new Arrived(
             at.host(), at.from(), passed.stream().map(Forwarded::relay).toList(), overLink);
@@ -75,15 +87,6 @@ final class UnderlayWalk {
       outcome = hop(at.host(), entry.to(), bytes);
     }
     return outcome;
-  }
-
-  private boolean expectsRetiredAddress(FleetHost relay, int spi) {
-    return relay.kernel().paths().relays().stream()
-        .filter(entry -> entry.spi() == spi || SecurityAssociation.udpSpi(entry.spi()) == spi)
-        .anyMatch(
-            entry ->
-                entry.from() instanceof TunnelPath.Udp(var from)
-                    && fleet.fabric().addressing().isRetired(from.getAddress()));
   }
 
   private Outcome hop(FleetHost from, TunnelPath.Hop hop, int bytes) {
@@ -104,6 +107,9 @@ final class UnderlayWalk {
   }
 
   private Outcome link(FleetHost from, @Nullable FleetHost to) {
+    if (to != null) {
+      tracer.accept(new Leg(from.number, to.number, true));
+    }
     return to != null && fleet.fabric().linked(from.number, to.number)
         ? new Arrived(to, new TunnelPath.Link(from.identity().toString()), List.of(), true)
         : new Dropped("host " + from.number + " has no working link to its next hop");
@@ -111,6 +117,7 @@ final class UnderlayWalk {
 
   private Outcome cross(
       FleetHost from, FleetHost to, PeerAddress source, Encapsulation encapsulation, int bytes) {
+    tracer.accept(new Leg(from.number, to.number, false));
     Fabric fabric = fleet.fabric();
     if (to.machineOff()) {
       return new Dropped("host " + to.number + " is off");

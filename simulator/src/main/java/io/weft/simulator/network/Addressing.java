@@ -7,11 +7,9 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +44,6 @@ public final class Addressing {
   private final Map<InetAddress, Realm> lans = new LinkedHashMap<>();
   private final Realm[] realms;
   private final PeerAddress[] addresses;
-  private final Set<InetAddress> everPublic = new LinkedHashSet<>();
   private int publicAddresses;
 
   /** Hosts behind a NAT get private addresses instead of those given. */
@@ -143,11 +140,6 @@ public final class Addressing {
     return host == null ? null : new Arrival(host, source, destination);
   }
 
-  /** Whether a NAT lost this public address in a rebind. */
-  public boolean isRetired(InetAddress ip) {
-    return everPublic.contains(ip) && !lans.containsKey(ip);
-  }
-
   /** Gives a host's NAT a new public address and empty tables. */
   void rebind(int host) {
     Realm lan = realms[host];
@@ -155,7 +147,6 @@ public final class Addressing {
     InetAddress address = PUBLIC_BASE.plus(++publicAddresses).toInetAddress();
     lans.values().remove(lan);
     lans.put(address, lan);
-    everPublic.add(address);
     lan.tables.clear();
     if (nat.doubled()) {
       lan.tables.add(new NatTable(world, nat, CARRIER_CUSTOMER));

@@ -34,9 +34,4 @@ public final class TunnelFaults {
         && !blocked.isEmpty()
         && blocked.stream().anyMatch(pair -> pair[0] == from && pair[1] == to);
   }
-
-  /** Whether any packet in either direction could be dropped. */
-  public boolean affects(int one, int other) {
-    return drops(one, other, true, Integer.MAX_VALUE);
-  }
 }

@@ -195,7 +195,10 @@ class FleetRunTest {
             new FaultSpec.Isolate(14_000, 1_000, List.of(3)),
             new FaultSpec.Isolate(20_000, 10_000, List.of(3)),
             new FaultSpec.Pause(25_000, 10_000, List.of(2)));
-    List<Operation> history = run(scenario(3, 60_000, work, faults), 1).history();
+    RunResult result = run(scenario(3, 60_000, work, faults), 1);
+    // Four flows lose two frames a second for 11 s.
+    assertThat(result.exemptions()).containsEntry("path-cut", 88L);
+    List<Operation> history = result.history();
 
     assertThat(FaultSpan.of(history))
         .extracting(FaultSpan::kind, fault -> fault.untilNanos() / 1_000_000)

@@ -38,6 +38,39 @@ final class RelayMutantsTest {
                     PlantedRelayFaults.class))));
   }
 
+  static Stream<Arguments> lossesOnDetours() {
+    String paths = "io.weft.overlay.agent.paths.";
+    return Stream.of(
+        Arguments.of(
+            "regressions/kernel-leaves-working-path.yaml",
+            "INV-SEC-3",
+            Mutant.of(
+                "a kernel accepts a detour only once it uses one",
+                new Mutant.DoesNothing(paths + "ExpectedDetours", "add"))),
+        Arguments.of(
+            "regressions/both-ends-of-a-relay-restart.yaml",
+            "INV-NET-4",
+            Mutant.of(
+                "a restart forgets the detours",
+                new Mutant.DoesNothing(paths + "SavedDetours", "restore"))),
+        Arguments.of(
+            "regressions/rekey-over-a-slow-relay.yaml",
+            "INV-SEC-3",
+            Mutant.of(
+                "new keys wait no longer on a detour",
+                new Mutant.CallAnswers(
+                    paths + "PathController", "releaseNanos", "containsKey", false),
+                new Mutant.DoesNothing(paths + "SavedDetours", "contains"))));
+  }
+
+  /** {@link RegressionsTest} is the control. */
+  @ParameterizedTest
+  @MethodSource("lossesOnDetours")
+  void noExemptionHidesALossOnADetour(String scenario, String invariant, Mutant mutant)
+      throws Exception {
+    assertThat(new MutantLoader(mutant).finds(scenario + " " + invariant, "are lost", 1)).isTrue();
+  }
+
   @ParameterizedTest
   @MethodSource("mutants")
   void theInvariantAloneCatchesIt(String invariant, Mutant mutant) throws Exception {

@@ -77,7 +77,7 @@ public final class TrafficChecker implements Checker {
       }
       List<FaultSpan> its = talked.its(faults);
       for (Talk talk : talked.flows()) {
-        Way way = new Way(talked, talk, its, violations);
+        Way way = new Way(talked, talk, its, faults, violations);
         way.judgeContent(line.timeNanos());
         way.judgeLoss(ofLoss);
         way.judgeNarrowness();
@@ -111,7 +111,11 @@ public final class TrafficChecker implements Checker {
 
   /** The way from one host to another. */
   private record Way(
-      Talked talked, Talk talk, List<FaultSpan> faults, List<Verdict.Violation> violations) {
+      Talked talked,
+      Talk talk,
+      List<FaultSpan> faults,
+      List<FaultSpan> ofAllRounds,
+      List<Verdict.Violation> violations) {
     void judgeContent(long nanos) {
       if (talk.wrong() > 0) {
         violated(NET, nanos, "corrupted data arrived " + talk.wrong() + " times");
@@ -215,14 +219,26 @@ public final class TrafficChecker implements Checker {
       Long ready = talked.readyNanos();
       Long steady = talked.steadyNanos();
       if (ready == null || fromNanos < ready) {
-        return true;
+        return fromNanos <= recoveredNanos(talk.nanos(0));
       }
       return (steady == null || fromNanos < steady)
           && causes.stream()
               .anyMatch(
                   fault ->
                       fault.comesBetween(talk.from(), talk.to())
-                          && untilNanos > fault.fromNanos() - UNDER_WAY_NANOS);
+                          && untilNanos > fault.fromNanos() - UNDER_WAY_NANOS
+                          && fromNanos <= recoveredNanos(fault.untilNanos()));
+    }
+
+    /** The bound after this time, which starts again with each fault that interrupts it. */
+    private long recoveredNanos(long nanos) {
+      long calmNanos = nanos;
+      for (FaultSpan fault : ofAllRounds) {
+        if (fault.fromNanos() - BOUND_NANOS <= calmNanos) {
+          calmNanos = Math.max(calmNanos, fault.untilNanos());
+        }
+      }
+      return Math.min(calmNanos, Long.MAX_VALUE - BOUND_NANOS) + BOUND_NANOS;
     }
 
     private void violated(String invariant, long nanos, String what) {

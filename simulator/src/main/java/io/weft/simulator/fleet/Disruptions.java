@@ -1,0 +1,112 @@
+package io.weft.simulator.fleet;
+
+import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.FaultKind;
+import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.Protocol;
+import io.weft.simulator.scenario.Scenario;
+import io.weft.simulator.scenario.Work;
+import io.weft.simulator.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/** The faults injected so far. Exemptions derive from these, and from nothing an agent did. */
+final class Disruptions {
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /** The end of a permanent fault; bounds can be added to it without overflow. */
+  private static final long NEVER = Long.MAX_VALUE / 2;
+
+  record Disruption(
+      FaultSpec fault, long fromNanos, long untilNanos, BiPredicate<Integer, Integer> cuts) {
+    boolean is(FaultKind... kinds) {
+      return List.of(kinds).contains(fault.kind());
+    }
+
+    boolean names(int host) {
+      return FaultHosts.of(fault).contains(host);
+    }
+
+    boolean blocks(Protocol protocol, int from, int to) {
+      return cuts.test(from, to)
+          && (!(fault instanceof FaultSpec.Block block) || block.protocol() == protocol);
+    }
+
+    boolean separates(Protocol protocol, int one, int other) {
+      return blocks(protocol, one, other) || blocks(protocol, other, one);
+    }
+
+    /** Whether it takes away its hosts' data planes, addresses or memberships. */
+    boolean losesHost() {
+      return fault instanceof FaultSpec.Crash crash
+          ? crash.loseUnsynced() || crash.tornWrite()
+          : is(
+              FaultKind.WIPE,
+              FaultKind.LEAVE,
+              FaultKind.ADDRESS,
+              FaultKind.RESTORE,
+              FaultKind.MIGRATE);
+    }
+  }
+
+  private final Scenario scenario;
+  private final World world;
+  private final List<Disruption> all = new ArrayList<>();
+
+  Disruptions(Scenario scenario, World world) {
+    this.scenario = scenario;
+    this.world = world;
+  }
+
+  void injected(FaultSpec fault) {
+    long untilNanos =
+        fault.kind() == FaultKind.CRASH && fault.forMillis() == 0
+            ? NEVER
+            : Math.min(scenario.endMillis(fault), scenario.endMillis()) * NANOS_PER_MILLI;
+    all.add(new Disruption(fault, world.nowNanos(), untilNanos, Cuts.of(fault, scenario.hosts())));
+  }
+
+  /** Whether such a fault was in place at or after this time. */
+  boolean since(long nanos, Predicate<Disruption> such) {
+    return all.stream().anyMatch(each -> each.untilNanos() >= nanos && such.test(each));
+  }
+
+  /** Whether such a fault is in place, or ended within the scenario's convergence bound. */
+  boolean recent(Predicate<Disruption> such) {
+    return since(world.nowNanos() - recoveryNanos(), such);
+  }
+
+  /** Whether more than one fault has been in place since then. */
+  boolean overlapSince(long nanos) {
+    return all.stream().filter(each -> each.untilNanos() >= nanos).count() > 1;
+  }
+
+  long recoveryNanos() {
+    return scenario.expect().convergedWithinMillis() * NANOS_PER_MILLI;
+  }
+
+  /** Whether the workload has had an operator remove the host. */
+  boolean removalRequested(int host) {
+    return scenario.workload().stream()
+        .anyMatch(
+            work ->
+                work instanceof Work.RemoveHost remove
+                    && remove.host() == host
+                    && remove.atMillis() * NANOS_PER_MILLI <= world.nowNanos());
+  }
+
+  /** Whether a fault or an operator has ever taken the host away. */
+  boolean everLost(int host) {
+    return removalRequested(host) || since(0, each -> each.losesHost() && each.names(host));
+  }
+
+  /** Whether the scenario keeps any host from using the newest features, such as relays. */
+  boolean holdsFeatureLevel() {
+    String key = "maxFeatureLevel";
+    return scenario.config().containsKey(key)
+        || scenario.hosts().stream().anyMatch(host -> host.config().containsKey(key));
+  }
+}
