@@ -106,13 +106,14 @@ public final class BridgeFirewall implements AutoCloseable {
   private long lookedNanos;
 
   /**
-   * Whether the firewall is asked about bridged frames here, and there is no program to have it let
-   * Weft's pass.
+   * Whether bridged frames pass through a filter table, and iptables is missing to accept Weft's.
    */
   public static boolean isOutOfReach() {
     for (Family family : Family.values()) {
       try {
-        if (isAsked(family) && FirewallProgram.find(family.program).isEmpty()) {
+        if (isAsked(family)
+            && (hasNftFilter() || family.legacy.exists())
+            && FirewallProgram.find(family.program).isEmpty()) {
           return true;
         }
       } catch (IOException e) {
