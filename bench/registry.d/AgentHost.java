@@ -1,37 +1,36 @@
 package io.weft.node.agent;
-import io.weft.node.services.BalancerWorker;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weft.overlay.registry.HostCommands;
-import io.weft.overlay.registry.FeatureLevel;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.signing.IdentitySigner;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.node.cli.OldGeneration;
-import io.weft.node.datadir.HostFiles;
-import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.config.Settings;
 import io.weft.node.control.ControlLoop;
 import io.weft.node.control.Inbox;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.dataplane.PortWirer;
-import io.weft.node.events.EventLog;
 import io.weft.node.events.AuditTrail;
+import io.weft.node.events.EventLog;
 import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.services.BalancerWorker;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
-import io.weft.overlay.endpoint.LocalState;
-import io.weft.overlay.request.Refusal;
-import io.weft.overlay.request.Reply;
-import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
 import io.weft.security.audit.AuditLog;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
@@ -39,6 +38,7 @@ import io.weft.security.tunnel.HybridExchange;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.ProbeLink;
 import io.weft.vxlan.driver.TunnelStats;
 import io.weft.vxlan.ffi.NativeHeap;
@@ -110,7 +110,8 @@ final class AgentHost {
             new IdentitySigner(identity),
             RandomGenerator.of("L64X128MixRandom"));
     DataPlaneWorker worker =
-        new DataPlaneWorker(new Nowhere(), new NoPorts(), inbox::put, AgentHost::failed);
+        new DataPlaneWorker(
+            new Nowhere(), new NoPorts(), new Managers(List.of()), inbox::put, AgentHost::failed);
     AgentEffects effects =
         new AgentEffects(
             transport,
@@ -207,15 +208,6 @@ final class AgentHost {
   }
 
   private static final class NoPorts implements PortWirer {
-    @Override
-    public ApplyReport reconcileHostAccess() {
-      return new ApplyReport(List.of(), List.of());
-    }
-
-    @Override
-    public ApplyReport filter(DesiredState desired) {
-      return new ApplyReport(List.of(), List.of());
-    }
 
     @Override
     public void attach(WireOrder order) {}

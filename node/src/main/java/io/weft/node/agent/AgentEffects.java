@@ -34,7 +34,6 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.ServiceNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -194,11 +193,7 @@ final class AgentEffects implements HostEffects {
   @Override
   public void plan(long version, DesiredState desired) {
     dataPlane.plan(version, desired);
-  }
-
-  @Override
-  public void balance(List<ServiceNetwork> networks) {
-    balancer.plan(networks);
+    desired.services().ifPresent(balancer::plan);
   }
 
   @Override

@@ -25,11 +25,10 @@ import io.weft.node.datadir.PeerIdFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.AddressMonitor;
 import io.weft.node.dataplane.DataPlaneWorker;
+import io.weft.node.dataplane.HostManagers;
 import io.weft.node.dataplane.LinkCarrier;
 import io.weft.node.dataplane.PathMessages;
 import io.weft.node.dataplane.PathMonitor;
-import io.weft.node.dataplane.PortWirer;
-import io.weft.node.dataplane.VethWirer;
 import io.weft.node.dns.DnsFeed;
 import io.weft.node.dns.DnsService;
 import io.weft.node.docker.DockerSupport;
@@ -63,14 +62,13 @@ import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
-import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverUnavailableException;
 import io.weft.vxlan.driver.PortTakenException;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.gateway.HostIsolation;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
@@ -81,7 +79,6 @@ import io.weft.vxlan.service.KernelBalancer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -239,24 +236,15 @@ final class AgentProcess implements AutoCloseable {
     PathMonitor paths =
         new PathMonitor(
             plane.probeLink(), new PathMessages(local, settings.vxlan().port()), tunnels);
-    HostAccess access =
-        opened(
-            new HostAccess(
-                kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding")));
     PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport.load()));
-    PortWirer ports =
-        new VethWirer(
-            wiring,
-            enforcer,
-            access,
-            new EndpointRoutes(Path.of(settings.socket() + ".routes")),
-            inbox::put);
+    HostManagers host = opened(new HostManagers(settings, kernel, plane, enforcer, inbox::put));
     BalancerWorker balancer =
         opened(new BalancerWorker(KernelBalancer.isInUse(kernel), inbox::put));
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,
-            ports,
+            host.ports(),
+            host.managers(),
             input -> {
               inbox.put(input);
               paths.heed(input);
@@ -323,7 +311,7 @@ final class AgentProcess implements AutoCloseable {
         () -> {
           monitor.close();
           balancer.clear();
-          clear(worker, wiring, ports, plane, underlay.advertised(), files);
+          clear(worker, wiring, host, plane, underlay.advertised(), files);
         };
     LinkCarrier carrier = new LinkCarrier(transport, plane, inbox);
     worker.listen(carrier::send);
@@ -377,16 +365,15 @@ final class AgentProcess implements AutoCloseable {
   private static void clear(
       DataPlaneWorker worker,
       PortWiring wiring,
-      PortWirer ports,
+      HostManagers host,
       DataPlane plane,
       InetAddress advertised,
       HostFiles files) {
     worker.close();
     try {
       try {
-        wiring.attached().forEach(ports::detach);
-        ports.filter(DesiredState.empty(advertised));
-        ports.reconcileHostAccess();
+        wiring.attached().forEach(host.ports()::detach);
+        host.managers().apply(DesiredState.empty(advertised), Scope.DRIFT);
       } finally {
         plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
       }

@@ -15,6 +15,8 @@ import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.driver.TunnelStats;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.KernelException;
@@ -65,13 +67,13 @@ public final class DataPlaneWorker implements AutoCloseable {
 
   private final DataPlane plane;
   private final PortWirer ports;
+  private final Managers managers;
   private final Consumer<HostInput> inputs;
   private final Consumer<String> failed;
   private final AtomicReference<@Nullable Plan> next = new AtomicReference<>();
   private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
   private final Map<InetAddress, Sent> told = new HashMap<>();
   private final Thread thread;
-  private final UnfilteredPorts unfiltered = new UnfilteredPorts();
   private final TunnelActivity activity = new TunnelActivity();
   private final AtomicBoolean woken = new AtomicBoolean();
   private @Nullable Plan current;
@@ -90,9 +92,14 @@ public final class DataPlaneWorker implements AutoCloseable {
    *     data plane must not stand in the cluster as one that has it
    */
   public DataPlaneWorker(
-      DataPlane plane, PortWirer ports, Consumer<HostInput> inputs, Consumer<String> failed) {
+      DataPlane plane,
+      PortWirer ports,
+      Managers managers,
+      Consumer<HostInput> inputs,
+      Consumer<String> failed) {
     this.plane = plane;
     this.ports = ports;
+    this.managers = managers;
     this.inputs = inputs;
     this.failed = failed;
     this.thread = Thread.ofPlatform().name("weft-dataplane").daemon(true).unstarted(this::run);
@@ -160,7 +167,6 @@ public final class DataPlaneWorker implements AutoCloseable {
           String error = null;
           try {
             ports.attach(order);
-            unfiltered.created(order.endpointId());
           } catch (RuntimeException e) {
             error = line(e);
           }
@@ -174,7 +180,6 @@ public final class DataPlaneWorker implements AutoCloseable {
           String error = null;
           try {
             ports.detach(endpointId);
-            unfiltered.removed(endpointId);
           } catch (RuntimeException e) {
             error = line(e);
             LOG.warn("event=detach-failed endpoint={} cause=\"{}\"", endpointId, error);
@@ -254,9 +259,10 @@ public final class DataPlaneWorker implements AutoCloseable {
     if (plan == null || (fresh == null && !notified && !tick)) {
       return tick;
     }
+    Scope scope = tick ? Scope.DRIFT : Scope.CHANGES;
     if (System.nanoTime() - resyncedNanos >= DataPlane.RESYNC.toNanos()) {
       resyncedNanos = System.nanoTime();
-      ports.resync();
+      scope = Scope.RESYNC;
     }
     current = plan;
     boolean tunnels =
@@ -265,26 +271,16 @@ public final class DataPlaneWorker implements AutoCloseable {
             || !lastFailure.isEmpty()
             || !keysPending.isEmpty()
             || !plan.desired().differsOnlyInEndpoints(before.desired());
-    apply(plan, fresh != null, tunnels);
+    apply(plan, fresh != null, scope);
     return tunnels;
   }
 
-  private void apply(Plan plan, boolean tell, boolean tunnels) {
+  private void apply(Plan plan, boolean tell, Scope scope) {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     Set<InetAddress> pendingBefore = keysPending;
     try {
-      // Filters first: an address that has changed hands loses its rights before a way leads to it.
-      ApplyReport filtered = ports.filter(plan.desired());
-      if (!filtered.found().isEmpty()) {
-        tellMended(filtered.found());
-      }
-      DesiredState desired = unfiltered.withhold(plan.desired(), filtered.failures());
-      ApplyReport report =
-          (tunnels
-                  ? plane.apply(desired).and(ports.reconcileHostAccess())
-                  : plane.applyEndpoints(desired))
-              .and(filtered.failures());
+      ApplyReport report = managers.apply(plan.desired(), scope);
       keysPending = report.keysPending();
       for (ApplyFailure failure : report.failures()) {
         lines.add(failure.text());

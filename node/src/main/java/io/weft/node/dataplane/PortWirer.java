@@ -1,8 +1,6 @@
 package io.weft.node.dataplane;
 
 import io.weft.overlay.endpoint.WireOrder;
-import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.driver.ApplyReport;
 
 /** Makes and removes the interfaces of endpoints in the kernel. */
 public interface PortWirer {
@@ -11,13 +9,4 @@ public interface PortWirer {
 
   /** Removes an endpoint's interfaces, if they are there. */
   void detach(String endpointId);
-
-  /** Has the endpoints' interfaces take what this state allows them. */
-  ApplyReport filter(DesiredState desired);
-
-  /** Reconciles default routes and exposed networks, once the bridges exist. */
-  ApplyReport reconcileHostAccess();
-
-  /** Makes the next pass read everything from the kernel again. */
-  default void resync() {}
 }

@@ -25,16 +25,8 @@ final class UnfilteredPorts {
     if (devices.isEmpty()) {
       return plan;
     }
-    List<DesiredNetwork> networks =
-        plan.networks().stream().map(network -> withhold(network, failures)).toList();
-    return new DesiredState(
-        plan.localVtep(),
-        networks,
-        plan.tunnels(),
-        plan.settled(),
-        plan.policy(),
-        plan.formerKeys(),
-        plan.forwarding());
+    return plan.withNetworks(
+        plan.networks().stream().map(network -> withhold(network, failures)).toList());
   }
 
   private DesiredNetwork withhold(DesiredNetwork network, List<ApplyFailure> failures) {

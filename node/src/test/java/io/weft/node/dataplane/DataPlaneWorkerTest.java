@@ -10,6 +10,8 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.DriverManager;
+import io.weft.vxlan.driver.Managers;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,15 +34,6 @@ class DataPlaneWorkerTest {
 
   private static final PortWirer NO_THREAD =
       new PortWirer() {
-        @Override
-        public ApplyReport reconcileHostAccess() {
-          return new ApplyReport(List.of(), List.of());
-        }
-
-        @Override
-        public ApplyReport filter(DesiredState desired) {
-          return new ApplyReport(List.of(), List.of());
-        }
 
         @Override
         public void attach(WireOrder order) {
@@ -57,7 +50,12 @@ class DataPlaneWorkerTest {
     CompletableFuture<String> told = new CompletableFuture<>();
     FakeDataPlane plane = new FakeDataPlane(List.of(), failure);
     try (DataPlaneWorker worker =
-        new DataPlaneWorker(plane, NO_THREAD, input -> {}, told::complete)) {
+        new DataPlaneWorker(
+            plane,
+            NO_THREAD,
+            new Managers(List.of(new DriverManager(plane))),
+            input -> {},
+            told::complete)) {
       worker.start();
       if (plane.failure().isEmpty()) {
         worker.unwire("ab");
@@ -84,7 +82,13 @@ class DataPlaneWorkerTest {
     BlockingQueue<HostInput> inputs = new LinkedBlockingQueue<>();
     FakeDataPlane plane = new FakeDataPlane(List.of(), Optional.empty(), reports);
     DesiredTunnel tunnel = new DesiredTunnel(PEER, 7942, Encapsulation.ESP, List.of(), null);
-    try (DataPlaneWorker worker = new DataPlaneWorker(plane, NO_THREAD, inputs::add, why -> {})) {
+    try (DataPlaneWorker worker =
+        new DataPlaneWorker(
+            plane,
+            NO_THREAD,
+            new Managers(List.of(new DriverManager(plane))),
+            inputs::add,
+            why -> {})) {
       worker.start();
       worker.plan(
           1, new DesiredState(InetAddress.getLoopbackAddress(), List.of(), List.of(tunnel)));

@@ -23,6 +23,7 @@ import io.weft.vxlan.desired.PortRange.Protocol;
 import io.weft.vxlan.desired.ReturnPaths;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.driver.DataPlaneConfig;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.IpAddress;
@@ -241,7 +242,8 @@ class PublishedPortsTest {
       DesiredPolicy policy = policy(preserve);
       node.apply(policy, true);
       routes.apply(
-          new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of()).filtered(policy));
+          new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of()).filtered(policy),
+          Scope.CHANGES);
     }
 
     private ServiceNetwork services(List<Frontend> frontends, boolean preserve) {

@@ -36,14 +36,11 @@ final class FeatureTables {
    */
   void route(DesiredState desired) {
     networks = desired.networks();
+    services = desired.services().orElse(services);
     if (desired.settled().byDefault()) {
       inheritedHops.clear();
     }
     inheritedHops.forEach((vni, hops) -> hops.keySet().removeAll(routing(vni).nextHops().keySet()));
-  }
-
-  void balance(List<ServiceNetwork> planned) {
-    services = planned;
   }
 
   FilterModel filter() {

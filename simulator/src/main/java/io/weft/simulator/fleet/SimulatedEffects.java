@@ -30,7 +30,6 @@ import io.weft.security.testing.ModelStream;
 import io.weft.security.tls.SecureStream;
 import io.weft.simulator.network.Fabric;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.ServiceNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -244,11 +243,6 @@ final class SimulatedEffects implements HostEffects {
   @Override
   public void wire(WireOrder order) {
     then(() -> dataPlane.wire(order));
-  }
-
-  @Override
-  public void balance(List<ServiceNetwork> networks) {
-    host.kernel().features().balance(networks);
   }
 
   @Override

@@ -6,6 +6,9 @@ import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the routes to advertised subnets, and the return route for outside clients, in the
  * endpoints' namespaces. It enters a namespace only after a change.
  */
-public final class EndpointRoutes {
+public final class EndpointRoutes implements Manager {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointRoutes.class);
 
   /** Until it is settled, a restarted agent may not know all advertisements (INV-NET-4). */
@@ -59,6 +62,7 @@ public final class EndpointRoutes {
     final Set<String> pending = new TreeSet<>();
   }
 
+  private final SourceRoutes sourceRoutes = new SourceRoutes();
   private final Path marker;
   private final Map<Integer, Progress> networks = new HashMap<>();
   private boolean inUse;
@@ -69,7 +73,19 @@ public final class EndpointRoutes {
     inUse = Files.exists(marker);
   }
 
-  public void apply(DesiredState desired) {
+  @Override
+  public String name() {
+    return "endpoint-routes";
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    sourceRoutes.apply(desired.policy().networks());
+    apply(desired);
+    return ApplyReport.UNCHANGED;
+  }
+
+  private void apply(DesiredState desired) {
     Map<Integer, Target> targets = new HashMap<>();
     for (DesiredNetwork network : desired.networks()) {
       DesiredGateway gateway = network.routing().gateway();

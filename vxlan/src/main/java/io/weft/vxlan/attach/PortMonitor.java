@@ -4,6 +4,9 @@ import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import java.util.List;
@@ -11,20 +14,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Detects endpoints whose veth pair has disappeared, as it does with its namespace. */
-public final class PortMonitor {
+public final class PortMonitor implements Manager {
   private final Kernel host;
+  private final Consumer<String> onVanished;
   private PersistentMap<String, LinkState> links = PersistentMap.empty();
   private Map<Integer, PersistentMap<String, LocalPort>> ports = Map.of();
 
-  PortMonitor(Kernel host) {
+  public PortMonitor(Kernel host, Consumer<String> onVanished) {
+    this.onVanished = onVanished;
     this.host = host;
   }
 
   /** The IDs of desired endpoints that have gone missing since the last call. */
-  public List<String> vanished(DesiredState desired) {
+  List<String> vanished(DesiredState desired) {
     PersistentMap<String, LinkState> now = host.snapshot().links();
     Set<String> changed = new TreeSet<>();
     now.diff(links, (name, _, _) -> changed.add(name));
@@ -50,9 +56,18 @@ public final class PortMonitor {
     return ids;
   }
 
-  /** Makes the next call check every port against a new dump. */
-  public void resync() {
-    host.resync();
-    ports = Map.of();
+  @Override
+  public String name() {
+    return "ports";
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    if (scope == Scope.RESYNC) {
+      host.resync();
+      ports = Map.of();
+    }
+    vanished(desired).forEach(onVanished);
+    return ApplyReport.UNCHANGED;
   }
 }

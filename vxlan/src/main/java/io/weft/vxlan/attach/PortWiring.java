@@ -132,11 +132,6 @@ public final class PortWiring {
     }
   }
 
-  /** A new monitor of the attached ports. */
-  public PortMonitor monitor() {
-    return new PortMonitor(host);
-  }
-
   private static void setUpInside(Kernel inside, String ifName, List<IpPrefix> prefixes) {
     List<KernelChange> changes = new ArrayList<>();
     changes.add(new KernelChange.SetUp(LOOPBACK, true));

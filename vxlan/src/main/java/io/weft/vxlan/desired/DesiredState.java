@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
  * @param policy what endpoints may send and receive
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
  *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
+ * @param services absent while those of the previous agent must stay as they are
  */
 public record DesiredState(
     InetAddress localVtep,
@@ -26,14 +28,23 @@ public record DesiredState(
     Settled settled,
     DesiredPolicy policy,
     boolean formerKeys,
-    DesiredForwarding forwarding) {
+    DesiredForwarding forwarding,
+    Optional<List<ServiceNetwork>> services) {
   /** One that has no policy, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
       List<DesiredTunnel> tunnels,
       Settled settled) {
-    this(localVtep, networks, tunnels, settled, DesiredPolicy.NONE, true, DesiredForwarding.NONE);
+    this(
+        localVtep,
+        networks,
+        tunnels,
+        settled,
+        DesiredPolicy.NONE,
+        true,
+        DesiredForwarding.NONE,
+        Optional.of(List.of()));
   }
 
   /** One that is complete. */
@@ -59,19 +70,32 @@ public record DesiredState(
   public DesiredState settled(Settled hosts) {
     return hosts.equals(settled)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, hosts, policy, formerKeys, forwarding);
+        : new DesiredState(
+            localVtep, networks, tunnels, hosts, policy, formerKeys, forwarding, services);
+  }
+
+  public DesiredState withServices(Optional<List<ServiceNetwork>> next) {
+    return new DesiredState(
+        localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, next);
+  }
+
+  public DesiredState withNetworks(List<DesiredNetwork> next) {
+    return new DesiredState(
+        localVtep, next, tunnels, settled, policy, formerKeys, forwarding, services);
   }
 
   /** The same with this policy. */
   public DesiredState filtered(DesiredPolicy by) {
     return by.equals(policy)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, settled, by, formerKeys, forwarding);
+        : new DesiredState(
+            localVtep, networks, tunnels, settled, by, formerKeys, forwarding, services);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
-    return new DesiredState(localVtep, networks, tunnels, settled, policy, false, forwarding);
+    return new DesiredState(
+        localVtep, networks, tunnels, settled, policy, false, forwarding, services);
   }
 
   /** The same, receiving path probes and relaying these packets. */
@@ -93,13 +117,15 @@ public record DesiredState(
         tunnels.stream()
             .map(tunnel -> peers.contains(tunnel.peer()) ? tunnel.expectingDetour() : tunnel)
             .toList();
-    return new DesiredState(localVtep, networks, ready, settled, policy, formerKeys, forwarding);
+    return new DesiredState(
+        localVtep, networks, ready, settled, policy, formerKeys, forwarding, services);
   }
 
   private DesiredState with(DesiredForwarding next) {
     return next.equals(forwarding)
         ? this
-        : new DesiredState(localVtep, networks, tunnels, settled, policy, formerKeys, next);
+        : new DesiredState(
+            localVtep, networks, tunnels, settled, policy, formerKeys, next, services);
   }
 
   /** Whether an entry that leads to this host goes when nothing here asks for it. */

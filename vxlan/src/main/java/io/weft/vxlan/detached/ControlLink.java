@@ -133,7 +133,8 @@ final class ControlLink implements AutoCloseable {
         new Settled(in.readBoolean(), readList(this::readAddress)),
         DesiredPolicy.NONE,
         in.readBoolean(),
-        readForwarding());
+        readForwarding(),
+        Optional.empty());
   }
 
   void writeHandover(HandoverState state) throws IOException {

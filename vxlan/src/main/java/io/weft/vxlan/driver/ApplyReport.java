@@ -24,6 +24,13 @@ public record ApplyReport(
     List<ApplyFailure> failures,
     Map<InetAddress, Set<Integer>> lostKeys,
     Set<InetAddress> keysPending) {
+  public static final ApplyReport UNCHANGED = new ApplyReport(List.of(), List.of());
+
+  /** Reports drift that was repaired. */
+  public static ApplyReport repaired(List<String> damage) {
+    return new ApplyReport(damage, damage, List.of());
+  }
+
   /** Copies them all. */
   public ApplyReport {
     found = List.copyOf(found);
@@ -55,6 +62,9 @@ public record ApplyReport(
 
   /** What both did, one after the other. */
   public ApplyReport and(ApplyReport other) {
+    if (other.equals(UNCHANGED)) {
+      return this;
+    }
     List<String> all = new ArrayList<>(found);
     all.addAll(other.found);
     List<String> damaged = new ArrayList<>(damage);

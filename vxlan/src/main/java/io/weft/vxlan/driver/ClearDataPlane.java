@@ -74,6 +74,11 @@ final class ClearDataPlane implements DataPlane {
   }
 
   @Override
+  public void resync() {
+    networks.resync();
+  }
+
+  @Override
   public ApplyReport applyEndpoints(DesiredState planned) {
     return networks.reconcile(Setting.local(config, planned));
   }

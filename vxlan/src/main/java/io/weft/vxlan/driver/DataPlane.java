@@ -64,6 +64,9 @@ public interface DataPlane extends AutoCloseable {
     return apply(desired);
   }
 
+  /** Makes the next {@link #apply} dump the devices and compare everything. */
+  default void resync() {}
+
   /** For how many processors it would have associations of their own; 0 where it cannot. */
   default int processors() {
     return 0;

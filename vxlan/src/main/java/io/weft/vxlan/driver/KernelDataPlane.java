@@ -298,6 +298,11 @@ final class KernelDataPlane implements DataPlane {
   }
 
   @Override
+  public void resync() {
+    networks.resync();
+  }
+
+  @Override
   public ApplyReport applyEndpoints(DesiredState planned) {
     return networks.reconcile(Setting.local(config, planned)).and(forwarding.applyHold(planned));
   }

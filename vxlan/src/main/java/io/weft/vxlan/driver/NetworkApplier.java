@@ -33,7 +33,6 @@ final class NetworkApplier implements AutoCloseable {
   private final Kernel host;
   private final IncrementalReconciler reconciler;
   private final BridgeFirewall firewall = new BridgeFirewall();
-  private long resyncedNanos = System.nanoTime();
 
   NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort) {
     this.host = host;
@@ -41,11 +40,11 @@ final class NetworkApplier implements AutoCloseable {
     reconciler = new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT), host, factory);
   }
 
+  void resync() {
+    reconciler.resync();
+  }
+
   ApplyReport apply(DesiredState desired) {
-    if (System.nanoTime() - resyncedNanos >= DataPlane.RESYNC.toNanos()) {
-      resyncedNanos = System.nanoTime();
-      reconciler.resync();
-    }
     return reconcile(desired).and(firewall.apply(!desired.networks().isEmpty()));
   }
 

@@ -28,6 +28,7 @@ final class Setting {
         desired.settled(),
         desired.policy(),
         desired.formerKeys(),
-        desired.forwarding());
+        desired.forwarding(),
+        desired.services());
   }
 }

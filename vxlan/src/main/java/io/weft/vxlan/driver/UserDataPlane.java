@@ -172,6 +172,11 @@ final class UserDataPlane implements DataPlane {
   }
 
   @Override
+  public void resync() {
+    networks.resync();
+  }
+
+  @Override
   public ApplyReport applyEndpoints(DesiredState planned) {
     return networks.reconcile(Setting.local(config, planned));
   }

@@ -4,10 +4,13 @@ import io.weft.vxlan.attach.WiringException;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.BridgeFirewall;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * exposed networks. It reads the last two from the kernel, so the settings survive a restart of the
  * agent and go with their last user. Call it from one thread, in the host's network namespace.
  */
-public final class HostAccess implements AutoCloseable {
+public final class HostAccess implements Manager, AutoCloseable {
   private static final String TABLE = "weft-access";
   private static final ApplyReport UNCHANGED = new ApplyReport(List.of(), List.of());
 
@@ -39,6 +42,7 @@ public final class HostAccess implements AutoCloseable {
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
   private HostLinks known = new HostLinks(swept, List.of());
   private @Nullable AccessRules written;
+  private @Nullable DesiredState last;
   private final Iptables linkRules = new Iptables(BridgeFirewall::forGateway);
   private final Iptables bridgeRules = new Iptables(BridgeFirewall::forRoutedBridges);
   private final GatewayBridges bridges;
@@ -62,6 +66,19 @@ public final class HostAccess implements AutoCloseable {
   public void plan(List<DesiredNetwork> planned) {
     networks = planned;
     idle &= planned.stream().allMatch(network -> network.routing().gateway() == null);
+  }
+
+  @Override
+  public String name() {
+    return "gateways";
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    boolean same = scope == Scope.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
+    last = desired;
+    plan(desired.networks());
+    return same ? UNCHANGED : reconcile();
   }
 
   /** Whether this host can route IPv6 without Weft changing its global settings. */

@@ -12,7 +12,6 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.security.tls.SecureStream;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.ServiceNetwork;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
@@ -69,9 +68,6 @@ public interface HostEffects {
 
   /** Removes an address from the ARP or ND caches of these network namespaces. */
   default void forgetNeighbour(InetAddress ip, List<String> namespaces) {}
-
-  /** Makes these the services that this host's kernel balances. */
-  default void balance(List<ServiceNetwork> networks) {}
 
   /** Runs a health check; its result follows as an input. */
   default void probeBackend(ProbeOrder order) {}

@@ -31,9 +31,11 @@ import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.ServiceNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ public final class PlanController implements Controller {
   private @Nullable DesiredState last;
   private @Nullable DesiredState applied;
   private Set<Finding> findings = Set.of();
+  private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
   private long topologyRevision;
   private final UnreachablePeers unreachable = new UnreachablePeers();
 
@@ -171,13 +174,25 @@ public final class PlanController implements Controller {
         takeover
             .addedTo(policies.addTo(plan, replica.view(), local::netnsOf))
             .onDemand(topology.isSparse());
-    desired = paths.addedTo(desired);
+    publish(paths.addedTo(desired), hostsChanged);
+    moves.planned(plan.networks());
+  }
+
+  /** Sets the plan's {@link DesiredState#services}. */
+  public void balance(Optional<List<ServiceNetwork>> next) {
+    services = next;
+    if (last != null) {
+      publish(last, false);
+    }
+  }
+
+  private void publish(DesiredState planned, boolean hostsChanged) {
+    DesiredState desired = planned.withServices(services);
     if (!desired.equals(last)) {
       context.plan(desired);
       log.planned(context.planVersion(), hostsChanged, last, desired);
       last = desired;
     }
-    moves.planned(plan.networks());
   }
 
   /**

@@ -124,6 +124,7 @@ public final class ServiceController implements Controller {
         inherited ? context.inMillis(TakeoverController.PATIENCE_MILLIS) : takeoverEndNanos;
     if (cluster.replica().view().services().stream().anyMatch(Service::isBalanced)) {
       takeoverPollNanos = context.now();
+      plans.balance(Optional.empty());
     }
   }
 
@@ -206,7 +207,7 @@ public final class ServiceController implements Controller {
           planner.plan(cluster.replica().view(), plans.networks(), selections.all());
       if (!next.equals(planned)) {
         planned = next;
-        context.out().balance(next);
+        plans.balance(Optional.of(next));
       }
     }
   }

@@ -1,0 +1,80 @@
+package io.weft.node.dataplane;
+
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.policy.PolicyController;
+import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.policy.PolicyEnforcer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Enforces policy, keeps unfiltered ports off their bridges, and reports to the control plane. */
+final class PolicyManager implements Manager {
+  private final PolicyEnforcer enforcer;
+  private final Consumer<HostInput> inputs;
+  private final UnfilteredPorts unfiltered = new UnfilteredPorts();
+  private @Nullable HostInput reported;
+
+  PolicyManager(PolicyEnforcer enforcer, Consumer<HostInput> inputs) {
+    this.enforcer = enforcer;
+    this.inputs = inputs;
+  }
+
+  @Override
+  public String name() {
+    return "policy";
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    if (scope == Scope.RESYNC) {
+      enforcer.resync();
+    }
+    ApplyReport report = enforcer.apply(desired.policy(), desired.settled().byDefault());
+    report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
+    return ApplyReport.repaired(report.found()).and(report.failures());
+  }
+
+  @Override
+  public DesiredState admit(DesiredState desired, ApplyReport result) {
+    return unfiltered.withhold(desired, result.failures());
+  }
+
+  void shut(WireOrder order) {
+    try {
+      enforcer.shut(new LocalPort(order.endpointId(), order.mac()), order.netns());
+    } catch (IllegalStateException e) {
+      report(List.of(String.valueOf(e.getMessage())));
+      throw e;
+    }
+  }
+
+  void attached(String endpointId) {
+    unfiltered.created(endpointId);
+  }
+
+  void detached(String endpointId) {
+    enforcer.forget(endpointId);
+    unfiltered.removed(endpointId);
+  }
+
+  private void report(List<String> failures) {
+    HostInput state =
+        new PolicyController.Enforcement(
+            failures,
+            enforcer
+                .weakness()
+                .map(weak -> Problem.warn("policy-weakened", weak.detail(), weak.remedy())));
+    if (!state.equals(reported)) {
+      reported = state;
+      inputs.accept(state);
+    }
+  }
+}

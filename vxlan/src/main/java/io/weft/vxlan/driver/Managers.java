@@ -1,0 +1,81 @@
+package io.weft.vxlan.driver;
+
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs managers in order, on one thread, and tracks which of them must be retried. */
+public final class Managers {
+  private static final Logger LOG = LoggerFactory.getLogger(Managers.class);
+
+  private final List<Manager> managers;
+
+  /** The least scope of the next pass, for each manager whose last one failed or was skipped. */
+  private final Map<String, Scope> owed = new TreeMap<>();
+
+  private volatile PersistentMap<String, String> degraded = PersistentMap.empty();
+
+  public Managers(List<Manager> managers) {
+    this.managers = List.copyOf(managers);
+    managers.forEach(manager -> owe(manager, Scope.DRIFT));
+  }
+
+  /** Runs one pass. The report has the failures of the critical managers only. */
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    managers.forEach(manager -> owe(manager, scope));
+    ApplyReport total = ApplyReport.UNCHANGED;
+    DesiredState admitted = desired;
+    for (Manager manager : managers) {
+      ApplyReport report = run(manager, admitted);
+      admitted = manager.admit(admitted, report);
+      total = total.and(manager.critical() ? report : degrade(manager, report));
+    }
+    return total;
+  }
+
+  private void owe(Manager manager, Scope scope) {
+    owed.merge(manager.name(), scope, (a, b) -> a.compareTo(b) > 0 ? a : b);
+  }
+
+  private ApplyReport run(Manager manager, DesiredState desired) {
+    Scope scope = Objects.requireNonNull(owed.put(manager.name(), Scope.DRIFT));
+    try {
+      ApplyReport report = manager.apply(desired, scope);
+      if (report.complete() && report.keysPending().isEmpty()) {
+        owed.remove(manager.name());
+      }
+      return report;
+    } catch (RuntimeException e) {
+      if (manager.critical()) {
+        throw e;
+      }
+      LOG.debug("event=manager-failed manager={}", manager.name(), e);
+      String cause = Objects.requireNonNullElse(e.getMessage(), e.toString());
+      return ApplyReport.UNCHANGED.and(List.of(new ApplyFailure(null, cause)));
+    }
+  }
+
+  private ApplyReport degrade(Manager manager, ApplyReport report) {
+    String cause = report.complete() ? null : report.failures().getFirst().text();
+    if (cause != null && !cause.equals(degraded.get(manager.name()))) {
+      LOG.warn("event={}-incomplete cause=\"{}\"", manager.name(), cause);
+    }
+    degraded = degraded.with(manager.name(), cause);
+    return new ApplyReport(report.found(), report.damage(), List.of());
+  }
+
+  /** Whether the last pass left work undone. */
+  public boolean needsRetry() {
+    return !owed.isEmpty();
+  }
+
+  /** Why each failing manager that is not critical failed, by name. Thread-safe. */
+  public Map<String, String> degraded() {
+    return degraded;
+  }
+}
