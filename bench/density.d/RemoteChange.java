@@ -52,7 +52,7 @@ final class RemoteChange implements AutoCloseable {
   private RemoteChange(int size) {
     Blob blob = Blob.of(new byte[] {1});
     commit(new ClusterCommands.CreateGenesis("bench", blob, id(0), "h0", blob, 1_000));
-    commit(FeatureLevel.raiseTo(FeatureLevel.SUPPORTED, registry));
+    commit(RaiseFeatureLevel.to(FeatureLevel.SUPPORTED, registry));
     commit(NetworkCommands.CreateNetwork.named("bench"));
     LabelSelector shop = new LabelSelector(new TreeMap<>(Map.of("part-of", "shop")));
     Policy.Rule rule = Policy.Rule.of(shop, null, List.of());
@@ -63,7 +63,8 @@ final class RemoteChange implements AutoCloseable {
     }
     planner =
         new Planner(
-            new PlannerInput(id(0), vtep(0), DriverKind.KERNEL, UdpWish.NONE, 1400, registry, peers));
+            new PlannerInput(
+                id(0), vtep(0), DriverKind.KERNEL, UdpWish.NONE, 1400, registry, peers));
     EndpointRecord own = endpoint(0, 0);
     new PortWiring(kernel).create("eth0", own.id(), own.mac(), 1400);
     apply();
@@ -157,7 +158,8 @@ final class RemoteChange implements AutoCloseable {
 
   static void main() {
     try (RemoteChange small = NetworkNamespace.createPrivate().call(() -> new RemoteChange(500));
-        RemoteChange large = NetworkNamespace.createPrivate().call(() -> new RemoteChange(50_000))) {
+        RemoteChange large =
+            NetworkNamespace.createPrivate().call(() -> new RemoteChange(50_000))) {
       double[] few = new double[ROUNDS];
       double[] many = new double[ROUNDS];
       for (int round = 0; round < ROUNDS; round++) {

@@ -129,8 +129,7 @@ final class PolicySync {
 
   private boolean apply(String namespace, Policy policy) {
     Optional<String> refusal =
-        policy
-            .defect()
+        PolicyCommands.defect(policy)
             .or(() -> noRoomForPart(policy))
             .or(() -> submit(new PolicyCommands.ApplyPolicy(policy)));
     refusal.ifPresent(cause -> rejected.put(namespace, policy.name() + ": " + cause));

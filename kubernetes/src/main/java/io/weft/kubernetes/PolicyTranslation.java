@@ -8,6 +8,7 @@ import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.policy.NetworkPolicyReader;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.desired.PolicyDirection;
@@ -45,7 +46,7 @@ record PolicyTranslation(String network) {
   List<Policy> translate(NetworkPolicy source, Consumer<String> unsupported) {
     try {
       Policy whole = read(source, source.getSpec());
-      return whole.defect().isEmpty() ? List.of(whole) : split(whole);
+      return PolicyCommands.defect(whole).isEmpty() ? List.of(whole) : split(whole);
     } catch (InputException e) {
       Policy closed =
           read(

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ class PolicyTranslationTest {
     assertThat(parts)
         .allMatch(
             part ->
-                part.defect().isEmpty()
+                PolicyCommands.defect(part).isEmpty()
                     && translation.namespaceOf(part).equals(Optional.of("shop")));
     assertThat(parts).map(Policy::id).doesNotHaveDuplicates();
     assertThat(parts.stream().flatMap(Policy::rules).flatMap(rule -> rule.ports().stream()))

@@ -5,7 +5,6 @@ import io.weft.node.api.Router;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dns.DnsService;
-import io.weft.node.docker.DockerSupport;
 import io.weft.node.events.EventLog;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.resource.diagnostics.DiagnosticsResource;
@@ -30,6 +29,7 @@ import io.weft.node.resource.tunnels.PingResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.node.resource.verify.VerifyResource;
 import io.weft.node.resource.voters.VoterResource;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.vxlan.driver.DataPlane;
@@ -48,7 +48,7 @@ public record AgentApi(
     DiagnosticsResource diagnostics,
     EventLog events,
     RegistryWatch watch,
-    DockerSupport docker,
+    List<RuntimeAdapter> runtimes,
     DnsService dns,
     PolicyResource policies,
     RecoveryResource recovery,
@@ -74,7 +74,7 @@ public record AgentApi(
           new Resource<>(
               VerifyResource.class,
               a -> new VerifyResource(a.calls, a.health, a.resource(ExplainResource.class))),
-          new Resource<>(NetworkResource.class, a -> new NetworkResource(a.calls, a.docker)),
+          new Resource<>(NetworkResource.class, a -> new NetworkResource(a.calls, a.runtimes)),
           new Resource<>(IpamResource.class, a -> new IpamResource(a.calls)),
           new Resource<>(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),

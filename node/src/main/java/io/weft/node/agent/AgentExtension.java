@@ -1,8 +1,8 @@
 package io.weft.node.agent;
 
-import io.weft.node.cni.PodHook;
 import io.weft.node.control.CoreClient;
 import io.weft.node.health.HealthMonitor;
+import io.weft.node.runtime.PodHook;
 import java.util.function.Consumer;
 
 /** Code from another module that runs inside the agent, such as the Kubernetes mode. */

@@ -4,9 +4,7 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The agent process as the command line starts it; found through {@link java.util.ServiceLoader}.
- */
+/** The agent process, as the CLI starts it. */
 public interface AgentLauncher {
   /** The name by which an agent claims its network namespace. */
   String NAMESPACE_CLAIM = "weft-agent";

@@ -24,7 +24,6 @@ public final class AgentMain implements AgentLauncher {
   private final List<AgentExtension> extensions;
   private final OnlineRecovery recovery = new OnlineRecovery();
 
-  /** For {@link java.util.ServiceLoader}. */
   public AgentMain() {
     extensions = List.of();
   }

@@ -11,7 +11,6 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Router;
 import io.weft.node.backup.AutomaticBackups;
 import io.weft.node.bootstrap.OnlineRecovery;
-import io.weft.node.cni.RuntimePlugins;
 import io.weft.node.config.Seeds;
 import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
@@ -31,7 +30,6 @@ import io.weft.node.dataplane.PathMessages;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dns.DnsFeed;
 import io.weft.node.dns.DnsService;
-import io.weft.node.docker.DockerSupport;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
 import io.weft.node.health.HealthMonitor;
@@ -46,6 +44,8 @@ import io.weft.node.resource.policies.FlowMonitor;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.runtime.PodHook;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.node.services.BalancerWorker;
 import io.weft.node.underlay.HostMonitor;
 import io.weft.node.underlay.SeedResolver;
@@ -114,7 +114,7 @@ final class AgentProcess implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean purge = new AtomicBoolean();
   private final KnownHosts knownHosts = new KnownHosts();
-  private final DockerSupport docker = new DockerSupport();
+  private final List<RuntimeAdapter> runtimes = RuntimeAdapter.load();
   private volatile End end = End.STOPPED;
   private volatile String failure = "see the log above for the cause";
   private volatile Runnable kernelCleaner = () -> {};
@@ -277,7 +277,7 @@ final class AgentProcess implements AutoCloseable {
     health.add(worker::problems);
     health.add(balancer::problems);
     health.add(dns::problems);
-    health.add(docker::problems);
+    runtimes.forEach(runtime -> health.add(runtime::problems));
     AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
     FlowMonitor flows = opened(new FlowMonitor(calls, enforcer));
     PolicyResource policies = new PolicyResource(calls, enforcer, flows);
@@ -292,7 +292,7 @@ final class AgentProcess implements AutoCloseable {
             new DiagnosticsResource(effective, log, meters::scrape),
             events,
             watch,
-            docker,
+            runtimes,
             dns,
             policies,
             new RecoveryResource(calls, recovery, () -> finish(End.RECOVERING)),
@@ -336,21 +336,19 @@ final class AgentProcess implements AutoCloseable {
               () -> Seeds.of(settings, files).addresses(),
               next -> finish(End.MOVED)));
     }
-    watch.onChange(docker::registryChanged);
-    opened(docker)
-        .start(
-            settings,
-            files.dockerState(),
-            new DockerSupport.Agent(calls, new NetworkResource(calls, docker)::removeNetwork, emit),
-            dns);
+    watch.onChange(() -> runtimes.forEach(RuntimeAdapter::registryChanged));
     Router router = api.router();
-    RuntimePlugins plugins = new RuntimePlugins(calls, dns, settings.socket());
-    router.addRaw(RuntimePlugins.PATH, plugins::handle);
+    var networks = new NetworkResource(calls, runtimes);
+    var agent =
+        new RuntimeAdapter.Agent(
+            settings, files, calls, dns, router, networks::removeNetwork, emit);
+    runtimes.forEach(runtime -> opened(runtime).start(agent));
+    Consumer<PodHook> podHook = hook -> runtimes.forEach(runtime -> runtime.podHook(hook));
     for (AgentExtension extension : extensions) {
-      opened(extension.start(new AgentExtension.Agent(calls, health, plugins::podHook)));
+      opened(extension.start(new AgentExtension.Agent(calls, health, podHook)));
     }
     opened(ApiServer.start(settings.socket(), router));
-    plugins.start();
+    runtimes.forEach(RuntimeAdapter::serving);
     LOG.info(
         "event=agent-started node={} name={} cluster={} address={} driver={} why=\"{}\" mtu={}",
         identity.id().shortForm(),
@@ -389,7 +387,7 @@ final class AgentProcess implements AutoCloseable {
    * more.
    */
   void clearKernel() {
-    docker.withdraw();
+    runtimes.forEach(RuntimeAdapter::withdraw);
     kernelCleaner.run();
   }
 

@@ -7,11 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Fills a data directory, from which the agent then runs; found through {@link
- * java.util.ServiceLoader}. Both throw {@link io.weft.node.api.ApiException} for what the user can
- * mend, and then leave the data directory as it was.
- */
+/** Initializes an agent's data directory. A failure leaves it unchanged. */
 public interface Bootstrap {
   /**
    * Makes this host the first node of a new cluster.

@@ -61,9 +61,6 @@ public final class HostBootstrap implements Bootstrap {
   /** A join whose link is lost is tried again: a token counts a host once. */
   private static final int JOIN_TRIES = 3;
 
-  /** For {@link java.util.ServiceLoader}. */
-  public HostBootstrap() {}
-
   @Override
   public MembershipView init(@Nullable Path config, SortedMap<String, String> overrides)
       throws IOException {

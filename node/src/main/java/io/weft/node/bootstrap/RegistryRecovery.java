@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * Makes a host whose agent is stopped the only voter of a new era of the registry, or has it follow
  * one that the CA cannot vouch for.
  */
-public final class RegistryRecovery implements Recovery {
+public final class RegistryRecovery {
   static final String NO_REPLICA =
       "this host has no replica of the registry: recover on another host, or restore a backup";
 
@@ -69,29 +69,23 @@ public final class RegistryRecovery implements Recovery {
 
   private final SecureRandom random = new SecureRandom();
 
-  /** For {@link java.util.ServiceLoader}. */
-  public RegistryRecovery() {}
-
-  @Override
+  /** Continues from this host's replica. Without {@code doIt}, it is a dry run. */
   public RecoveryView recover(
       @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
     return goOn(Settings.load(config, overrides), null, Mode.KEEP_CA, doIt);
   }
 
-  @Override
   public RecoveryView recoverWithNewCa(
       @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
     return goOn(Settings.load(config, overrides), null, Mode.NEW_CA, doIt);
   }
 
-  @Override
   public RecoveryView restore(
       @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
       throws IOException {
     return goOn(Settings.load(config, overrides), Backup.read(backup), Mode.KEEP_CA, doIt);
   }
 
-  @Override
   public RecoveryView follow(
       @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
       throws IOException {

@@ -88,7 +88,7 @@ final class NetworkCommand extends CommandGroup {
 
     @Override
     String text(NetworkView network) {
-      return QueryCommands.networks(List.of(network));
+      return NetworksCommand.table(List.of(network));
     }
   }
 

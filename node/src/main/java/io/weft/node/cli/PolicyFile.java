@@ -13,6 +13,7 @@ import io.weft.overlay.input.YamlNode.Scalar;
 import io.weft.overlay.input.YamlNode.Sequence;
 import io.weft.overlay.policy.NetworkPolicyReader;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyCommands;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class PolicyFile {
             NetworkPolicyReader.isManifest(root)
                 ? kubernetes.read(root)
                 : List.of(PolicyViews.policy(policy(root, network)))) {
-          Optional<String> defect = policy.defect();
+          Optional<String> defect = PolicyCommands.defect(policy);
           if (defect.isPresent()) {
             throw new InputException(root.line(), defect.get());
           }

@@ -5,7 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.BackupView;
 import io.weft.node.api.view.RecoveryView;
 import io.weft.node.backup.Backup;
-import io.weft.node.bootstrap.Recovery;
+import io.weft.node.bootstrap.RegistryRecovery;
 import io.weft.node.table.Table;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -141,7 +140,7 @@ final class RegistryCommand extends CommandGroup {
         description = "Apply the change. Without this flag, only show what would happen.")
     private boolean yes;
 
-    abstract RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt)
+    abstract RecoveryView begin(RegistryRecovery offline, ConfigOption settings, boolean apply)
         throws Exception;
 
     /** What it means, a line each. */
@@ -156,11 +155,7 @@ final class RegistryCommand extends CommandGroup {
 
     @Override
     public final Integer call() throws Exception {
-      Recovery rescue =
-          ServiceLoader.load(Recovery.class)
-              .findFirst()
-              .orElseThrow(() -> new IllegalStateException("the agent is missing from the jar"));
-      RecoveryView view = begin(rescue, config, yes);
+      RecoveryView view = begin(new RegistryRecovery(), config, yes);
       warnings(view).forEach(line -> output.err().println(Table.printable(line)));
       output.err().flush();
       if (!view.done()) {
@@ -241,18 +236,19 @@ final class RegistryCommand extends CommandGroup {
     private boolean online;
 
     @Override
-    RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
+    RecoveryView begin(RegistryRecovery offline, ConfigOption settings, boolean apply)
+        throws Exception {
       Optional<RecoveryClient> agent =
           Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--socket")
               ? Optional.of(new RecoveryClient(socket.client()))
               : RecoveryClient.find(settings, socket);
       online = agent.isPresent();
       if (agent.isPresent()) {
-        return agent.get().recover(doIt, newCa);
+        return agent.get().recover(apply, newCa);
       }
       return newCa
-          ? rescue.recoverWithNewCa(settings.file(), settings.overrides(), doIt)
-          : rescue.recover(settings.file(), settings.overrides(), doIt);
+          ? offline.recoverWithNewCa(settings.file(), settings.overrides(), apply)
+          : offline.recover(settings.file(), settings.overrides(), apply);
     }
 
     @Override
@@ -285,8 +281,9 @@ final class RegistryCommand extends CommandGroup {
     private Path file = Path.of("");
 
     @Override
-    RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
-      return rescue.restore(settings.file(), settings.overrides(), file, doIt);
+    RecoveryView begin(RegistryRecovery offline, ConfigOption settings, boolean apply)
+        throws Exception {
+      return offline.restore(settings.file(), settings.overrides(), file, apply);
     }
 
     @Override
@@ -312,8 +309,9 @@ final class RegistryCommand extends CommandGroup {
     private Path file = Path.of("");
 
     @Override
-    RecoveryView begin(Recovery rescue, ConfigOption settings, boolean doIt) throws Exception {
-      return rescue.follow(settings.file(), settings.overrides(), file, doIt);
+    RecoveryView begin(RegistryRecovery offline, ConfigOption settings, boolean apply)
+        throws Exception {
+      return offline.follow(settings.file(), settings.overrides(), file, apply);
     }
 
     @Override

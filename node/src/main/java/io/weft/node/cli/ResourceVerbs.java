@@ -13,13 +13,12 @@ final class ResourceVerbs {
   static void addTo(CommandLine command) {
     switch (command.getCommandName()) {
       case "members", "node" -> add(command, ResourceType.MEMBER, new MembersCommand());
-      case "peers" -> add(command, ResourceType.PEER, new QueryCommands.Peers());
+      case "peers" -> add(command, ResourceType.PEER, new PeersCommand());
       case "voters" -> add(command, ResourceType.VOTER, new VotersCommand());
-      case "tunnels" -> add(command, ResourceType.TUNNEL, new QueryCommands.Tunnels());
-      case "network", "networks" ->
-          add(command, ResourceType.NETWORK, new QueryCommands.Networks());
-      case "endpoints" -> add(command, ResourceType.ENDPOINT, new QueryCommands.Endpoints());
-      case "leases" -> add(command, ResourceType.LEASE, new QueryCommands.Leases());
+      case "tunnels" -> add(command, ResourceType.TUNNEL, new TunnelsCommand());
+      case "network", "networks" -> add(command, ResourceType.NETWORK, new NetworksCommand());
+      case "endpoints" -> add(command, ResourceType.ENDPOINT, new EndpointsCommand());
+      case "leases" -> add(command, ResourceType.LEASE, new LeasesCommand());
       case "events" -> add(command, ResourceType.EVENT, new EventsCommand());
       case "policy" -> addInspect(command, ResourceType.POLICY);
       case "service" -> addInspect(command, ResourceType.SERVICE);

@@ -25,6 +25,12 @@ final class RestartCommand implements Callable<Integer> {
   @Mixin private final ConfigOption config = new ConfigOption();
   @Mixin private final OutputOption output = new OutputOption();
 
+  private final Class<?> main;
+
+  RestartCommand(Class<?> main) {
+    this.main = main;
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     HostConfig host = HostConfig.load(config.file(), config.overrides());
@@ -33,7 +39,7 @@ final class RestartCommand implements Callable<Integer> {
           ErrorKind.USAGE,
           "--set takes only dataDir here: change other settings with 'weft up --set'");
     }
-    var program = AgentProgram.ofThisProcess(WeftMain.class.getName());
+    var program = AgentProgram.ofThisProcess(main.getName());
     HostRestart.run(host, new Daemon(program.agentPrefix(), host), output::note);
     output.print(Map.of("changed", true), () -> "The agent has restarted\n");
     return ExitCodes.DONE;

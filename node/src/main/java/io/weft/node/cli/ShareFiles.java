@@ -1,14 +1,11 @@
 package io.weft.node.cli;
 
-import io.weft.node.agent.AgentLauncher;
-import io.weft.node.bootstrap.Bootstrap;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ServiceLoader;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine;
 
@@ -19,11 +16,7 @@ public final class ShareFiles {
   /** Writes into the directory that the only argument names. */
   public static void main(String[] args) throws IOException {
     Path share = Path.of(args[0]);
-    CommandLine root =
-        WeftMain.commandLine(
-            WeftMain.commands(
-                ServiceLoader.load(AgentLauncher.class).findFirst(),
-                ServiceLoader.load(Bootstrap.class).findFirst()));
+    CommandLine root = WeftMain.commandLine(WeftMain.commands());
     writeManPages(root, Files.createDirectories(share.resolve("man/man1")));
     writeCompletion("bash", share.resolve("bash-completion/completions"), "weft");
     writeCompletion("zsh", share.resolve("zsh/site-functions"), "_weft");

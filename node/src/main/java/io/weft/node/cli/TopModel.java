@@ -137,7 +137,7 @@ final class TopModel {
                         Listings.labels(e.labels())));
         yield table.format();
       }
-      case NETWORKS -> QueryCommands.networks(client.networks().networks());
+      case NETWORKS -> NetworksCommand.table(client.networks().networks());
       case EVENTS -> {
         Table table = new Table("UTC", "TYPE", "SUBJECT", "CAUSE");
         client

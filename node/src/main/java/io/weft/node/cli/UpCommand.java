@@ -42,6 +42,7 @@ final class UpCommand implements Callable<Integer> {
   @Mixin private final TokenOption token = new TokenOption();
   private final AgentLauncher launcher;
   private final Bootstrap bootstrap;
+  private final Class<?> main;
 
   @Parameters(
       paramLabel = "ADDRESS",
@@ -81,7 +82,8 @@ final class UpCommand implements Callable<Integer> {
   @Option(names = "--skip-checks", description = "Skip the host checks of 'weft doctor'.")
   private boolean skipChecks;
 
-  UpCommand(AgentLauncher launcher, Bootstrap bootstrap) {
+  UpCommand(AgentLauncher launcher, Bootstrap bootstrap, Class<?> main) {
+    this.main = main;
     this.launcher = launcher;
     this.bootstrap = bootstrap;
   }
@@ -142,7 +144,7 @@ final class UpCommand implements Callable<Integer> {
     }
     return !noSystemd && Systemd.managesThisHost()
         ? new Systemd(output::note)
-        : new Daemon(AgentProgram.ofThisProcess(WeftMain.class.getName()).agentPrefix(), host);
+        : new Daemon(AgentProgram.ofThisProcess(main.getName()).agentPrefix(), host);
   }
 
   private static String text(UpView up, WeftConfig.Admin admin, boolean unsupervised) {

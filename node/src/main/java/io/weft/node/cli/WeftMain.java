@@ -1,9 +1,11 @@
 package io.weft.node.cli;
 
 import io.weft.node.agent.AgentLauncher;
+import io.weft.node.agent.AgentMain;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.bootstrap.Bootstrap;
+import io.weft.node.bootstrap.HostBootstrap;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -83,7 +85,7 @@ public final class WeftMain extends CommandGroup {
    */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
     String first = GlobalFlags.firstCommand(args);
-    List<Object> queries = QueryCommands.all();
+    List<Object> queries = listings();
     if (queries.stream().anyMatch(command -> runsAlone(command, first))) {
       return run(queries, out, err, args); // without searching every jar for services
     }
@@ -91,11 +93,7 @@ public final class WeftMain extends CommandGroup {
       // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
       TlsLog.PROVIDER.setLevel(Level.OFF);
     }
-    List<Object> all =
-        commands(
-            ServiceLoader.load(AgentLauncher.class).findFirst(),
-            ServiceLoader.load(Bootstrap.class).findFirst());
-    return run(all, out, err, args);
+    return run(commands(), out, err, args);
   }
 
   static int run(List<Object> all, PrintWriter out, PrintWriter err, String... args) {
@@ -112,23 +110,37 @@ public final class WeftMain extends CommandGroup {
         && (declared.name().equals(word) || List.of(declared.aliases()).contains(word));
   }
 
-  /** All commands, with what is found of the agent and what other modules add. */
-  static List<Object> commands(Optional<AgentLauncher> launcher, Optional<Bootstrap> bootstrap) {
+  private static List<Object> listings() {
+    return List.of(
+        new StatusCommand(),
+        new MembersCommand(),
+        new PeersCommand(),
+        new RttCommand(),
+        new VotersCommand(),
+        new TunnelsCommand(),
+        new NetworksCommand(),
+        new EndpointsCommand(),
+        new LeasesCommand());
+  }
+
+  static List<Object> commands() {
+    return commands(new AgentMain(), new HostBootstrap());
+  }
+
+  /** All commands, including those that other modules provide. */
+  static List<Object> commands(AgentLauncher launcher, Bootstrap bootstrap) {
     List<Object> all = new ArrayList<>();
-    if (launcher.isPresent() && bootstrap.isPresent()) {
-      Collections.addAll(
-          all,
-          new UpCommand(launcher.get(), bootstrap.get()),
-          new DownCommand(),
-          new RestartCommand(),
-          new AgentCommand(launcher.get()),
-          new InitCommand(bootstrap.get()),
-          new JoinCommand(bootstrap.get()),
-          new LabCommand(),
-          new DemoCommand());
-    }
-    Collections.addAll(all, new TokenCommand(), new LeaveCommand());
-    all.addAll(QueryCommands.all());
+    Collections.addAll(
+        all,
+        new UpCommand(launcher, bootstrap, WeftMain.class),
+        new DownCommand(),
+        new RestartCommand(WeftMain.class),
+        new AgentCommand(launcher),
+        new InitCommand(bootstrap),
+        new JoinCommand(bootstrap),
+        new TokenCommand(),
+        new LeaveCommand());
+    all.addAll(listings());
     Collections.addAll(
         all,
         new EventsCommand(),

@@ -1,13 +1,14 @@
 package io.weft.node.cni;
 
 import io.weft.node.api.ApiException;
-import io.weft.node.control.CoreClient;
-import io.weft.node.dns.DnsService;
+import io.weft.node.runtime.PodHook;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,39 +16,47 @@ import org.slf4j.LoggerFactory;
 /**
  * Dispatches plugin calls, after the removals that the executable queued while the agent was down.
  */
-public final class RuntimePlugins {
-  public static final String PATH = "/plugin/v1";
+public final class RuntimePlugins implements RuntimeAdapter {
+  private static final String PATH = "/plugin/v1";
   private static final Logger LOG = LoggerFactory.getLogger(RuntimePlugins.class);
 
-  private final CoreClient calls;
-  private final DnsService dns;
-  private final Path queue;
+  private volatile @Nullable Agent agent;
   private volatile @Nullable PodHook pods;
 
-  public RuntimePlugins(CoreClient calls, DnsService dns, Path socket) {
-    this.calls = calls;
-    this.dns = dns;
-    queue = Path.of(socket + ".removed");
+  @Override
+  public void start(Agent agent) {
+    this.agent = agent;
+    agent.router().addRaw(PATH, this::handle);
   }
 
+  @Override
   public void podHook(PodHook hook) {
     pods = hook;
   }
 
-  /** Call it once the socket accepts calls, so that nothing is queued later. */
-  public void start() {
-    if (Files.isDirectory(queue)) {
+  /** From now on the executable queues nothing more. */
+  @Override
+  public void serving() {
+    if (Files.isDirectory(queue())) {
       Thread.startVirtualThread(this::drain);
     }
   }
 
-  public byte[] handle(byte[] body) {
+  private Agent agent() {
+    return Objects.requireNonNull(agent);
+  }
+
+  private Path queue() {
+    return Path.of(agent().settings().socket() + ".removed");
+  }
+
+  private byte[] handle(byte[] body) {
     drain();
     return dispatch(PluginCall.parse(body)).getBytes(StandardCharsets.UTF_8);
   }
 
   private String dispatch(PluginCall call) {
-    Containers containers = new Containers(calls, dns);
+    Containers containers = new Containers(agent().calls(), agent().dns());
     String response =
         call.protocol().equals("netavark")
             ? NetavarkPlugin.run(containers, call)
@@ -58,10 +67,10 @@ public final class RuntimePlugins {
   }
 
   private synchronized void drain() {
-    if (!Files.isDirectory(queue)) {
+    if (!Files.isDirectory(queue())) {
       return;
     }
-    try (var files = Files.newDirectoryStream(queue, "*.call")) {
+    try (var files = Files.newDirectoryStream(queue(), "*.call")) {
       for (Path file : files) {
         try {
           String response = dispatch(PluginCall.parse(Files.readAllBytes(file)));

@@ -3,7 +3,7 @@ package io.weft.node.docker;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.control.CoreClient;
-import io.weft.node.dns.DnsService;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
@@ -23,14 +23,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the Docker driver in this agent, where the configuration and the host allow it. */
-public final class DockerSupport implements AutoCloseable {
+public final class DockerSupport implements RuntimeAdapter {
   private static final Path DEFAULT_SOCKET = Path.of("/run/weft/weft.sock");
 
   private volatile @Nullable DockerService service;
   private volatile @Nullable Problem disabled;
 
   /** The agent as the driver sees it. */
-  public record Agent(
+  private record AgentControl(
       CoreClient calls,
       Function<String, CompletableFuture<NetworkView>> networkRemover,
       Consumer<HostEvent> events)
@@ -61,13 +61,17 @@ public final class DockerSupport implements AutoCloseable {
     }
   }
 
-  public void start(WeftConfig settings, Path stateFile, ControlPlane control, DnsService dns) {
+  @Override
+  public void start(Agent agent) {
+    WeftConfig settings = agent.settings();
+    ControlPlane control = new AgentControl(agent.calls(), agent.networkRemover(), agent.events());
     boolean auto = settings.docker().enabled().equals("auto");
     if (!isEnabled(settings)) {
       return;
     }
     try {
-      service = DockerService.start(settings.docker(), stateFile, control, dns);
+      service =
+          DockerService.start(settings.docker(), agent.files().dockerState(), control, agent.dns());
     } catch (ApiException e) {
       if (!auto) {
         throw e;
@@ -81,8 +85,8 @@ public final class DockerSupport implements AutoCloseable {
     }
   }
 
-  /** Whether the local engine runs and should have this network, but does not yet. */
-  public static boolean engineLacks(WeftConfig settings, String network) {
+  @Override
+  public boolean lacks(WeftConfig settings, String network) {
     Engine engine = new Engine(settings.docker().socket());
     try {
       return isEnabled(settings)
@@ -94,8 +98,8 @@ public final class DockerSupport implements AutoCloseable {
     }
   }
 
-  /** The local engine's containers for {@link DnsService#describe}; none if it is down. */
-  public static Map<String, List<Attachment>> sandboxes(WeftConfig settings) {
+  @Override
+  public Map<String, List<Attachment>> sandboxes(WeftConfig settings) {
     Engine engine = new Engine(settings.docker().socket());
     try {
       return isEnabled(settings) && engine.mayBeRunning() ? ContainerNames.read(engine) : Map.of();
@@ -119,18 +123,18 @@ public final class DockerSupport implements AutoCloseable {
     }
   }
 
+  @Override
   public void problems(Consumer<Problem> report) {
     Optional.ofNullable(disabled).ifPresent(report);
     Optional.ofNullable(service).ifPresent(running -> running.problems(report));
   }
 
+  @Override
   public void registryChanged() {
     Optional.ofNullable(service).ifPresent(DockerService::changed);
   }
 
-  /**
-   * Holds a new network back until the local engine has it, for a {@code docker run} that follows.
-   */
+  @Override
   public CompletableFuture<NetworkView> mirrored(NetworkView network) {
     DockerService running = service;
     return running == null
@@ -138,6 +142,7 @@ public final class DockerSupport implements AutoCloseable {
         : running.flush().thenApply(_ -> network);
   }
 
+  @Override
   public void withdraw() {
     Optional.ofNullable(service).ifPresent(DockerService::withdraw);
   }

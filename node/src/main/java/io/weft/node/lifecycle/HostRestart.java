@@ -8,7 +8,8 @@ import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.dns.DnsService;
 import io.weft.node.dns.DnsState;
 import io.weft.node.dns.StandbyState;
-import io.weft.node.docker.DockerSupport;
+import io.weft.node.runtime.RuntimeAdapter;
+import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryState;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,8 +97,7 @@ public final class HostRestart {
       replaceAgent(supervisor);
       return;
     }
-    try (DnsService standby =
-        DnsService.standby(state, DockerSupport.sandboxes(config.settings()))) {
+    try (DnsService standby = DnsService.standby(state, sandboxes())) {
       standby.problems(problem -> notes.accept("warning: " + problem.message()));
       Thread.sleep(OVERLAP);
       replaceAgent(supervisor);
@@ -159,5 +160,11 @@ public final class HostRestart {
         listed.stream().collect(Collectors.groupingBy(EndpointView::host, Collectors.counting()));
     return before.byHost().keySet().stream()
         .allMatch(host -> counts.getOrDefault(host.hex(), 0L) >= before.of(host).size());
+  }
+
+  private Map<String, List<Attachment>> sandboxes() {
+    Map<String, List<Attachment>> all = new LinkedHashMap<>();
+    RuntimeAdapter.load().forEach(runtime -> all.putAll(runtime.sandboxes(config.settings())));
+    return all;
   }
 }

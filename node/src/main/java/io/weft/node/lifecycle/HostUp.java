@@ -13,7 +13,7 @@ import io.weft.node.api.view.TokenView;
 import io.weft.node.config.SavedSettings;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
-import io.weft.node.docker.DockerSupport;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -230,7 +230,8 @@ public final class HostUp {
 
   private void awaitDocker(String network) throws InterruptedException {
     Deadline grace = Deadline.after(GRACE);
-    while (DockerSupport.engineLacks(config.settings(), network)) {
+    var runtimes = RuntimeAdapter.load();
+    while (runtimes.stream().anyMatch(runtime -> runtime.lacks(config.settings(), network))) {
       if (!grace.pause()) {
         notes.accept(
             "warning: Docker does not have the network '" + network + "'; see 'weft events'");

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -548,15 +547,6 @@ final class CommandLineTest {
   }
 
   @Test
-  void commandsThatNeedTheAgentAreNotThereWithoutIt() {
-    assertThat(
-            WeftMain.commandLine(WeftMain.commands(Optional.empty(), Optional.empty()))
-                .getSubcommands())
-        .containsKeys("status", "version")
-        .doesNotContainKeys("agent", "init", "join", "lab", "demo");
-  }
-
-  @Test
   void theVersionIsTheBuilds() throws Exception {
     assertThat(json("version").path("version").asText()).matches("\\d+\\.\\d+\\.\\d+.*");
   }
@@ -594,7 +584,7 @@ final class CommandLineTest {
     PretendedAgent pretended = new PretendedAgent();
     int code =
         WeftMain.run(
-            WeftMain.commands(Optional.of(pretended), Optional.of(pretended)),
+            WeftMain.commands(pretended, pretended),
             new PrintWriter(outText, true),
             new PrintWriter(errText, true),
             all.toArray(String[]::new));
@@ -609,6 +599,6 @@ final class CommandLineTest {
 
   private static CommandLine everything() {
     PretendedAgent pretended = new PretendedAgent();
-    return WeftMain.commandLine(WeftMain.commands(Optional.of(pretended), Optional.of(pretended)));
+    return WeftMain.commandLine(WeftMain.commands(pretended, pretended));
   }
 }

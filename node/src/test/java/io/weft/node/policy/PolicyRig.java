@@ -14,7 +14,7 @@ import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.ClusterCommands;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.PolicyCommands;
@@ -145,7 +145,7 @@ final class PolicyRig implements AutoCloseable {
     run(
         new ClusterCommands.CreateGenesis(
             "c", Blob.of(new byte[1]), NODE, "host", Blob.of(new byte[1]), 1_000));
-    run(FeatureLevel.raiseTo(2, registry));
+    run(RaiseFeatureLevel.to(2, registry));
     run(NetworkCommands.CreateNetwork.named("default"));
     network = registry.network("default").orElseThrow();
     one = new Node();

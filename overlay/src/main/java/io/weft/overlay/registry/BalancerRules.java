@@ -9,7 +9,6 @@ import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -121,27 +120,6 @@ final class BalancerRules {
       }
     }
     return null;
-  }
-
-  /** A network's virtual addresses. An IPv6 one takes its whole block, as those are never split. */
-  static List<IpPrefix> taken(Collection<Service> services, Network network) {
-    return services.stream()
-        .filter(service -> service.isBalanced() && service.network().equals(network.name()))
-        .flatMap(service -> service.addresses().stream())
-        .map(ip -> ip.isIpv6() ? network.leasedWith(ip) : new IpPrefix(ip, ip.bits()))
-        .distinct()
-        .toList();
-  }
-
-  /** Why a host cannot lease this address, or null. */
-  static @Nullable Refused checkLeasable(RegistryData data, Network network, IpAddress address) {
-    return taken(data.services.values(), network).stream()
-            .anyMatch(range -> range.contains(address))
-        ? new Refused(
-            RefusalCode.CONFLICT,
-            "%s is kept for a load-balanced service; choose another address, and use --label to add a backend"
-                .formatted(address))
-        : null;
   }
 
   static CommandResult setBackend(RegistryData data, SetBackend c) {

@@ -1,5 +1,7 @@
 package io.weft.overlay.registry;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -19,7 +21,14 @@ public final class Blob implements Comparable<Blob> {
     return new Blob(bytes.clone());
   }
 
-  /** A copy of the bytes. */
+  static Blob sha256(byte[] input) {
+    try {
+      return new Blob(MessageDigest.getInstance("SHA-256").digest(input));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JDK has SHA-256", e);
+    }
+  }
+
   public byte[] toByteArray() {
     return bytes.clone();
   }

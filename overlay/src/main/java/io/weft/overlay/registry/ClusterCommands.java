@@ -2,8 +2,11 @@ package io.weft.overlay.registry;
 
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
+import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.security.identity.NodeId;
+import java.io.ByteArrayOutputStream;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for the cluster as a whole. */
@@ -67,8 +70,24 @@ public final class ClusterCommands {
     }
   }
 
-  /** Raises the cluster's feature level; see {@link FeatureLevel#raiseTo}. */
+  /** Raises the cluster's feature level. */
   public record RaiseFeatureLevel(int level, Blob hostsDigest) implements RegistryCommand {
+    /** Takes effect only if the active hosts are still those of this view. */
+    public static RaiseFeatureLevel to(int level, RegistryView view) {
+      return new RaiseFeatureLevel(level, activeDigest(view.hosts()));
+    }
+
+    private static Blob activeDigest(Collection<Host> hosts) {
+      ByteArrayOutputStream ids = new ByteArrayOutputStream();
+      hosts.stream()
+          .filter(host -> host.state() == HostState.ACTIVE)
+          .forEach(host -> ids.writeBytes(host.id().bytes()));
+      return Blob.sha256(ids.toByteArray());
+    }
+
+    boolean takesEffect(RegistryData data) {
+      return level > data.featureLevel && hostsDigest.equals(activeDigest(data.hosts.values()));
+    }
 
     @Override
     public boolean permits(Requester from) {
@@ -77,7 +96,16 @@ public final class ClusterCommands {
 
     @Override
     public CommandResult apply(RegistryData data) {
-      return FeatureLevel.raise(data, this);
+      if (!takesEffect(data)) {
+        return new Refused(
+            RefusalCode.CONFLICT, "the feature level or the active hosts changed since the check");
+      }
+      boolean fromBase = data.featureLevel == FeatureLevel.BASE;
+      data.featureLevel = level;
+      if (fromBase) {
+        data.hosts.keySet().forEach(data.revocations::mayHoldCaKey); // level 1 did not record who
+      }
+      return new Done(new Nothing());
     }
 
     @Override

@@ -2,15 +2,8 @@ package io.weft.overlay.registry;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
-import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
-import io.weft.overlay.registry.CommandResult.Done;
-import io.weft.overlay.registry.CommandResult.Nothing;
-import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.proto.Snapshot;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Collection;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +36,6 @@ public final class FeatureLevel {
         ? null
         : "%s requires feature level %d, but the cluster is at level %d"
             .formatted(required.feature(), required.level(), clusterLevel);
-  }
-
-  /** A command that raises the level only if the active hosts are still those of this view. */
-  public static RaiseFeatureLevel raiseTo(int level, RegistryView view) {
-    return new RaiseFeatureLevel(level, activeDigest(view.hosts()));
   }
 
   /** Reads a level from a protobuf field, where absent means {@link #BASE}. */
@@ -83,31 +71,5 @@ public final class FeatureLevel {
               .formatted(level, SUPPORTED));
     }
     return level;
-  }
-
-  static boolean takesEffect(RegistryData data, RaiseFeatureLevel c) {
-    return c.level() > data.featureLevel
-        && c.hostsDigest().equals(activeDigest(data.hosts.values()));
-  }
-
-  static CommandResult raise(RegistryData data, RaiseFeatureLevel c) {
-    if (!takesEffect(data, c)) {
-      return new Refused(
-          RefusalCode.CONFLICT, "the feature level or the active hosts changed since the check");
-    }
-    boolean fromBase = data.featureLevel == BASE;
-    data.featureLevel = c.level();
-    if (fromBase) {
-      data.hosts.keySet().forEach(data.revocations::mayHoldCaKey); // level 1 did not record who
-    }
-    return new Done(new Nothing());
-  }
-
-  private static Blob activeDigest(Collection<Host> hosts) {
-    ByteArrayOutputStream ids = new ByteArrayOutputStream();
-    hosts.stream()
-        .filter(host -> host.state() == HostState.ACTIVE)
-        .forEach(host -> ids.writeBytes(host.id().bytes()));
-    return Blob.of(HexFormat.of().parseHex(RegistryState.hash(ids.toByteArray())));
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.proto.NetworkPolicy;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
 
   /** 128 bits that identify it on every host and across restarts. */
   public String id() {
-    return RegistryState.hash(PolicyCodec.encode(this).toByteArray()).substring(0, 32);
+    return Blob.sha256(encode().toByteArray()).toString().substring(0, 32);
   }
 
   /** In the syntax of {@code kubectl --selector}. */
@@ -112,5 +113,18 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
         : Stream.concat(labels.entrySet().stream(), expressions.stream())
             .map(Object::toString)
             .collect(Collectors.joining(","));
+  }
+
+  NetworkPolicy.Labels encode() {
+    NetworkPolicy.Labels.Builder proto = NetworkPolicy.Labels.newBuilder();
+    labels.forEach((key, value) -> proto.addLabelsBuilder().setKey(key).setValue(value));
+    expressions.forEach(
+        e ->
+            proto
+                .addExpressionsBuilder()
+                .setKey(e.key())
+                .setOperator(e.operator().toString())
+                .addAllValues(e.values()));
+    return proto.build();
   }
 }

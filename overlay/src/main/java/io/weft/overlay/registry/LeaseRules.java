@@ -72,7 +72,7 @@ final class LeaseRules {
           "%s is reserved, or the first or last address of %s; choose another"
               .formatted(c.address(), subnet));
     }
-    bad = BalancerRules.checkLeasable(data, network, c.address());
+    bad = checkLeasable(data, network, c.address());
     if (bad != null) {
       return bad;
     }
@@ -267,5 +267,16 @@ final class LeaseRules {
         && known.reusableAtMillis() < data.restUntilMillis
         && known.fence() < claimedFence
         && claimedFence < data.era;
+  }
+
+  /** Why a host cannot lease this address, or null. */
+  static @Nullable Refused checkLeasable(RegistryData data, Network network, IpAddress address) {
+    return Service.virtualAddresses(data.services.values(), network).stream()
+            .anyMatch(range -> range.contains(address))
+        ? new Refused(
+            RefusalCode.CONFLICT,
+            "%s is kept for a load-balanced service; choose another address, and use --label to add a backend"
+                .formatted(address))
+        : null;
   }
 }

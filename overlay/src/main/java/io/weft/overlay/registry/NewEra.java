@@ -82,7 +82,7 @@ public record NewEra(
    * Whoever has its key may sign, at any time, so it is of no matter who began the era.
    */
   public static String statement(long index, byte[] state) {
-    return "weft registry at %d: %s".formatted(index, RegistryState.hash(state));
+    return "weft registry at %d: %s".formatted(index, Blob.sha256(state));
   }
 
   /**

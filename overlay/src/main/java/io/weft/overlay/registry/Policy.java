@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -44,11 +43,6 @@ public record Policy(
   /** Unique in the cluster. A NetworkPolicy's name is unique only in its network. */
   public String id() {
     return kubernetes ? network + "/" + name : name;
-  }
-
-  /** Why any registry would refuse it: its name or its size. */
-  public Optional<String> defect() {
-    return Optional.ofNullable(PolicyRules.check(this)).map(refused -> refused.message());
   }
 
   /** Whether it isolates an endpoint with these labels. */

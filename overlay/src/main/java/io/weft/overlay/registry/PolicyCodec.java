@@ -22,7 +22,7 @@ final class PolicyCodec {
         NetworkPolicy.newBuilder()
             .setName(policy.name())
             .setNetwork(policy.network())
-            .setSelect(encode(policy.select()));
+            .setSelect(policy.select().encode());
     if (policy.kubernetes()) {
       policy
           .directions()
@@ -43,7 +43,7 @@ final class PolicyCodec {
     }
     for (Policy.Rule rule : policy.rules(PolicyDirection.INGRESS)) {
       NetworkPolicy.Rule.Builder allow = ports(rule);
-      rule.selectors().forEach(from -> allow.setFrom(encode(from)));
+      rule.selectors().forEach(from -> allow.setFrom(from.encode()));
       rule.blocks().forEach(block -> allow.setCidr(ProtoValues.block(block.cidr())));
       proto.addAllow(allow);
     }
@@ -54,30 +54,15 @@ final class PolicyCodec {
     NetworkPolicy.Peer.Builder proto = NetworkPolicy.Peer.newBuilder();
     switch (peer) {
       case PolicyPeer.Endpoints e -> {
-        Optional.ofNullable(e.pods()).ifPresent(pods -> proto.setPods(encode(pods)));
+        Optional.ofNullable(e.pods()).ifPresent(pods -> proto.setPods(pods.encode()));
         Optional.ofNullable(e.namespaces())
-            .ifPresent(namespaces -> proto.setNamespaces(encode(namespaces)));
+            .ifPresent(namespaces -> proto.setNamespaces(namespaces.encode()));
       }
       case PolicyPeer.Addresses(IpBlock block) -> {
         proto.setCidr(ProtoValues.block(block.cidr()));
         block.except().forEach(hole -> proto.addExcept(ProtoValues.block(hole)));
       }
     }
-    return proto.build();
-  }
-
-  static NetworkPolicy.Labels encode(LabelSelector selector) {
-    NetworkPolicy.Labels.Builder proto = NetworkPolicy.Labels.newBuilder();
-    selector.labels().forEach((key, value) -> proto.addLabelsBuilder().setKey(key).setValue(value));
-    selector
-        .expressions()
-        .forEach(
-            e ->
-                proto
-                    .addExpressionsBuilder()
-                    .setKey(e.key())
-                    .setOperator(e.operator().toString())
-                    .addAllValues(e.values()));
     return proto.build();
   }
 

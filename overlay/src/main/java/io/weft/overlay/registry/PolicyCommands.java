@@ -2,11 +2,17 @@ package io.weft.overlay.registry;
 
 import io.weft.overlay.registry.proto.Command;
 import io.weft.vxlan.desired.PortRange;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for network policies. */
 public final class PolicyCommands {
   private PolicyCommands() {}
+
+  /** Why any registry would refuse the policy: its name or its size. */
+  public static Optional<String> defect(Policy policy) {
+    return Optional.ofNullable(PolicyRules.check(policy)).map(CommandResult.Refused::message);
+  }
 
   /** Makes a policy, or puts it in the place of the one of its name. */
   public record ApplyPolicy(Policy policy) implements RegistryCommand {

@@ -42,7 +42,7 @@ final class RangeRules {
   static Optional<IpPrefix> largestFree(
       RegistryData data, Network network, IpPrefix subnet, List<IpPrefix> avoid) {
     List<IpPrefix> skipped = new ArrayList<>(avoid);
-    skipped.addAll(BalancerRules.taken(data.services.values(), network));
+    skipped.addAll(Service.virtualAddresses(data.services.values(), network));
     if (network.reserved() != null) {
       skipped.add(network.reserved());
     }
@@ -61,7 +61,7 @@ final class RangeRules {
   /** The largest free part of its host block that contains this unleased, unreserved address. */
   static IpPrefix freeAround(RegistryData data, Network network, IpAddress address) {
     IpPrefix range = network.leasedWith(address);
-    List<IpPrefix> virtual = BalancerRules.taken(data.services.values(), network);
+    List<IpPrefix> virtual = Service.virtualAddresses(data.services.values(), network);
     while (!isFree(data, network, range) || virtual.stream().anyMatch(range::overlaps)) {
       range = IpPrefix.around(address, range.length() + 1);
     }

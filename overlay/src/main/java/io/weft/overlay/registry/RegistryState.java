@@ -10,9 +10,6 @@ import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,8 +44,7 @@ public final class RegistryState implements RegistryView {
     RegistryCodec.Envelope envelope;
     try {
       envelope = RegistryCodec.decode(command);
-      if (envelope.command() instanceof RaiseFeatureLevel raise
-          && FeatureLevel.takesEffect(data, raise)) {
+      if (envelope.command() instanceof RaiseFeatureLevel raise && raise.takesEffect(data)) {
         FeatureLevel.supported(raise.level());
       }
     } catch (MalformedRegistryException e) {
@@ -130,15 +126,7 @@ public final class RegistryState implements RegistryView {
 
   /** SHA-256 of the state in hex; equal on all replicas at the same index, whatever their build. */
   public String stateHash() {
-    return hash(SnapshotCodec.encodeComparable(data));
-  }
-
-  static String hash(byte[] snapshot) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(snapshot));
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
+    return Blob.sha256(SnapshotCodec.encodeComparable(data)).toString();
   }
 
   @Override

@@ -95,7 +95,7 @@ public interface RegistryView {
 
   /** The parts of a network that load-balanced services keep from hosts. */
   default List<IpPrefix> virtualAddresses(Network network) {
-    return BalancerRules.taken(services(), network);
+    return Service.virtualAddresses(services(), network);
   }
 
   /** The host that has leased a service's address. */

@@ -47,7 +47,7 @@ final class ReservedRules {
     if (bad != null) {
       return bad;
     }
-    bad = BalancerRules.checkLeasable(data, network, c.address());
+    bad = LeaseRules.checkLeasable(data, network, c.address());
     if (bad != null) {
       return bad;
     }

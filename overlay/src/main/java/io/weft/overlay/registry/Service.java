@@ -1,6 +1,8 @@
 package io.weft.overlay.registry;
 
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.IpPrefix;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -48,5 +50,15 @@ public record Service(
       }
     }
     return new BackendSetting(endpointId, 0, false);
+  }
+
+  /** A network's virtual addresses. An IPv6 one takes its whole block, as those are never split. */
+  static List<IpPrefix> virtualAddresses(Collection<Service> services, Network network) {
+    return services.stream()
+        .filter(service -> service.isBalanced() && service.network().equals(network.name()))
+        .flatMap(service -> service.addresses().stream())
+        .map(ip -> ip.isIpv6() ? network.leasedWith(ip) : new IpPrefix(ip, ip.bits()))
+        .distinct()
+        .toList();
   }
 }

@@ -28,7 +28,7 @@ final class ServiceCodec {
     HealthCheck health = spec.health();
     var proto =
         io.weft.overlay.registry.proto.ServiceSpec.newBuilder()
-            .setSelector(PolicyCodec.encode(spec.selector()))
+            .setSelector(spec.selector().encode())
             .setAlgorithm(spec.algorithm().label())
             .setProbe(health.probe().toString())
             .setIntervalMillis(health.intervalMillis())

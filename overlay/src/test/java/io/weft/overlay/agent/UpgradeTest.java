@@ -13,6 +13,7 @@ import io.weft.overlay.agent.replication.StateHashCheck;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.ClusterCommands;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.LeaseCommands;
@@ -162,7 +163,7 @@ class UpgradeTest {
   void aVoterStopsAtAnEntryOfANewerBuildAlsoAfterARestart() {
     SimHost host = world.founded().get(1);
     long index = host.core().registryIndex();
-    world.begin(1, FeatureLevel.raiseTo(FeatureLevel.SUPPORTED + 1, host.registry()));
+    world.begin(1, RaiseFeatureLevel.to(FeatureLevel.SUPPORTED + 1, host.registry()));
     world.begin(1, CreateNetwork.named("later"));
     for (int start = 0; start < 2; start++) {
       world.until("the engine stops", () -> host.engineFailure != null);
@@ -180,7 +181,7 @@ class UpgradeTest {
     HostCore core = host.core();
     long index = core.registryIndex();
     int newer = FeatureLevel.SUPPORTED + 1;
-    byte[] entry = RegistryCodec.encode(new byte[16], FeatureLevel.raiseTo(newer, host.registry()));
+    byte[] entry = RegistryCodec.encode(new byte[16], RaiseFeatureLevel.to(newer, host.registry()));
     byte[] snapshot =
         Snapshot.parseFrom(host.registry().snapshot()).toBuilder()
             .setFeatureLevel(newer)

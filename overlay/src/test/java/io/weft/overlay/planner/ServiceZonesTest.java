@@ -2,7 +2,7 @@ package io.weft.overlay.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.HealthCheck;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.NetworkCommands;
@@ -26,7 +26,7 @@ class ServiceZonesTest {
 
   @Test
   void collidingVnisGetSeparateZonesThatLaterServicesDoNotChange() {
-    world.run(FeatureLevel.raiseTo(2, world.registry));
+    world.run(RaiseFeatureLevel.to(2, world.registry));
     world.run(
         new NetworkCommands.CreateNetwork(
             "c", IpPrefix.parse("10.99.0.0/16"), null, world.vni("a") + 28_672, 0, 0));

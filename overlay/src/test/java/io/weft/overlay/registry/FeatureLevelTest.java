@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.HostCommands.RegisterHost;
 import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
@@ -42,9 +43,9 @@ class FeatureLevelTest {
     }
     assertThat(snapshot().getFormatVersion()).isEqualTo(1);
 
-    commands.done(FeatureLevel.raiseTo(2, commands.state));
+    commands.done(RaiseFeatureLevel.to(2, commands.state));
     commands.done(POOL);
-    commands.refused(FeatureLevel.raiseTo(1, commands.state));
+    commands.refused(RaiseFeatureLevel.to(1, commands.state));
     assertThat(snapshot().getFormatVersion()).isEqualTo(6);
     RegistryState restored = RegistryState.restore(commands.state.snapshot());
     assertThat(restored.featureLevel()).isEqualTo(2);
@@ -53,7 +54,7 @@ class FeatureLevelTest {
 
   @Test
   void aRaiseThatRacesWithAJoinHasTheEffectOfASkippedEntry() throws Exception {
-    RegistryCommand raise = FeatureLevel.raiseTo(FeatureLevel.SUPPORTED + 1, commands.state);
+    RegistryCommand raise = RaiseFeatureLevel.to(FeatureLevel.SUPPORTED + 1, commands.state);
     commands.done(new RegisterHost(host(3), "host3"));
     RegistryState skipping = RegistryState.restore(commands.state.snapshot());
     commands.refused(raise);
@@ -75,7 +76,7 @@ class FeatureLevelTest {
             kind.build().toByteArray(),
             RegistryCodec.encode(
                 Commands.key(99),
-                FeatureLevel.raiseTo(FeatureLevel.SUPPORTED + 1, commands.state)))) {
+                RaiseFeatureLevel.to(FeatureLevel.SUPPORTED + 1, commands.state)))) {
       assertThatThrownBy(() -> commands.apply(entry))
           .isInstanceOf(ReplicaHaltedException.class)
           .hasMessageContaining("upgrade Weft");

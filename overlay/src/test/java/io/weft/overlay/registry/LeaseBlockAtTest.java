@@ -4,6 +4,7 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.HostCommands.ReleaseHost;
 import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
@@ -19,7 +20,7 @@ class LeaseBlockAtTest {
 
   @BeforeEach
   void createNetwork() {
-    commands.done(FeatureLevel.raiseTo(2, commands.state));
+    commands.done(RaiseFeatureLevel.to(2, commands.state));
     commands.done(
         new CreateNetwork("a", block("10.32.0.0/16"), block("fd00::/64"), 0, 0, 0)
             .reserving(block("10.32.255.0/28")));

@@ -2,6 +2,7 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.PolicyCommands.ApplyPolicy;
 import io.weft.overlay.registry.PolicyCommands.RemovePolicy;
@@ -53,7 +54,7 @@ class PolicyRulesTest {
         network -> new Policy("db", network, ALL, Map.of(PolicyDirection.EGRESS, List.of()), true);
     assertThat(FeatureLevel.requiredBy(new ApplyPolicy(in.apply("blue")))).isEqualTo(2);
     commands.done(new ApplyPolicy(DB));
-    commands.done(FeatureLevel.raiseTo(2, commands.state));
+    commands.done(RaiseFeatureLevel.to(2, commands.state));
     commands.done(new ApplyPolicy(in.apply("red")));
     commands.done(new ApplyPolicy(in.apply("blue")));
 

@@ -4,6 +4,7 @@ import static io.weft.overlay.registry.Commands.HASH;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,7 +19,7 @@ class RevocationsTest {
 
   @BeforeEach
   void raiseLevel() {
-    log.done(FeatureLevel.raiseTo(2, log.state));
+    log.done(RaiseFeatureLevel.to(2, log.state));
   }
 
   private void churn(int hosts) {

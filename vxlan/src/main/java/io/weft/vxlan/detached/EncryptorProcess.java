@@ -1,5 +1,6 @@
 package io.weft.vxlan.detached;
 
+import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.user.EncryptorSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -83,10 +84,11 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   /** What starts an encryptor of this build. */
   static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
       throws IOException {
-    Path code = code();
     CRC32 build = new CRC32();
-    if (Files.isRegularFile(code)) {
-      build.update(Files.readAllBytes(code));
+    for (Path code : code()) {
+      if (Files.isRegularFile(code)) {
+        build.update(Files.readAllBytes(code));
+      }
     }
     List<String> java =
         List.of(
@@ -117,10 +119,13 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         .toList();
   }
 
-  private static Path code() {
-    return Path.of(
-        URI.create(
-            EncryptorMain.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+  /** The jars or directories of the data plane and of the Linux library. */
+  private static List<Path> code() {
+    return Stream.of(EncryptorMain.class, NativeBuffer.class)
+        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+        .map(url -> Path.of(URI.create(url.toString())))
+        .distinct()
+        .toList();
   }
 
   /**
@@ -132,7 +137,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             .filter(entry -> !entry.isEmpty())
             .map(Path::of)
             .filter(Files::isDirectory);
-    return Stream.concat(folders, Stream.of(code()))
+    return Stream.concat(folders, code().stream())
         .map(entry -> entry.toAbsolutePath().toString())
         .collect(Collectors.joining(":"));
   }

@@ -10,8 +10,8 @@ import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.NetworksView;
 import io.weft.node.control.CoreClient;
-import io.weft.node.docker.DockerSupport;
 import io.weft.node.resource.endpoints.EndpointViews;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.registry.CommandResult;
@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkResource {
 
   private final CoreClient calls;
-  private final DockerSupport docker;
+  private final List<RuntimeAdapter> runtimes;
 
-  public NetworkResource(CoreClient calls, DockerSupport docker) {
+  public NetworkResource(CoreClient calls, List<RuntimeAdapter> runtimes) {
     this.calls = calls;
 
-    this.docker = docker;
+    this.runtimes = runtimes;
   }
 
   @Route(value = "GET /v1/networks", summary = "List networks", description = "Ordered by name.")
@@ -78,7 +78,11 @@ public final class NetworkResource {
     if (command.subnet() == null) {
       command = SubnetChoice.complete(command, calls);
     }
-    return calls.submit(command).thenApply(this::networkOf).thenCompose(docker::mirrored);
+    var created = calls.submit(command).thenApply(this::networkOf);
+    for (RuntimeAdapter runtime : runtimes) {
+      created = created.thenCompose(runtime::mirrored);
+    }
+    return created;
   }
 
   private static NetworkKind kind(@Nullable String text) {

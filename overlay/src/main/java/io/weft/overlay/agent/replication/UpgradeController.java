@@ -7,6 +7,7 @@ import io.weft.overlay.agent.links.LinkLevels;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryView;
 
@@ -54,7 +55,7 @@ public final class UpgradeController implements Controller {
       if (blockers(level + 1).isEmpty()) {
         raising = true;
         proposer.submit(
-            FeatureLevel.raiseTo(level + 1, view), new Ignored<>(() -> raising = false));
+            RaiseFeatureLevel.to(level + 1, view), new Ignored<>(() -> raising = false));
       }
     }
   }

@@ -1,4 +1,4 @@
-package io.weft.node.cni;
+package io.weft.node.runtime;
 
 import io.weft.overlay.endpoint.Metadata;
 

@@ -1,0 +1,11 @@
+package io.weft.node.cli;
+
+import java.util.List;
+
+/** Adds {@code weft lab} and {@code weft demo} to the CLI. */
+public final class LabProvider implements CommandProvider {
+  @Override
+  public List<Object> commands() {
+    return List.of(new LabCommand(), new DemoCommand());
+  }
+}

@@ -1,0 +1,71 @@
+package io.weft.node.runtime;
+
+import io.weft.node.api.Router;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.control.CoreClient;
+import io.weft.node.datadir.HostFiles;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.dns.Attachment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Connects a container runtime to the agent. Any method may be called without {@link #start}. */
+public interface RuntimeAdapter extends AutoCloseable {
+  /** What an adapter may use. */
+  record Agent(
+      WeftConfig settings,
+      HostFiles files,
+      CoreClient calls,
+      DnsService dns,
+      Router router,
+      Function<String, CompletableFuture<NetworkView>> networkRemover,
+      Consumer<HostEvent> events) {}
+
+  /** A new instance of every adapter on the class path. */
+  static List<RuntimeAdapter> load() {
+    return ServiceLoader.load(RuntimeAdapter.class).stream()
+        .map(ServiceLoader.Provider::get)
+        .toList();
+  }
+
+  /** Called before the API socket opens. */
+  void start(Agent agent);
+
+  /** Called once the API socket accepts requests. */
+  default void serving() {}
+
+  default void podHook(PodHook hook) {}
+
+  default void problems(Consumer<Problem> report) {}
+
+  default void registryChanged() {}
+
+  /** Completes when the runtime has a new network, so that a container can join it at once. */
+  default CompletableFuture<NetworkView> mirrored(NetworkView network) {
+    return CompletableFuture.completedFuture(network);
+  }
+
+  /** Whether the runtime is running and should have this network, but does not yet. */
+  default boolean lacks(WeftConfig settings, String network) {
+    return false;
+  }
+
+  /** The runtime's containers for {@link DnsService#describe}; none if it is down. */
+  default Map<String, List<Attachment>> sandboxes(WeftConfig settings) {
+    return Map.of();
+  }
+
+  /** Called when the host has left the cluster or was revoked. */
+  default void withdraw() {}
+
+  @Override
+  default void close() throws IOException {}
+}
