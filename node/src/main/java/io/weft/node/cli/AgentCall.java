@@ -10,11 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * A command that is one call of the agent's API and prints the answer.
- *
- * @param <T> what the agent answers
- */
+/** A command that makes one API request and prints the response. */
 abstract class AgentCall<T> implements Callable<Integer> {
   @Mixin private final SocketOption socket = new SocketOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -24,7 +20,7 @@ abstract class AgentCall<T> implements Callable<Integer> {
 
   abstract T ask(ApiClient client);
 
-  /** What people call the host of this id. */
+  /** The display name of a host ID. */
   final String host(String id) {
     HostNames known = names;
     if (known == null) {
@@ -39,10 +35,9 @@ abstract class AgentCall<T> implements Callable<Integer> {
     output.note(text);
   }
 
-  /** The answer for people, with its line ends. */
+  /** The human-readable output, including line terminators. */
   abstract String text(T answer);
 
-  /** What the answer says to a script. */
   int exitCode(T answer) {
     return ExitCodes.DONE;
   }

@@ -5,7 +5,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code weft agent}. */
 @Command(
     name = "agent",
     description = "Run the agent in the foreground.",

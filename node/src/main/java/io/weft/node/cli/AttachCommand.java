@@ -20,7 +20,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft attach}. */
 @Command(
     name = "attach",
     description = {
@@ -87,7 +86,6 @@ final class AttachCommand extends AgentCall<EndpointView> {
       description = "Name a port for policies, as in http=tcp/8080; may be repeated.")
   private Map<String, String> ports = new TreeMap<>();
 
-  /** Where the endpoint is to be. */
   static final class Target {
     @Option(
         names = "--netns",

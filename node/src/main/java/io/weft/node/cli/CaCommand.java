@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code weft ca rotate}. */
 @Command(
     name = "ca",
     description = "Manage the cluster's certificate authority.",

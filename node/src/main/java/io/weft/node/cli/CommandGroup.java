@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that does nothing by itself but name its subcommands. */
+/** A command that only groups subcommands. */
 public abstract class CommandGroup implements Runnable {
   @Spec private @Nullable CommandSpec spec;
 

@@ -20,7 +20,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code weft config}: what the configuration says, and whether it may. */
 @Command(
     name = "config",
     description = "Validate or show the configuration.",
@@ -28,16 +27,12 @@ import picocli.CommandLine.Spec;
     footer = {"", "Example:", "  weft config check /etc/weft/weft.yaml"})
 final class ConfigCommand extends CommandGroup {
 
-  /** What {@code config show} prints for each key. */
   record KeyView(String key, String value, String origin) {}
 
-  /** What {@code config show} prints. */
   record ConfigView(List<KeyView> keys) {}
 
-  /** What {@code config check} prints. */
   record CheckView(boolean ok, String file) {}
 
-  /** {@code weft config check}. */
   @Command(
       name = "check",
       description = "Validate a configuration file and list all errors.",
@@ -56,7 +51,7 @@ final class ConfigCommand extends CommandGroup {
       try {
         Settings.effective(readable, new TreeMap<>());
       } catch (ApiException e) {
-        // Elsewhere an error is one line; who asks for all that is wrong gets a list.
+        // Unlike other commands, this one lists every error.
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
         e.line().lines().forEach(line -> err.println("weft: " + InputText.escape(line)));
         return e.kind().exitCode();
@@ -66,7 +61,6 @@ final class ConfigCommand extends CommandGroup {
     }
   }
 
-  /** {@code weft config show}. */
   @Command(
       name = "show",
       description = "Show the effective value and source of every key.",

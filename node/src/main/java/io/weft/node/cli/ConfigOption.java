@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The configuration that a command runs with: a file, and single keys over it. */
+/** The configuration file and the keys that override it. */
 final class ConfigOption {
   static final Path DEFAULT_FILE = Path.of("/etc/weft/weft.yaml");
 
@@ -35,7 +35,7 @@ final class ConfigOption {
       description = "Override a configuration key, for example gossip.probeInterval=2s.")
   private Map<String, String> overrides = new TreeMap<>();
 
-  /** The file to read, null when only defaults count. */
+  /** The file to read; null to use the defaults. */
   @Nullable Path file() {
     Path named = file;
     if (named == null) {
@@ -44,7 +44,7 @@ final class ConfigOption {
     return readable(named);
   }
 
-  /** A named file, which must be there. */
+  /** Checks that an explicitly named file exists. */
   static Path readable(Path named) {
     if (Files.isDirectory(named)) {
       throw new ApiException(

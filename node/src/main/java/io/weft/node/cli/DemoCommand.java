@@ -16,7 +16,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weft demo}. */
 @Command(
     name = "demo",
     description = {
@@ -39,7 +38,7 @@ final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    // With our own number two demos run side by side.
+    // The PID lets two demos run concurrently.
     String name = "demo-" + Long.toString(ProcessHandle.current().pid(), Character.MAX_RADIX);
     Lab lab = new Lab(name, AgentProgram.ofThisProcess(WeftMain.class.getName()));
     LabOptions options = shape.options(name);
@@ -49,7 +48,7 @@ final class DemoCommand implements Callable<Integer> {
     try {
       DemoResult result = demo.run();
       if (!result.ok()) {
-        tellWhatTheAgentsSaid(lab, options.hosts());
+        printAgentLogs(lab, options.hosts());
       }
       if (keep) {
         tell("kept: weft lab status --name " + name + "; remove: weft lab down --name " + name);
@@ -67,8 +66,8 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** Their logs go with the lab, and with them the cause. */
-  private void tellWhatTheAgentsSaid(Lab lab, int hosts) {
+  /** The logs are deleted with the lab, so print the cause now. */
+  private void printAgentLogs(Lab lab, int hosts) {
     for (int host = 1; host <= hosts; host++) {
       List<String> lines = lab.lastLines(host, LOG_LINES);
       if (!lines.isEmpty()) {
@@ -80,7 +79,7 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   private static DemoResult removed(Demo demo, DemoResult result, Lab lab) {
-    // An interrupt has done its work once it has ended the show.
+    // Clear the interrupt, so that cleanup can run.
     if (Thread.interrupted()) {
       return removed(demo, result, lab);
     }
@@ -92,7 +91,7 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** On Ctrl-C the show ends, and nothing is left behind either. */
+  /** Ctrl-C stops the demo and still cleans up. */
   private Runnable interrupter(Lab lab, Thread show) {
     return () -> {
       try {

@@ -5,7 +5,6 @@ import io.weft.node.api.view.EndpointView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft detach}. */
 @Command(
     name = "detach",
     description = "Detach a local endpoint from its network.",

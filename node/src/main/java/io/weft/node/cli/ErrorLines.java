@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Turns what went wrong into one line on standard error and an exit code. */
+/** Maps a failure to one line on standard error and an exit code. */
 final class ErrorLines {
   private ErrorLines() {}
 

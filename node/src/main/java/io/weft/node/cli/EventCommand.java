@@ -6,7 +6,6 @@ import io.weft.node.api.view.FiredView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code weft event}. */
 @Command(
     name = "event",
     description = {

@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weft events}. */
 @Command(
     name = "events",
     description = {
@@ -65,7 +64,6 @@ final class EventsCommand implements Callable<Integer> {
     return ExitCodes.DONE;
   }
 
-  /** An event as people see it. */
   static String line(EventView event) {
     UserEventView user = event.user();
     String details = event.cause();

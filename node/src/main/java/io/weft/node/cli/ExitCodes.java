@@ -1,6 +1,6 @@
 package io.weft.node.cli;
 
-/** The exit codes that are no {@link io.weft.node.api.ErrorKind}. */
+/** Exit codes that have no {@link io.weft.node.api.ErrorKind}. */
 final class ExitCodes {
   static final int DONE = 0;
 

@@ -8,7 +8,6 @@ import io.weft.node.table.Table;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft explain}. */
 @Command(
     name = "explain",
     description = {

@@ -8,7 +8,6 @@ import io.weft.node.api.view.SubnetUseView;
 import io.weft.node.table.Table;
 import picocli.CommandLine.Command;
 
-/** {@code weft ipam check}. */
 @Command(
     name = "ipam",
     description = "Inspect IP address allocation.",

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** {@code weft keys}. */
 @Command(
     name = "keys",
     aliases = "key",

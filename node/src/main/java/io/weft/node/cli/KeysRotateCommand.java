@@ -16,7 +16,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weft keys rotate}. */
 @Command(
     name = "rotate",
     description = {
@@ -69,13 +68,13 @@ final class KeysRotateCommand implements Callable<Integer> {
     return ExitCodes.DONE;
   }
 
-  /** Says each step, and answers what came of it. */
+  /** Reports each phase, and returns the result. */
   private String rotateGossip(ApiClient client) throws InterruptedException {
     int epoch = client.rotateGossipKey().epoch();
     if (wait.isOff()) {
       return "gossip key %d is being installed; check progress with 'weft keys'%n".formatted(epoch);
     }
-    // Said in any case: often the next step is taken before anybody can look.
+    // Always reported: the phase often ends before the first poll.
     String told = INSTALLED.formatted(epoch);
     say(told);
     GossipKeysView now = client.keys().gossip();
@@ -129,15 +128,15 @@ final class KeysRotateCommand implements Callable<Integer> {
 
   private static List<TunnelKeyView> unfinished(TunnelRotationView begun, List<TunnelKeyView> now) {
     return begun.replaced().stream()
-        .filter(old -> now.stream().anyMatch(key -> isOwed(begun.number(), old, key)))
+        .filter(old -> now.stream().anyMatch(key -> isPending(begun.number(), old, key)))
         .toList();
   }
 
   /**
-   * Another SPI is not enough: it may come of an exchange that began before the command. It is all
-   * that an older agent shows, whose numbers are all 0.
+   * A new SPI may come from an exchange that began before the command, so it counts only for older
+   * agents, whose rotation numbers are all 0.
    */
-  private static boolean isOwed(long rotation, TunnelKeyView old, TunnelKeyView now) {
+  private static boolean isPending(long rotation, TunnelKeyView old, TunnelKeyView now) {
     return now.peer().equals(old.peer()) && (now.spi() == old.spi() || now.rotation() < rotation);
   }
 

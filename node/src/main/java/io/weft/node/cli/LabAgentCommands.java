@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What {@code weft lab} does to hosts' agents. */
+/** The {@code weft lab} commands that control agents. */
 final class LabAgentCommands {
   private LabAgentCommands() {}
 
@@ -69,7 +69,7 @@ final class LabAgentCommands {
       description = {"Offset the wall clocks of agents. Requires a lab created with --clocks."},
       footer = {"", "Example:", "  weft lab clock 2 3 --by=-90"})
   static final class Clock extends LabCommand.HostsChange {
-    private static final double MOST_SECONDS = 1e9;
+    private static final double MAX_SECONDS = 1e9;
 
     @Option(
         names = "--by",
@@ -80,7 +80,7 @@ final class LabAgentCommands {
 
     @Override
     LabView change(Lab lab, int... numbers) throws IOException {
-      if (!(Math.abs(seconds) <= MOST_SECONDS)) {
+      if (!(Math.abs(seconds) <= MAX_SECONDS)) {
         throw new ApiException(ErrorKind.USAGE, "--by must be within 1000000000 seconds of zero");
       }
       return lab.clock(Math.round(seconds * 1_000), numbers);

@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft lab ...}. */
 @Command(
     name = "lab",
     description = {
@@ -50,7 +49,6 @@ import picocli.CommandLine.Parameters;
 final class LabCommand extends CommandGroup {
   private static final int COMMAND_NOT_FOUND = 127;
 
-  /** Which lab. */
   static final class LabName {
     @Option(
         names = "--name",
@@ -68,7 +66,7 @@ final class LabCommand extends CommandGroup {
     }
   }
 
-  /** Which build the agents are of that a command starts. */
+  /** Selects the build of newly started agents. */
   static final class Build {
     @Option(
         names = "--build",
@@ -88,7 +86,7 @@ final class LabCommand extends CommandGroup {
     }
   }
 
-  /** Commands that change a lab and then show it. */
+  /** A command that changes a lab and prints its status. */
   abstract static class Change implements Callable<Integer> {
     @Mixin private final LabName name = new LabName();
     @Mixin private final OutputOption output = new OutputOption();
@@ -103,7 +101,6 @@ final class LabCommand extends CommandGroup {
     }
   }
 
-  /** Commands that do the same to several hosts at once. */
   abstract static class HostsChange extends Change {
     @Parameters(paramLabel = "HOST", arity = "1..*", description = "Host numbers.")
     private List<String> hosts = List.of();
@@ -222,12 +219,11 @@ final class LabCommand extends CommandGroup {
     @Mixin private final LabName name = new LabName();
     @Mixin private final OutputOption output = new OutputOption();
 
-    /** Where it is. */
-    record Made(String netns) {}
+    record Created(String netns) {}
 
     @Override
     public Integer call() throws IOException {
-      Made made = new Made(name.lab().newEndpointNamespace().toString());
+      Created made = new Created(name.lab().newEndpointNamespace().toString());
       output.print(made, () -> made.netns() + "\n");
       return ExitCodes.DONE;
     }
@@ -252,7 +248,6 @@ final class LabCommand extends CommandGroup {
     @Mixin private final LabName name = new LabName();
     @Mixin private final OutputOption output = new OutputOption();
 
-    /** What was done. */
     record Removed(String name, boolean removed) {}
 
     @Override

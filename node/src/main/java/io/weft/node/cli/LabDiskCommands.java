@@ -8,7 +8,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What {@code weft lab} does to hosts' disks. */
+/** The {@code weft lab} commands that inject disk faults. */
 final class LabDiskCommands {
   private LabDiskCommands() {}
 
@@ -32,7 +32,7 @@ final class LabDiskCommands {
       },
       footer = {"", "Example:", "  weft lab stall 2 --millis 3000"})
   static final class Stall extends LabCommand.HostsChange {
-    private static final int MOST_MILLIS = 600_000;
+    private static final int MAX_MILLIS = 600_000;
 
     @Option(
         names = "--millis",
@@ -43,8 +43,8 @@ final class LabDiskCommands {
 
     @Override
     LabView change(Lab lab, int... numbers) throws IOException {
-      if (millis < 0 || millis > MOST_MILLIS) {
-        throw new ApiException(ErrorKind.USAGE, "--millis must be 0 to " + MOST_MILLIS);
+      if (millis < 0 || millis > MAX_MILLIS) {
+        throw new ApiException(ErrorKind.USAGE, "--millis must be 0 to " + MAX_MILLIS);
       }
       return lab.stall(millis, numbers);
     }

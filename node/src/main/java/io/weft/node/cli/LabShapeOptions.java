@@ -8,9 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a lab looks like. */
+/** The flags that describe a new lab. */
 final class LabShapeOptions {
-  /** The data-plane drivers; see the interface contract. */
   enum Driver {
     auto,
     kernel,

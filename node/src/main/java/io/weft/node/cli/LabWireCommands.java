@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What {@code weft lab} does to the wire between the hosts, and hears on it. */
+/** The {@code weft lab} commands that disturb or capture underlay traffic. */
 final class LabWireCommands {
   private LabWireCommands() {}
 

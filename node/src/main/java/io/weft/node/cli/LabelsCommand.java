@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code weft labels}. */
 @Command(
     name = "labels",
     description = {

@@ -7,7 +7,6 @@ import io.weft.node.table.Listings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code weft leave}. */
 @Command(
     name = "leave",
     description = {

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weft members}. */
 @Command(
     name = "members",
     aliases = "member",
@@ -32,12 +31,12 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  weft members --watch"})
 final class MembersCommand implements Callable<Integer> {
-  private static final String OF_MEMBERS = "member-";
+  private static final String MEMBER_EVENTS = "member-";
 
-  /** Behind the last event. */
+  /** Marks the end of the stream. */
   private static final EventView END = new EventView(-1, "", "", "", "");
 
-  /** So many events may wait for a slow terminal; then the stream waits. */
+  /** Events buffered for a slow terminal before the stream blocks. */
   private static final int MAX_WAITING = 4_096;
 
   @Mixin private final SocketOption socket = new SocketOption();
@@ -62,7 +61,7 @@ final class MembersCommand implements Callable<Integer> {
   }
 
   private void watch(ApiClient client) throws InterruptedException {
-    // What happens from here on is told by the stream; what happened before is in the first answer.
+    // Subscribe before the first listing, so that no change is missed.
     List<EventView> before = client.events(0).events();
     long next = before.isEmpty() ? 0 : before.getLast().index() + 1;
     print(client.members(), "");
@@ -76,7 +75,7 @@ final class MembersCommand implements Callable<Integer> {
       on = !come.remove(END);
       String changes =
           come.stream()
-              .filter(event -> event.type().startsWith(OF_MEMBERS))
+              .filter(event -> event.type().startsWith(MEMBER_EVENTS))
               .map(event -> EventsCommand.line(event) + "\n")
               .collect(Collectors.joining());
       if (!changes.isEmpty()) {
@@ -112,7 +111,6 @@ final class MembersCommand implements Callable<Integer> {
     }
   }
 
-  /** One showing of a watch. */
   private void print(MembersView members, String change) {
     PrintWriter out = output.out();
     if (output.format() == OutputFormat.yaml) {

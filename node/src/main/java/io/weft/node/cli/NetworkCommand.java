@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft network create|rm|ls}. */
 @Command(
     name = "network",
     description = "Create, remove and list overlay networks.",

@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft node remove|revoke|adopt}. */
 @Command(
     name = "node",
     aliases = {"nodes", "host", "hosts"},

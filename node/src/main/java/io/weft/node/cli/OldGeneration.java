@@ -6,25 +6,24 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Keeps the memory of a process that runs for long in proportion to what it needs
- * (docs/internals/runtime.md). Java 25's serial collector leaves old garbage alone until the heap
- * has grown to its limit, which is set for the largest registry.
+ * Keeps a long-running process's heap near its live size (docs/internals/runtime.md). Java 25's
+ * serial collector ignores old garbage until the heap reaches its limit.
  */
 public final class OldGeneration {
-  /** What the serial collector calls it; other collectors need no help. */
+  /** The serial collector's pool name; other collectors need no help. */
   private static final String POOL = "Tenured Gen";
 
   /** Short commands are over by then, and an agent has started. */
-  private static final Duration FIRST_LOOK = Duration.ofMinutes(1);
+  private static final Duration INITIAL_DELAY = Duration.ofMinutes(1);
 
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
-  private static final long LEAST_GROWTH_BYTES = 16L << 20;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+  private static final long MIN_GROWTH_BYTES = 16L << 20;
 
-  /** The pause grows with what is kept, and must stay well below the usual election timeout. */
+  /** The pause grows with the live size, and must stay well below the election timeout. */
   private static final long SMALL_BYTES = 40L << 20;
 
-  /** Five minutes: what a small one gathers meanwhile is hardly seen. */
-  private static final int MOST_LOOKS_WHILE_SMALL = 30;
+  /** Five minutes, in which a small heap accumulates little garbage. */
+  private static final int MAX_POLLS_WHILE_SMALL = 30;
 
   private final MemoryPoolMXBean pool;
   private long keptBytes;
@@ -35,7 +34,7 @@ public final class OldGeneration {
     this.keptBytes = usedBytes();
   }
 
-  /** That of this process, if it has the serial collector. */
+  /** Empty unless this process uses the serial collector. */
   static Optional<OldGeneration> ofThisProcess() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getName().equals(POOL))
@@ -43,18 +42,18 @@ public final class OldGeneration {
         .map(OldGeneration::new);
   }
 
-  /** Looks after it from a thread of its own, until the process ends. */
+  /** Starts a daemon thread that triggers collections. */
   public static void tend() {
-    Thread.ofPlatform().name("weft-heap").daemon().start(OldGeneration::lookAgainAndAgain);
+    Thread.ofPlatform().name("weft-heap").daemon().start(OldGeneration::pollForever);
   }
 
-  private static void lookAgainAndAgain() {
+  private static void pollForever() {
     try {
-      Thread.sleep(FIRST_LOOK);
+      Thread.sleep(INITIAL_DELAY);
       Optional<OldGeneration> old = ofThisProcess();
       while (old.isPresent()) {
-        Thread.sleep(BETWEEN_LOOKS);
-        old.get().look();
+        Thread.sleep(POLL_INTERVAL);
+        old.get().poll();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -62,19 +61,19 @@ public final class OldGeneration {
   }
 
   /**
-   * Collects when it has grown by half: the longer a collection takes, the rarer it is. A small one
-   * is also collected by the clock, as only then does Java drop the code that it no longer runs.
+   * Collects after 50% growth, so that longer pauses are rarer. A small heap is also collected
+   * periodically, because only a collection unloads cold compiled code.
    */
-  void look() {
+  void poll() {
     looksSinceCollection++;
-    boolean grown = usedBytes() - keptBytes > Math.max(LEAST_GROWTH_BYTES, keptBytes / 2);
-    boolean due = keptBytes < SMALL_BYTES && looksSinceCollection >= MOST_LOOKS_WHILE_SMALL;
+    boolean grown = usedBytes() - keptBytes > Math.max(MIN_GROWTH_BYTES, keptBytes / 2);
+    boolean due = keptBytes < SMALL_BYTES && looksSinceCollection >= MAX_POLLS_WHILE_SMALL;
     if (grown || due) {
       System.gc();
       looksSinceCollection = 0;
       keptBytes = usedBytes();
     }
-    keptBytes = Math.min(keptBytes, usedBytes()); // the collector may have come by itself
+    keptBytes = Math.min(keptBytes, usedBytes()); // the JVM may have collected meanwhile
   }
 
   private long usedBytes() {

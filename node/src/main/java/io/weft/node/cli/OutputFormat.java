@@ -1,8 +1,7 @@
 package io.weft.node.cli;
 
-/** How an answer is printed. */
+/** The values of {@code -o}. */
 public enum OutputFormat {
-  /** Columns for people. */
   table,
   /** One JSON object in one line. */
   json,

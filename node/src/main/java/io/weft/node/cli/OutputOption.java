@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The flag {@code -o} and the printing that it governs. */
+/** The {@code -o} flag, and printing in the format that it selects. */
 public final class OutputOption {
   @Option(
       names = {"-o", "--output"},
@@ -24,17 +24,15 @@ public final class OutputOption {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec spec;
 
-  /** The format asked for. */
   public OutputFormat format() {
     return format;
   }
 
-  /** Whether people read it, and no program. */
+  /** Whether the output is human-readable. */
   boolean isForPeople() {
     return format == OutputFormat.table;
   }
 
-  /** Where the command prints. */
   public PrintWriter out() {
     if (spec == null) {
       throw new IllegalStateException("used outside a command");
@@ -42,7 +40,6 @@ public final class OutputOption {
     return spec.commandLine().getOut();
   }
 
-  /** Where it tells what is no answer. */
   public PrintWriter err() {
     if (spec == null) {
       throw new IllegalStateException("used outside a command");
@@ -55,11 +52,7 @@ public final class OutputOption {
     err().println("weft: " + InputText.excerpt(text));
   }
 
-  /**
-   * Prints an answer.
-   *
-   * @param text how people see it, with its line ends
-   */
+  /** Prints a response; {@code text} supplies its human-readable form. */
   public void print(Object answer, Supplier<String> text) {
     PrintWriter out = out();
     switch (format) {
@@ -70,7 +63,6 @@ public final class OutputOption {
     out.flush();
   }
 
-  /** An object as YAML, with its line ends. */
   static String yaml(Object answer) {
     YAMLFactory factory =
         YAMLFactory.builder()

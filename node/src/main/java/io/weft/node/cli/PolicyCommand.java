@@ -21,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft policy apply|ls|rm|explain}. */
 @Command(
     name = "policy",
     aliases = "policies",

@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads policies in Weft's format or Kubernetes', strictly: a key that is misspelt, said twice or
- * left without a value would else allow more than was meant.
+ * Parses Weft and Kubernetes policies strictly: a misspelled, duplicate or empty key could allow
+ * more than intended.
  */
 final class PolicyFile {
 

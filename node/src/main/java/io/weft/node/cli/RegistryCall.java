@@ -4,11 +4,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.RegistryRead;
 import picocli.CommandLine.Option;
 
-/**
- * A command that reads the registry.
- *
- * @param <T> what the agent answers
- */
+/** A command that reads the registry. */
 abstract class RegistryCall<T extends RegistryRead> extends AgentCall<T> {
   @Option(
       names = "--local",

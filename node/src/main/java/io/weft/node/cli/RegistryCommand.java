@@ -23,7 +23,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code weft registry backup|show|recover|restore|follow|watch}. */
 @Command(
     name = "registry",
     description = "Watch, back up and recover the registry.",
@@ -130,8 +129,8 @@ final class RegistryCommand extends CommandGroup {
     }
   }
 
-  /** What the commands that replace the registry have in common. */
-  abstract static class Begin implements Callable<Integer> {
+  /** The base of the commands that replace the registry. */
+  abstract static class Replacement implements Callable<Integer> {
     @Mixin private final ConfigOption config = new ConfigOption();
     @Mixin private final OutputOption output = new OutputOption();
 
@@ -143,10 +142,10 @@ final class RegistryCommand extends CommandGroup {
     abstract RecoveryView begin(RegistryRecovery offline, ConfigOption settings, boolean apply)
         throws Exception;
 
-    /** What it means, a line each. */
+    /** The consequences, one per line. */
     abstract List<String> warnings(RecoveryView view);
 
-    /** What was done, and what comes next. */
+    /** The result and the operator's next step. */
     String done(RecoveryView view) {
       return ("the registry of %s now continues from this host; start its agent and the other hosts"
               + " will follow%n")
@@ -171,8 +170,8 @@ final class RegistryCommand extends CommandGroup {
       return ExitCodes.DONE;
     }
 
-    /** Of a host that becomes the only voter. */
-    static List<String> ofNewEra(RecoveryView view, boolean newCa, String loss) {
+    /** The warnings for a host that becomes the only voter. */
+    static List<String> soleVoterWarnings(RecoveryView view, boolean newCa, String loss) {
       List<String> lines = new ArrayList<>();
       lines.add(
           "WARNING: %s %s the only voter of the registry of cluster '%s',"
@@ -223,7 +222,7 @@ final class RegistryCommand extends CommandGroup {
         "wait for them instead. A backup is taken before anything changes."
       },
       footer = {"", "Example:", "  weft registry recover --yes"})
-  static final class Recover extends Begin {
+  static final class Recover extends Replacement {
     @Mixin private final SocketOption socket = new SocketOption();
     @Spec private @Nullable CommandSpec spec;
 
@@ -261,7 +260,7 @@ final class RegistryCommand extends CommandGroup {
 
     @Override
     List<String> warnings(RecoveryView view) {
-      return ofNewEra(
+      return soleVoterWarnings(
           view,
           newCa,
           "- Later writes are LOST, even if acknowledged. After a crash, that may include this"
@@ -276,7 +275,7 @@ final class RegistryCommand extends CommandGroup {
         "Stop this host's agent first. Its current state is saved to a separate backup."
       },
       footer = {"", "Example:", "  weft registry restore weft-registry.backup --yes"})
-  static final class Restore extends Begin {
+  static final class Restore extends Replacement {
     @Parameters(paramLabel = "FILE", description = "Backup file.")
     private Path file = Path.of("");
 
@@ -288,7 +287,7 @@ final class RegistryCommand extends CommandGroup {
 
     @Override
     List<String> warnings(RecoveryView view) {
-      return ofNewEra(
+      return soleVoterWarnings(
           view,
           false,
           "- All later changes are LOST: newer networks disappear, and removed networks return.");
@@ -304,7 +303,7 @@ final class RegistryCommand extends CommandGroup {
         "If a voter has the CA key, hosts follow automatically and this is not needed."
       },
       footer = {"", "Example:", "  weft registry follow weft-registry.backup --yes"})
-  static final class Follow extends Begin {
+  static final class Follow extends Replacement {
     @Parameters(paramLabel = "FILE", description = "Backup file.")
     private Path file = Path.of("");
 

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weft registry watch}. */
 @Command(
     name = "watch",
     description = {
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  weft registry watch --after 4711 -o json"})
 final class RegistryWatchCommand implements Callable<Integer> {
-  /** An agent that is asked again this often need not hold the connection for long. */
+  /** The long-poll timeout. */
   private static final int WAIT_SECONDS = 30;
 
   @Mixin private final SocketOption socket = new SocketOption();
@@ -69,7 +68,6 @@ final class RegistryWatchCommand implements Callable<Integer> {
     out.flush();
   }
 
-  /** A change as people see it. */
   static String line(RegistryChangeView change) {
     NetworkView network = change.network();
     if (network != null) {

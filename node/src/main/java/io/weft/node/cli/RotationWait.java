@@ -5,9 +5,9 @@ import io.weft.node.api.ErrorKind;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** For how long a command waits for a rotation, which goes on without it. */
+/** How long a command waits for a rotation, which continues after a timeout. */
 final class RotationWait {
-  private static final long LOOK_MILLIS = 200;
+  private static final long POLL_MILLIS = 200;
 
   private final long begunNanos = System.nanoTime();
 
@@ -26,7 +26,7 @@ final class RotationWait {
     return noWait;
   }
 
-  /** Until the next look; when the time is over, fails with how it stands. */
+  /** Sleeps until the next poll, or fails with the current status after the timeout. */
   void pause(String standing) throws InterruptedException {
     if (System.nanoTime() - begunNanos >= timeout.toNanos()) {
       throw new ApiException(
@@ -34,6 +34,6 @@ final class RotationWait {
           "%s after %d s; the rotation continues in the background, check progress with 'weft keys'"
               .formatted(standing, timeout.toSeconds()));
     }
-    Thread.sleep(LOOK_MILLIS);
+    Thread.sleep(POLL_MILLIS);
   }
 }

@@ -4,7 +4,7 @@ import io.weft.node.api.ApiClient;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Which agent to talk to. */
+/** Selects the agent's API socket. */
 public final class SocketOption {
   static final String DEFAULT = "/run/weft/weft.sock";
 

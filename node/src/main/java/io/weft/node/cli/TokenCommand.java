@@ -13,7 +13,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft token create|ls|revoke}. */
 @Command(
     name = "token",
     aliases = "tokens",
@@ -46,7 +45,7 @@ final class TokenCommand extends CommandGroup {
       return client.createToken(new TokenRequest(ttl.toMillis(), uses));
     }
 
-    /** The token alone, so that a shell can take it: {@code T=$(weft token create)}. */
+    /** Only the token, for {@code T=$(weft token create)}. */
     @Override
     String text(TokenView token) {
       return token.token() + "\n";

@@ -5,7 +5,6 @@ import io.weft.node.api.view.EndpointView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft unexpose}. */
 @Command(
     name = "unexpose",
     description = "Remove this host's own endpoint from a network.",

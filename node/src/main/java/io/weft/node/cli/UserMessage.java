@@ -3,7 +3,7 @@ package io.weft.node.cli;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** What a user's event or query says. */
+/** The name and payload of a user event or query. */
 final class UserMessage {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the event or query.")
   private String name = "";

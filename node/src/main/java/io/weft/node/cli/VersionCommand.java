@@ -5,7 +5,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code weft version}. */
 @Command(
     name = "version",
     description = "Show the version.",
@@ -13,9 +12,7 @@ import picocli.CommandLine.Mixin;
 final class VersionCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
-  /** What the command prints. */
   record VersionView(String version, String commit, String java, String os) {
-    /** As people see it. */
     String line() {
       return "weft " + version + " (Java " + java + ", " + os + ", commit " + commit + ")";
     }

@@ -16,7 +16,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weft voters}, {@code weft voters set} and {@code weft voters auto}. */
 @Command(
     name = "voters",
     aliases = "voter",

@@ -37,16 +37,15 @@ import picocli.CommandLine.Command;
       "  weft demo"
     })
 public final class WeftMain extends CommandGroup {
-  /** Set to 1, it shows where an error comes from. */
+  /** Set to 1 to print stack traces. */
   public static final String DEBUG_VARIABLE = "WEFT_DEBUG";
 
   /** Initialized on demand, because java.util.logging searches every jar for services. */
   private static final class TlsLog {
-    /** Held here, because a logger that nobody holds forgets its level. */
+    /** A strong reference: a garbage-collected logger loses its level. */
     static final Logger PROVIDER = Logger.getLogger("org.bouncycastle");
   }
 
-  /** Entry point of the process. */
   public static void main(String[] args) {
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
     Optional<String> listing = QuickListing.run(args);
@@ -78,11 +77,7 @@ public final class WeftMain extends CommandGroup {
     OldGeneration.tend();
   }
 
-  /**
-   * Runs one command line in this process.
-   *
-   * @return the exit code
-   */
+  /** Runs one command line in this process, and returns its exit code. */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
     String first = GlobalFlags.firstCommand(args);
     List<Object> queries = listings();
@@ -90,14 +85,14 @@ public final class WeftMain extends CommandGroup {
       return run(queries, out, err, args); // without searching every jar for services
     }
     if (!"1".equals(System.getenv(DEBUG_VARIABLE))) {
-      // It writes a stack trace for each refused certificate; the refusal itself is told in a line.
+      // The provider logs a stack trace for each rejected certificate; Weft logs one line.
       TlsLog.PROVIDER.setLevel(Level.OFF);
     }
     return run(commands(), out, err, args);
   }
 
   static int run(List<Object> all, PrintWriter out, PrintWriter err, String... args) {
-    // To read the annotations of all commands takes longer than most of them do.
+    // Reading every command's annotations takes longer than most commands run.
     String first = GlobalFlags.firstCommand(args);
     List<Object> named = all.stream().filter(command -> runsAlone(command, first)).toList();
     CommandLine root = commandLine(named.isEmpty() ? all : named).setOut(out).setErr(err);

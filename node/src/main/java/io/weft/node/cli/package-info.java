@@ -1,4 +1,4 @@
-/** The command line: what a user types, and how it is answered. */
+/** The CLI's entry point, help and global flags. Subpackages hold the commands. */
 @NullMarked
 package io.weft.node.cli;
 

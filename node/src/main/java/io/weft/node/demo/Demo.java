@@ -16,30 +16,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a lab, a network on it, and an endpoint on each host; pings; fetches by name; cuts the
- * last host off, waits until both sides know while the others go on; heals, and waits until all is
- * as it was. Every step is judged, the first that does not hold ends it.
+ * Builds a lab with an endpoint per host, pings, fetches by name, partitions the last host and
+ * heals it. Stops at the first step whose check fails.
  */
 public final class Demo {
   private final Lab lab;
   private final LabOptions options;
   private final Consumer<DemoResult.Step> listener;
-  private final NetworkActs network;
-  private final PartitionActs partition;
+  private final NetworkSteps network;
+  private final PartitionSteps partition;
   private final List<DemoResult.Step> steps = new ArrayList<>();
   private long lastNanos = System.nanoTime();
 
-  /** The step that is being played. */
   private String current = "hosts";
 
   private @Nullable RuntimeException refusal;
 
-  /**
-   * Prepares a demo.
-   *
-   * @param lab not up yet
-   * @param listener hears of each step when it is done
-   */
+  /** The lab must not be up yet. */
   public Demo(Lab lab, LabOptions options, Consumer<DemoResult.Step> listener) {
     if (options.hosts() < 2) {
       throw new ApiException(ErrorKind.USAGE, "the demo needs at least 2 hosts");
@@ -47,23 +40,23 @@ public final class Demo {
     this.lab = lab;
     this.options = options;
     this.listener = listener;
-    this.network = new NetworkActs(lab, options);
-    this.partition = new PartitionActs(lab, options.hosts(), network);
+    this.network = new NetworkSteps(lab, options);
+    this.partition = new PartitionSteps(lab, options.hosts(), network);
   }
 
-  /** Shows it all; the lab is still up afterwards. */
+  /** Runs all steps, and leaves the lab up. */
   public DemoResult run() {
     try {
       build();
-      for (Act act : acts()) {
+      for (Action act : actions()) {
         current = act.name();
-        done(current, act.work().play());
+        done(current, act.work().perform());
       }
       return result(true);
     } catch (ApiException e) {
       failed(e.line());
     } catch (ClosedByInterruptException e) {
-      failed(Patience.INTERRUPTED);
+      failed(Polling.INTERRUPTED);
     } catch (IOException | RuntimeException e) {
       failed(String.valueOf(e.getMessage()));
     }
@@ -97,35 +90,34 @@ public final class Demo {
     }
   }
 
-  /** Why there was nothing to show: the lab could not be built. */
+  /** Why the lab could not be built. */
   public Optional<RuntimeException> refusal() {
     return Optional.ofNullable(refusal);
   }
 
-  /** Adds what removing the lab came to. */
+  /** Appends the result of removing the lab. */
   public DemoResult cleanedUp(DemoResult before, boolean ok, String detail) {
     add(new DemoResult.Step("cleanup", ok, lapMillis(), detail));
     return result(before.ok() && ok);
   }
 
   private interface Work {
-    /** Does it and says what came of it. */
-    String play() throws IOException;
+    String perform() throws IOException;
   }
 
-  private record Act(String name, Work work) {}
+  private record Action(String name, Work work) {}
 
-  private List<Act> acts() {
+  private List<Action> actions() {
     return List.of(
-        new Act("network", network::createNetwork),
-        new Act("attach", network::attachEndpoints),
-        new Act("ping", network::pingAll),
-        new Act("fetch", () -> FetchByName.run(network)),
-        new Act("tunnels", network::checkTunnels),
-        new Act("partition", partition::cutOffLast),
-        new Act("heal", partition::heal),
-        new Act("back", partition::awaitBack),
-        new Act("ping-again", network::pingAll));
+        new Action("network", network::createNetwork),
+        new Action("attach", network::attachEndpoints),
+        new Action("ping", network::pingAll),
+        new Action("fetch", () -> FetchByName.run(network)),
+        new Action("tunnels", network::checkTunnels),
+        new Action("partition", partition::cutOffLast),
+        new Action("heal", partition::heal),
+        new Action("back", partition::awaitBack),
+        new Action("ping-again", network::pingAll));
   }
 
   private long lapMillis() {

@@ -2,20 +2,8 @@ package io.weft.node.demo;
 
 import java.util.List;
 
-/**
- * What the demo showed.
- *
- * @param ok whether every step held
- * @param hosts how many
- * @param driver the data-plane driver in use, or the one asked for when it never came so far
- */
+/** The demo's result; {@code driver} is the requested one if it failed before choosing. */
 public record DemoResult(boolean ok, List<Step> steps, int hosts, String driver) {
-  /**
-   * One step.
-   *
-   * @param name one word that stays as it is
-   * @param millis how long it took
-   * @param detail for people; when it failed, why
-   */
+  /** A step with a stable name; {@code detail} is human-readable and explains a failure. */
   public record Step(String name, boolean ok, long millis, String detail) {}
 }

@@ -25,14 +25,14 @@ final class FetchByName {
   private FetchByName() {}
 
   /** Fetches from host 2's endpoint on host 1's, and describes the result. */
-  static String run(NetworkActs network) throws IOException {
-    String name = NetworkActs.endpointName(2);
+  static String run(NetworkSteps network) throws IOException {
+    String name = NetworkSteps.endpointName(2);
     String page = "hello from host 2";
     try (NetworkNamespace client = network.openEndpoint(1);
         NetworkNamespace remote = network.openEndpoint(2)) {
       HttpServer server = remote.call(() -> serve(page));
       try {
-        Patience.await(
+        Polling.await(
             "host 1 resolves " + name, () -> client.call(() -> resolve(name)).isPresent());
         String address = client.call(() -> resolve(name)).orElseThrow();
         String body = client.call(() -> get(address));

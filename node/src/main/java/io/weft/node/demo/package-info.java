@@ -1,4 +1,4 @@
-/** The main job in one command, shown from beginning to end. */
+/** The steps of {@code weft demo}. */
 @NullMarked
 package io.weft.node.demo;
 

@@ -5,14 +5,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The configuration that the agent of a lab's host runs with. */
+/** Generates a lab agent's configuration file. */
 final class AgentConfigFile {
-  /** Where agents listen for each other; each host has an address of its own. */
   static final int GOSSIP_PORT = 7940;
 
   private AgentConfigFile() {}
 
-  static String text(LabFolder folder, int host, LabOptions options) {
+  static String text(LabDirectory folder, int host, LabOptions options) {
     Map<String, String> settings =
         new TreeMap<>(options.topology().settings().getOrDefault(host, new TreeMap<>()));
     String driver = Objects.requireNonNullElse(settings.remove("driver"), options.driver());
@@ -30,7 +29,7 @@ final class AgentConfigFile {
         .formatted(
             "lab-" + options.name(),
             host,
-            LabFolder.dataBeside(folder.socket(host).toString()),
+            LabDirectory.dataBeside(folder.socket(host).toString()),
             folder.socket(host),
             driver,
             settings.entrySet().stream()

@@ -8,14 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * How to start {@code weft} as a process of its own.
- *
- * @param agentPrefix the command up to the word "agent"
- * @param shortPrefix the command up to a word like "init"
- */
+/** The command prefixes that start {@code weft} as an agent or as a short-lived command. */
 public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
-  /** More flags for Java, as the launcher takes them. */
+  /** Extra JVM flags, as for the launcher. */
   private static final String FLAGS_VARIABLE = "WEFT_JAVA_FLAGS";
 
   private static final List<String> AGENT_FLAGS =
@@ -30,19 +25,18 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
           "-XX:NmethodSweepActivity=100",
           "-Dfile.encoding=UTF-8");
 
-  /** Copies the lists. */
   public AgentProgram {
     agentPrefix = List.copyOf(agentPrefix);
     shortPrefix = List.copyOf(shortPrefix);
   }
 
-  /** The same Java, class path and archive that run this process, with that main class. */
+  /** Uses this process's JVM, class path and AOT cache. */
   public static AgentProgram ofThisProcess(String mainClass) {
     List<String> archive = JvmFlags.cache(System.getProperty(JvmFlags.CACHES_PROPERTY), "agent");
     return of(archive, System.getProperty("java.class.path"), mainClass);
   }
 
-  /** The same Java that runs this process, with more flags, on that class path. */
+  /** Uses this process's JVM with extra flags and the given class path. */
   public static AgentProgram of(List<String> flags, String classPath, String mainClass) {
     List<String> java = new ArrayList<>();
     java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -61,11 +55,7 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
     return new AgentProgram(java, quick);
   }
 
-  /**
-   * Another build, by its {@code weft}.
-   *
-   * @throws ApiException of kind USAGE when that is no program
-   */
+  /** Uses another build's launcher, which must be executable. */
   public static AgentProgram ofLauncher(Path launcher) {
     if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
       throw new ApiException(

@@ -1,11 +1,6 @@
 package io.weft.node.lab;
 
-/**
- * What one host sends to another.
- *
- * @param from 1..N
- * @param to 1..N
- */
+/** Traffic from one host to another; hosts are numbered from 1. */
 public record Direction(int from, int to) implements Comparable<Direction> {
   @Override
   public int compareTo(Direction other) {

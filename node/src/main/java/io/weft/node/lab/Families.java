@@ -3,14 +3,14 @@ package io.weft.node.lab;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Which versions of IP the wires of a lab carry. */
+/** The IP families of a lab's underlay. */
 public enum Families {
   IPV4,
   IPV6,
-  /** Both; left to themselves, agents take IPv4. */
+  /** Both; agents prefer IPv4. */
   DUAL;
 
-  /** Those of the two that the wires carry; first the one that agents take. */
+  /** The arguments for the enabled families, the preferred one first. */
   List<InetAddress> of(InetAddress four, InetAddress six) {
     return switch (this) {
       case IPV4 -> List.of(four);

@@ -11,7 +11,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 
-/** Hears every frame of every device of a namespace, coming and going (packet(7)). */
+/** Captures all frames on all devices of a namespace, in both directions (packet(7)). */
 public final class FrameTap implements AutoCloseable {
   private static final short ETH_P_ALL = 0x0003;
   private static final int SOL_SOCKET = 1;
@@ -27,27 +27,27 @@ public final class FrameTap implements AutoCloseable {
   private static final int MSG_DONTWAIT = 0x40;
 
   /** More frames than the buffer holds. */
-  private static final int MOST_WAITING = BUFFER_BYTES / 256;
+  private static final int MAX_QUEUED = BUFFER_BYTES / 256;
 
-  /** One frame with its Ethernet header, on some device. */
-  @SuppressWarnings("ArrayRecordComponent") // looked into, never compared
+  /** A captured frame, including its Ethernet header. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Frame(int device, boolean outgoing, byte[] bytes) {
-    /** What it is, in the words of {@link WireView#packets}. */
+    /** Its category in {@link WireView#packets}. */
     public String kind() {
       return WireCount.kind(bytes);
     }
 
-    /** Whether it is a packet of a tunnel: ESP, bare or in UDP. */
+    /** Whether it is ESP, raw or in UDP. */
     public boolean isEsp() {
       return kind().startsWith("esp");
     }
 
-    /** Whether it is a packet of Weft's VXLAN, in clear. */
+    /** Whether it is Weft's VXLAN in plaintext. */
     public boolean isVxlan() {
       return kind().equals(WireCount.VXLAN);
     }
 
-    /** Whether these bytes stand in it, in a row. */
+    /** Whether it contains this byte sequence. */
     public boolean contains(byte[] run) {
       for (int at = 0; at + run.length <= bytes.length; at++) {
         int same = 0;
@@ -69,11 +69,7 @@ public final class FrameTap implements AutoCloseable {
   private volatile boolean closed;
   private long missed;
 
-  /**
-   * One that hears from now on.
-   *
-   * @param sink gets each frame as it comes, on the tap's own thread
-   */
+  /** Starts capturing; {@code sink} runs on the capture thread. */
   public FrameTap(NetworkNamespace namespace, Consumer<Frame> sink) {
     this.sink = sink;
     int networkOrder = Short.reverseBytes(ETH_P_ALL) & 0xffff;
@@ -84,20 +80,20 @@ public final class FrameTap implements AutoCloseable {
                     Sockets.AF_PACKET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, networkOrder));
     MemorySegment size = arena.allocate(JAVA_INT);
     size.set(JAVA_INT, 0, BUFFER_BYTES);
-    // In a user namespace the kernel's own limit has to do.
+    // A user namespace cannot exceed rmem_max.
     int _ = Sockets.trySetsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, size);
     MemorySegment timeout = arena.allocate(16, 8);
     timeout.set(JAVA_LONG, 8, POLL_MICROS);
     Sockets.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, timeout);
-    thread = Thread.ofPlatform().name("weft-frame-tap").daemon(true).start(this::hear);
+    thread = Thread.ofPlatform().name("weft-frame-tap").daemon(true).start(this::capture);
   }
 
-  private void hear() {
+  private void capture() {
     MemorySegment buffer = arena.allocate(MAX_FRAME_BYTES, 8);
     MemorySegment address = arena.allocate(LINK_ADDRESS_BYTES, 8);
     MemorySegment length = arena.allocate(JAVA_INT);
-    // What has come by the time it is closed is still heard.
-    int left = MOST_WAITING;
+    // Drain the frames that arrived before the close.
+    int left = MAX_QUEUED;
     while (left > 0) {
       boolean ending = closed;
       length.set(JAVA_INT, 0, LINK_ADDRESS_BYTES);
@@ -130,7 +126,7 @@ public final class FrameTap implements AutoCloseable {
     arena.close();
   }
 
-  /** Once it is closed: how many frames came faster than the sink took them, and were not heard. */
+  /** The frames that the kernel dropped; valid after {@link #close}. */
   public long missed() {
     return missed;
   }

@@ -14,26 +14,25 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A cluster of real agents on this machine, a network namespace per host, to experiment on. Each
- * method reads the lab's state anew and writes it back under a lock, so that commands in several
- * shells may be used at once.
+ * A cluster of real agents on this machine, with a network namespace per host. Each method reloads
+ * the state and saves it under a lock, so commands may run concurrently.
  */
 public final class Lab {
-  /** The system property by which the launcher says where it lies. */
+  /** The system property that holds the launcher's directory. */
   public static final String HOME_PROPERTY = "weft.home";
 
-  private final LabFolder folder;
+  private final LabDirectory folder;
   private final AgentProgram program;
   private final LabStore store;
   private final LabWire wire;
   private final LabHosts machines;
 
-  /** The lab of that name, whether it is up or not. */
+  /** A handle to the named lab, which need not be up. */
   public Lab(String name, AgentProgram program) {
-    this(LabFolder.of(name), program);
+    this(LabDirectory.of(name), program);
   }
 
-  Lab(LabFolder folder, AgentProgram program) {
+  Lab(LabDirectory folder, AgentProgram program) {
     this.folder = folder;
     this.program = program;
     this.store = new LabStore(folder);
@@ -42,11 +41,9 @@ public final class Lab {
   }
 
   /**
-   * Builds the lab and waits until all its agents see each other alive.
+   * Builds the lab and waits until all agents see each other alive.
    *
-   * @param progress hears of each step
-   * @param keepFailed leave what was built when building fails
-   * @throws ApiException of kind REFUSED when there is one already, or an agent does not come up
+   * @param keepFailed whether to keep a partly built lab after a failure
    */
   public LabView up(LabOptions options, LabProgress progress, boolean keepFailed)
       throws IOException {
@@ -70,13 +67,10 @@ public final class Lab {
     }
   }
 
-  /**
-   * Removes everything but the mount of /run/netns, which is the machine's; does nothing when there
-   * is nothing. True when there was something.
-   */
+  /** Removes everything but the shared /run/netns mount; false if there was no lab. */
   public boolean down() throws IOException {
     for (LabDisk disk : folder.disks()) {
-      disk.thaw(); // who waits for it does not end
+      disk.thaw(); // a process blocked on a frozen disk cannot exit
     }
     int killed = LabProcesses.killAll(folder);
     for (LabDisk disk : folder.disks()) {
@@ -89,7 +83,7 @@ public final class Lab {
     return existed || killed > 0 || !bound.isEmpty();
   }
 
-  /** The same lab, where agents that are started are those of another build. */
+  /** The same lab, where newly started agents run another build. */
   public Lab running(AgentProgram other) {
     return new Lab(folder, other);
   }
@@ -99,38 +93,30 @@ public final class Lab {
     return running(program.withMaxFeatureLevel(level));
   }
 
-  /** The lab as it is now. */
   public LabView status() {
     return LabView.of(store.state());
   }
 
-  /** How many hosts it has. */
   public int hosts() {
     return store.state().hosts().size();
   }
 
-  /** The last lines of what a host's agent wrote; none when it never ran. */
+  /** The tail of an agent's log; empty if it never ran. */
   public List<String> lastLines(int host, int count) {
     return LabAgents.lastLines(folder.log(host), count);
   }
 
-  /** The socket of a host's agent. */
   public Path socket(int host) {
     return Path.of(store.state().host(host).socket());
   }
 
-  /**
-   * Becomes a command on a host: this process goes on as that program, so that the terminal, the
-   * signals and the exit code are its own.
-   *
-   * @throws IOException when there is no such program, or it cannot be run; else never returns
-   */
+  /** Execs a command on a host, replacing this process. Returns only by throwing. */
   public void become(int host, List<String> command) throws IOException {
     LabState.Host target = store.state().host(host);
     Map<String, String> environment = new TreeMap<>(System.getenv());
     environment.put(LabProcesses.VARIABLE, folder.path().toString());
     environment.put("WEFT_SOCKET", target.socket());
-    List<String> program = withWeftFound(command);
+    List<String> program = withLauncherOnPath(command);
     try (NetworkNamespace namespace = target.namespace().open()) {
       namespace.run(() -> Processes.exec(program, environment));
     } catch (LibcException e) {
@@ -138,8 +124,8 @@ public final class Lab {
     }
   }
 
-  /** So that "lab exec 1 -- weft members" runs the weft that is running, on the PATH or not. */
-  private static List<String> withWeftFound(List<String> command) {
+  /** Makes "lab exec 1 -- weft members" run this build, whatever the PATH. */
+  private static List<String> withLauncherOnPath(List<String> command) {
     String home = System.getProperty(HOME_PROPERTY);
     if (home == null || !command.getFirst().equals("weft")) {
       return command;
@@ -149,12 +135,7 @@ public final class Lab {
     return found;
   }
 
-  /**
-   * A namespace of its own on that host's machine, for an endpoint: held by a process of the lab's
-   * until {@link #down}.
-   *
-   * @return its path, as nsenter takes it
-   */
+  /** Creates a namespace that lasts until {@link #down}, and returns its path. */
   public Path newEndpointNamespace() throws IOException {
     store.state();
     try (NetworkNamespace namespace = NetworkNamespace.createPrivate()) {
@@ -163,7 +144,7 @@ public final class Lab {
     }
   }
 
-  /** Puts this partition in the place of any former one. */
+  /** Replaces the current partition. */
   public LabView partition(Partition partition) throws IOException {
     return wire.partition(partition);
   }
@@ -173,34 +154,27 @@ public final class Lab {
     return wire.heal();
   }
 
-  /** Loses a share of what a host sends and of what it is sent; 0 ends that. */
+  /** Drops a percentage of a host's packets in both directions; 0 disables it. */
   public LabView loss(int host, double percent) throws IOException {
     return wire.loss(host, percent);
   }
 
-  /**
-   * Ends the agents of these hosts at once, as a power failure of the processes would. As with
-   * {@link #stop}, {@link #cont} and {@link #start}: what is so already is done, what cannot be is
-   * refused.
-   */
+  /** Sends SIGKILL to these hosts' agents. Idempotent, like stop, cont and start. */
   public LabView kill(int... hosts) throws IOException {
     return machines.kill(hosts);
   }
 
-  /** Has the agents of these hosts end in order, as a service manager does. */
+  /** Stops these hosts' agents gracefully. */
   public LabView terminate(int... hosts) throws IOException {
     return machines.terminate(hosts);
   }
 
-  /**
-   * Ends agents and encryptors of these hosts at once, and has their disks lose all that was not
-   * synced.
-   */
+  /** Kills these hosts' agents and encryptors, and discards their unsynced writes. */
   public LabView cutPower(int... hosts) throws IOException {
     return machines.cutPower(hosts);
   }
 
-  /** Has all writes to the disks of these hosts wait for so long, and returns when they go on. */
+  /** Blocks writes to these hosts' disks, and returns when they resume. */
   public LabView stall(int millis, int... hosts) throws IOException {
     return machines.stall(millis, hosts);
   }
@@ -210,42 +184,32 @@ public final class Lab {
     return machines.stop(hosts);
   }
 
-  /** Lets frozen agents go on. */
+  /** Resumes frozen agents. */
   public LabView cont(int... hosts) throws IOException {
     return machines.cont(hosts);
   }
 
-  /** Starts the agents of these hosts again, all at once, and waits until each answers. */
+  /** Starts these hosts' agents concurrently, and waits until each responds. */
   public LabView start(int... hosts) throws IOException {
     return machines.start(hosts);
   }
 
-  /** Whether agents can have wall clocks of their own: this machine has libfaketime. */
+  /** Whether libfaketime is installed, which per-host clocks need. */
   public static boolean canHaveClocks() {
     return LabClock.library().isPresent();
   }
 
-  /**
-   * Puts the wall clocks of these hosts' agents off by so much; they see it within two seconds.
-   *
-   * @param millis ahead of the machine's clock, or behind it when negative
-   */
+  /** Offsets these hosts' wall clocks, within two seconds; positive is ahead. */
   public LabView clock(long millis, int... hosts) throws IOException {
     return machines.clock(millis, hosts);
   }
 
-  /**
-   * Has these hosts leave the cluster for good, one after the other, and each join it again as a
-   * new one, with an empty disk. A host that has left and not joined yet only joins.
-   */
+  /** Makes each host in turn leave, if it has not yet, and join with an empty disk. */
   public LabView rejoin(int... hosts) throws IOException {
     return machines.rejoin(hosts);
   }
 
-  /**
-   * Gives these hosts other addresses on the underlay, as a DHCP server may; their agents notice by
-   * themselves.
-   */
+  /** Changes these hosts' underlay addresses, as DHCP may, without notifying the agents. */
   public LabView renumber(int... hosts) throws IOException {
     return wire.renumber(hosts);
   }
@@ -255,12 +219,7 @@ public final class Lab {
     return wire.rebind(hosts);
   }
 
-  /**
-   * Listens between the hosts.
-   *
-   * @param sought bytes that should be nowhere in clear; none to look for nothing
-   * @param millis for how long; less if the thread is interrupted
-   */
+  /** Captures underlay traffic, and searches it for {@code sought} unless that is empty. */
   public WireView listen(byte[] sought, long millis) {
     return wire.listen(sought, millis);
   }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Starting the agents of a lab, and waiting for them. */
+/** Starts a lab's agents and waits for them. */
 final class LabAgents {
   static final int START_TIMEOUT_SECONDS = 180;
 
@@ -20,13 +20,13 @@ final class LabAgents {
   private static final int POLL_MILLIS = 50;
   private static final int MAX_LOG_BYTES = 1 << 20;
 
-  /** What a command's error begins with, and so the line that repeats it. */
+  /** The prefix of a CLI error. */
   private static final String ERROR_LINE = "weft: ";
 
   private LabAgents() {}
 
   /** Starts the agent of a host, detached. */
-  static ProcessRef start(LabFolder folder, LabState.Host host, AgentProgram program)
+  static ProcessRef start(LabDirectory folder, LabState.Host host, AgentProgram program)
       throws IOException {
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(host.namespace().netns()))) {
       return LabProcesses.startDetached(
@@ -38,7 +38,7 @@ final class LabAgents {
     }
   }
 
-  /** Waits until the process of an agent that was told to end has ended. */
+  /** Waits until a signalled agent has exited. */
   static void awaitGone(ProcessRef agent) {
     for (int waited = 0; waited < STOP_TIMEOUT_MILLIS; waited += POLL_MILLIS) {
       if (agent.condition() == ProcessRef.Condition.GONE) {
@@ -50,13 +50,13 @@ final class LabAgents {
     throw new ApiException(ErrorKind.REFUSED, "process " + agent.pid() + " did not exit");
   }
 
-  /** Waits until the agent of a host answers its API. */
-  static void awaitAnswer(LabFolder folder, LabState.Host host) {
+  /** Waits until a host's API responds. */
+  static void awaitAnswer(LabDirectory folder, LabState.Host host) {
     await(folder, host, "answers", client -> client.status().state().equals("alive"));
   }
 
   /** Waits until each of these hosts sees that many members, all of them alive. */
-  static void awaitAllAlive(LabFolder folder, List<LabState.Host> hosts) {
+  static void awaitAllAlive(LabDirectory folder, List<LabState.Host> hosts) {
     for (LabState.Host host : hosts) {
       await(
           folder,
@@ -74,7 +74,8 @@ final class LabAgents {
     boolean holds(ApiClient client);
   }
 
-  private static void await(LabFolder folder, LabState.Host host, String what, Question question) {
+  private static void await(
+      LabDirectory folder, LabState.Host host, String what, Question question) {
     ApiClient client = new ApiClient(Path.of(host.socket()));
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
     String last = "no response";
@@ -109,7 +110,7 @@ final class LabAgents {
             + lastLine(folder.log(host.host())));
   }
 
-  /** The last line of a log that says something. */
+  /** The last non-blank line of a log. */
   static String lastLine(Path log) {
     List<String> lines = lastLines(log, 1);
     if (lines.isEmpty()) {
@@ -119,7 +120,7 @@ final class LabAgents {
     return line.startsWith(ERROR_LINE) ? line.substring(ERROR_LINE.length()) : line;
   }
 
-  /** The last lines of a log that say something; none when there is no log. */
+  /** The last non-blank lines of a log; empty if it does not exist. */
   static List<String> lastLines(Path log, int count) {
     try {
       byte[] bytes = Files.readAllBytes(log);

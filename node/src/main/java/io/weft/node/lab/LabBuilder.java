@@ -18,14 +18,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a lab step by step. What has been made is written down before the next step, and every
- * process carries the lab's folder, so that a lab whose building was cut short can be taken down.
- */
+/** Builds a lab, saving its state after each step so that a partial lab can be removed. */
 final class LabBuilder {
   private static final int PARALLEL_JOINS = 4;
 
-  private final LabFolder folder;
+  private final LabDirectory folder;
   private final LabOptions options;
   private final AgentProgram program;
   private final LabProgress progress;
@@ -33,7 +30,7 @@ final class LabBuilder {
   private final List<LabState.Host> hosts = new ArrayList<>();
   private LabState state;
 
-  LabBuilder(LabFolder folder, LabOptions options, AgentProgram program, LabProgress progress) {
+  LabBuilder(LabDirectory folder, LabOptions options, AgentProgram program, LabProgress progress) {
     this.folder = folder;
     this.options = options;
     this.program = program;
@@ -53,7 +50,7 @@ final class LabBuilder {
             List.of());
   }
 
-  /** Builds it all; the folder exists and is locked. */
+  /** The caller has created and locked the directory. */
   LabState build() throws IOException {
     progress.begun("hosts");
     buildNetwork();
@@ -160,7 +157,7 @@ final class LabBuilder {
     ProcessRef holder = LabProcesses.startHolder(folder, namespace);
     if (folder.machineRoot()) {
       Path bound = folder.boundNamespace(suffix);
-      NetworkNamespace.shareNames(LabFolder.NAMED_NAMESPACES);
+      NetworkNamespace.shareNames(LabDirectory.NAMED_NAMESPACES);
       namespace.bindTo(bound);
       return new LabState.Namespace(holder, bound.toString(), null);
     }
@@ -232,7 +229,7 @@ final class LabBuilder {
         join.get();
       }
     } catch (InterruptedException e) {
-      // With this mark set, the closing of the threads interrupts them too.
+      // With the flag set, closing the executor interrupts its threads.
       Thread.currentThread().interrupt();
       throw new ApiException(ErrorKind.REFUSED, "interrupted", e);
     }

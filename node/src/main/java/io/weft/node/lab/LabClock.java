@@ -11,18 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The wall clock that the agent of one host is shown in place of the machine's. libfaketime stands
- * between the agent and the C library, and reads from a file, once a second, how far off the time
- * is. Clocks that only go forward stay the machine's.
- *
- * @param file says how far; it is there when the lab has such clocks
+ * One agent's wall clock. libfaketime rereads the offset from {@code file} every second, and leaves
+ * monotonic clocks alone. The file exists only in labs with per-host clocks.
  */
 record LabClock(Path file) {
   private static final String LIBRARY = "faketime/libfaketimeMT.so.1";
 
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
-  /** libfaketime, where the system has it. */
+  /** The path of libfaketime, if installed. */
   static Optional<Path> library() {
     Path lib = Path.of("/usr/lib");
     try (Stream<Path> architectures = Files.list(lib)) {
@@ -35,18 +32,18 @@ record LabClock(Path file) {
     }
   }
 
-  /** What libfaketime leaves of a process that was killed. */
+  /** Removes the files that libfaketime leaves behind for a killed process. */
   static void forget(ProcessRef ended) {
     for (String name : List.of("faketime_shm_", "sem.faketime_sem_")) {
       try {
         Files.deleteIfExists(SHARED_MEMORY.resolve(name + ended.pid()));
       } catch (IOException e) {
-        return; // another user's process has the number by now
+        return; // another user's process has reused the PID
       }
     }
   }
 
-  /** Puts it off by so much from the machine's time; 0 is none. */
+  /** Sets the offset from the machine's clock. */
   void set(long millis) throws IOException {
     Path fresh = file.resolveSibling("clock.new");
     Files.writeString(fresh, String.format(Locale.ROOT, "%+.3f%n", millis / 1e3));
@@ -57,7 +54,7 @@ record LabClock(Path file) {
     return Files.exists(file);
   }
 
-  /** The command as one that sees this clock, if there is one. */
+  /** Prefixes the command so that it uses this clock, if enabled. */
   List<String> before(List<String> command) {
     Optional<Path> library = exists() ? library() : Optional.empty();
     if (library.isEmpty()) {
@@ -71,7 +68,7 @@ record LabClock(Path file) {
                 "FAKETIME_TIMESTAMP_FILE=" + file,
                 "FAKETIME_CACHE_DURATION=1",
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                "FAKETIME_FORCE_MONOTONIC_FIX=0", // else timed waits end at once
+                "FAKETIME_FORCE_MONOTONIC_FIX=0", // otherwise timed waits return immediately
                 "NO_FAKE_STAT=1"));
     whole.addAll(command);
     return whole;

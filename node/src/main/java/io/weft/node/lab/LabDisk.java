@@ -14,19 +14,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * The disk of one host: an ext4 of its own in a file, so that it can stall, and lose what was not
- * synced, while no other file of this machine does (docs/internals/chaos.md).
- *
- * @param directory the agent's data directory, where it is mounted
+ * A loop-mounted ext4 on one agent's data directory. It can stall or lose unsynced writes without
+ * affecting the machine (docs/internals/chaos.md).
  */
 record LabDisk(Path directory) {
-  /** The file takes only what is written. */
+  /** The image is sparse. */
   private static final String SIZE = "512M";
 
-  /** Nothing is saved early for those who forget to sync (ext4(5)). */
+  /** Disables the early flushes that would hide a missing fsync (ext4(5)). */
   private static final String OPTIONS = "loop,noauto_da_alloc,commit=300,noinit_itable";
 
-  /** Of linux/fs.h and linux/ext4.h. */
+  /** From linux/fs.h and linux/ext4.h. */
   private static final long FIFREEZE = 0xc004_5877L;
 
   private static final long FITHAW = 0xc004_5878L;
@@ -41,7 +39,7 @@ record LabDisk(Path directory) {
     return Files.exists(image()) && Files.exists(directory);
   }
 
-  /** Makes it, empty, and mounts it. */
+  /** Formats and mounts the image. */
   void create() throws IOException {
     Files.createDirectory(directory);
     run("mkfs.ext4", "-q", "-b", "4096", "-E", "lazy_journal_init", image().toString(), SIZE);
@@ -49,17 +47,13 @@ record LabDisk(Path directory) {
     Files.delete(directory.resolve("lost+found"));
   }
 
-  /**
-   * Loses all that was not synced, and comes back as after a boot. Nobody may be using it.
-   *
-   * @throws ApiException when a write that was not synced is still there
-   */
+  /** Discards unsynced writes, verifies that, and remounts. The disk must be unused. */
   void cutPower() throws IOException {
     thaw();
     Path witness = Files.writeString(directory.resolve("never-synced"), "lost");
     demand(EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH);
     unmount();
-    // A mount namespace that was made meanwhile keeps the dead file system, and its file with it.
+    // A newer mount namespace may still hold the old file system and its image.
     Path copy = directory.resolveSibling("disk.new");
     run("cp", "--sparse=always", image().toString(), copy.toString());
     Files.move(copy, image(), StandardCopyOption.ATOMIC_MOVE);
@@ -75,18 +69,17 @@ record LabDisk(Path directory) {
     }
   }
 
-  /** Whoever writes to it waits from now on, and cannot even be killed. */
+  /** Blocks all writers uninterruptibly. */
   void freeze() throws IOException {
     thaw();
     demand(FIFREEZE, 0);
   }
 
-  /** Lets writes go on, if they waited. */
   void thaw() throws IOException {
     int _ = ask(FITHAW, 0);
   }
 
-  /** The loop device goes with the mount. */
+  /** Also releases the loop device. */
   void unmount() throws IOException {
     if (holds(directory)) {
       run("umount", "--lazy", directory.toString());
@@ -107,7 +100,7 @@ record LabDisk(Path directory) {
   private int ask(long request, int argument) throws IOException {
     int fd = Descriptors.open(directory.toString(), Descriptors.O_RDONLY | Descriptors.O_CLOEXEC);
     try (Arena arena = Arena.ofConfined()) {
-      // Were it not mounted, the request would strike this machine's own file system.
+      // If it were not mounted, the ioctl would hit the machine's own file system.
       return holds(Path.of("/proc/self/fd/" + fd))
           ? Descriptors.tryIoctl(fd, request, arena.allocateFrom(ValueLayout.JAVA_INT, argument))
           : -Errno.ENODEV;
@@ -116,7 +109,7 @@ record LabDisk(Path directory) {
     }
   }
 
-  /** Whether a file lies on a loop device with this disk's image behind it (makedev(3)). */
+  /** Whether a file is on a loop device backed by this image (makedev(3)). */
   private boolean holds(Path file) throws IOException {
     long device = (Long) Files.getAttribute(file, "unix:dev");
     long major = (device >> 8) & 0xfff;

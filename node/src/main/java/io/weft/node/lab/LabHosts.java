@@ -10,13 +10,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** What befalls the hosts of a lab that is up: their agents, disks and clocks. */
+/** Controls the agents, disks and clocks of a running lab. */
 final class LabHosts {
-  private final LabFolder folder;
+  private final LabDirectory folder;
   private final LabStore store;
   private final AgentProgram program;
 
-  LabHosts(LabFolder folder, LabStore store, AgentProgram program) {
+  LabHosts(LabDirectory folder, LabStore store, AgentProgram program) {
     this.folder = folder;
     this.store = store;
     this.program = program;
@@ -39,7 +39,7 @@ final class LabHosts {
                   .filter(Objects::nonNull)
                   .toList();
           agents.forEach(agent -> agent.signal(signal));
-          // A frozen one hears of it only when it goes on.
+          // A stopped process handles the signal only after SIGCONT.
           agents.forEach(agent -> agent.signal(ProcessRef.SIGCONT));
           agents.forEach(LabAgents::awaitGone);
           return state;
@@ -49,7 +49,7 @@ final class LabHosts {
   LabView cutPower(int... hosts) throws IOException {
     List<LabDisk> disks = disks(hosts);
     for (LabDisk disk : disks) {
-      disk.thaw(); // who waits for it does not end
+      disk.thaw(); // a process blocked on a frozen disk cannot exit
     }
     kill(hosts);
     return store.update(

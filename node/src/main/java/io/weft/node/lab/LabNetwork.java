@@ -21,16 +21,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wires of a lab: a router namespace, "wire", with one veth to each host. Host {@code i} has
- * 10.99.0.i, fd99::i or both, each alone, and reaches everything through the router: the underlay
- * is routed, as between racks, and whatever goes from host to host passes the router's forward
- * hook.
+ * A lab's routed underlay: the namespace "wire", with a veth to each host. Host {@code i} has
+ * 10.99.0.i/32, fd99::i/128 or both, so all traffic passes the router's forward hook.
  */
 public final class LabNetwork {
-  /** The device of a host towards the wire. */
+  /** A host's underlay interface. */
   public static final String HOST_DEVICE = "eth0";
 
-  /** So many hosts have addresses that end in their number. */
+  /** A host's number is the last part of its address. */
   public static final int MAX_HOSTS = 50;
 
   /** The smallest MTU that IPv6 works on (RFC 8200, section 5), and the largest of a veth. */
@@ -48,7 +46,7 @@ public final class LabNetwork {
     return literal("10.99.0." + host);
   }
 
-  /** The underlay address that a host has after the one it has now. */
+  /** The address that renumbering assigns next. */
   static InetAddress nextAddress(InetAddress address) {
     byte[] octets = address.getAddress();
     octets[octets.length - 2]++;
@@ -76,7 +74,8 @@ public final class LabNetwork {
     hostNamespace.run(
         () -> {
           try (RouteMessages messages = new RouteMessages()) {
-            messages.addAddress(HOST_DEVICE, to); // first: routes go with the last address
+            messages.addAddress(
+                HOST_DEVICE, to); // first, because removing the last address deletes the routes
             messages.removeAddress(HOST_DEVICE, from);
           }
         });
@@ -106,7 +105,7 @@ public final class LabNetwork {
     connect(wire, hostNamespace, host, mtu, Families.DUAL);
   }
 
-  /** The underlay addresses that a host begins with; its agent takes the first. */
+  /** A host's initial underlay addresses; its agent uses the first. */
   static List<InetAddress> addresses(int host, Families families) {
     return families.of(address(host), address6(host));
   }
@@ -160,12 +159,10 @@ public final class LabNetwork {
   }
 
   /**
-   * Puts these faults in the place of all former ones, at one moment.
+   * Replaces all faults atomically. Needs nf_tables.
    *
-   * @param cuts what is lost altogether
-   * @param only of that only this protocol; null for all
-   * @param lossPercent share lost, each way, by host
-   * @throws LibcException when this kernel has no nf_tables
+   * @param only the protocol that cuts drop; null for all
+   * @param lossPercent by host, in each direction
    */
   public static void setFaults(
       NetworkNamespace wire,
@@ -195,15 +192,12 @@ public final class LabNetwork {
         });
   }
 
-  /**
-   * Has the router give these devices copies of all packets, as a cable would; or again the
-   * senders' own memory, which is faster.
-   */
+  /** Whether these devices get copies of packets, or share the sender's pages (faster). */
   static void setCopying(NetworkNamespace wire, List<String> devices, boolean copying) {
     wire.run(() -> devices.forEach(device -> ScatterGather.set(device, !copying)));
   }
 
-  /** Whether a failure of {@link #setFaults} means that the kernel cannot do it at all. */
+  /** Whether {@link #setFaults} failed for lack of kernel support. */
   static boolean isUnsupported(LibcException e) {
     return e.errno() == Errno.EPROTONOSUPPORT
         || e.errno() == Errno.EOPNOTSUPP
@@ -218,7 +212,7 @@ public final class LabNetwork {
     return "h" + host;
   }
 
-  /** Writes a setting of the calling thread's network namespace. */
+  /** Writes a sysctl in the calling thread's network namespace. */
   static void sysctl(String name, String value) {
     Path file = Path.of("/proc/sys").resolve(name);
     try {

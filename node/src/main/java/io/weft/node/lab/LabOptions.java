@@ -5,16 +5,12 @@ import io.weft.node.api.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lab to build.
+ * The parameters of a new lab.
  *
- * @param name tells labs beside each other apart
- * @param hosts 1..{@value LabNetwork#MAX_HOSTS}
  * @param driver "auto", "kernel", "user" or "clear"
- * @param underlayMtu bytes
- * @param clocks whether each agent has a wall clock of its own, which can be put off
- * @param disks whether each host has a disk of its own, which can stall and lose power
- * @param quarantine the setting {@code registry.quarantine}, such as "10s"; null for its default
- * @param underlay what the wires carry
+ * @param clocks whether each agent has its own adjustable wall clock
+ * @param disks whether each host has its own disk, which can stall and lose power
+ * @param quarantine {@code registry.quarantine}, such as "10s"; null for the default
  */
 public record LabOptions(
     String name,
@@ -44,7 +40,6 @@ public record LabOptions(
     this(name, hosts, driver, underlayMtu, false, false, null, Families.DUAL);
   }
 
-  /** Checks the ranges. */
   public LabOptions {
     checkHostCount(hosts);
     if (underlay == Families.IPV6 && !topology.nats().isEmpty()) {

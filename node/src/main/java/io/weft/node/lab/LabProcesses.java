@@ -15,12 +15,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * The processes of a lab. Each carries the lab's folder in its environment, so that all of them are
- * found also when the lab's state is lost or was never written.
- */
+/** A lab's processes. An environment variable identifies them even if the state is lost. */
 final class LabProcesses {
-  /** Names the folder of the lab that a process belongs to. */
+  /** Holds the directory of the process's lab. */
   static final String VARIABLE = "WEFT_LAB";
 
   private static final int KILL_TIMEOUT_MILLIS = 10_000;
@@ -29,9 +26,9 @@ final class LabProcesses {
 
   private LabProcesses() {}
 
-  /** Starts a program in a namespace, in a session of its own, that outlives us. */
+  /** Starts a program in a namespace and a new session, so that it outlives this process. */
   static ProcessRef startDetached(
-      LabFolder lab, NetworkNamespace namespace, List<String> command, String socket, Path log)
+      LabDirectory lab, NetworkNamespace namespace, List<String> command, String socket, Path log)
       throws IOException {
     List<String> whole = new ArrayList<>(List.of("setsid"));
     whole.addAll(command);
@@ -53,7 +50,7 @@ final class LabProcesses {
                     "the process " + command.getFirst() + " exited immediately"));
   }
 
-  /** Starts a program in a namespace; as its child it inherits the namespace of the thread. */
+  /** Starts a child, which inherits the forking thread's namespace. */
   static Process startIn(NetworkNamespace namespace, ProcessBuilder builder) throws IOException {
     try {
       return namespace.call(builder::start);
@@ -66,12 +63,12 @@ final class LabProcesses {
   }
 
   /** Starts a process that does nothing but keep a namespace alive. */
-  static ProcessRef startHolder(LabFolder lab, NetworkNamespace namespace) throws IOException {
+  static ProcessRef startHolder(LabDirectory lab, NetworkNamespace namespace) throws IOException {
     return startDetached(lab, namespace, List.of("sleep", "infinity"), "", Path.of("/dev/null"));
   }
 
-  /** Ends every process of the lab but ourselves and those that started us. */
-  static int killAll(LabFolder lab) throws IOException {
+  /** Kills all of the lab's processes except this one and its ancestors. */
+  static int killAll(LabDirectory lab) throws IOException {
     Set<Long> spared = new HashSet<>();
     Optional<ProcessHandle> ours = Optional.of(ProcessHandle.current());
     while (ours.isPresent()) {
@@ -82,7 +79,7 @@ final class LabProcesses {
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KILL_TIMEOUT_MILLIS);
     Set<ProcessRef> signalled = new HashSet<>();
     while (true) {
-      // Again and again, because a process may have started another before it ended.
+      // Repeat, because a process may fork before it dies.
       List<ProcessRef> left = find(lab, spared);
       if (left.isEmpty()) {
         awaitReaped(signalled);
@@ -101,7 +98,7 @@ final class LabProcesses {
     }
   }
 
-  /** Ended processes stay in the table until their parent takes note; give it a moment. */
+  /** Waits briefly for zombies to be reaped. */
   private static void awaitReaped(Set<ProcessRef> ended) {
     ended.forEach(LabClock::forget);
     for (int waited = 0; waited < REAP_TIMEOUT_MILLIS; waited += POLL_MILLIS) {
@@ -113,7 +110,7 @@ final class LabProcesses {
     }
   }
 
-  private static List<ProcessRef> find(LabFolder lab, Set<Long> spared) throws IOException {
+  private static List<ProcessRef> find(LabDirectory lab, Set<Long> spared) throws IOException {
     byte[] wanted = (VARIABLE + "=" + lab.path()).getBytes(StandardCharsets.UTF_8);
     List<ProcessRef> found = new ArrayList<>();
     try (Stream<Path> processes = Files.list(Path.of("/proc"))) {
@@ -137,7 +134,7 @@ final class LabProcesses {
     try {
       environment = Files.readAllBytes(process.resolve("environ"));
     } catch (IOException e) {
-      // Gone meanwhile, or another user's: not ours.
+      // It has exited, or belongs to another user.
       return false;
     }
     int start = 0;

@@ -1,16 +1,10 @@
 package io.weft.node.lab;
 
-/** Hears of each step while a lab is built. */
+/** Receives progress while a lab is built. */
 @FunctionalInterface
 public interface LabProgress {
-  /** A step begins, by the name that it has in {@link #done}. */
   default void begun(String name) {}
 
-  /**
-   * A step is done.
-   *
-   * @param name one word that stays as it is
-   * @param detail for people
-   */
+  /** Reports a finished step by its stable name, with a human-readable detail. */
   void done(String name, String detail);
 }

@@ -13,23 +13,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Makes hosts of a lab members of its cluster, by the commands that a user has. */
-record LabSetup(LabFolder folder, AgentProgram program) {
+/** Enrolls a lab's hosts through the public CLI. */
+record LabSetup(LabDirectory folder, AgentProgram program) {
   private static final long TOKEN_TTL_MILLIS = TimeUnit.MINUTES.toMillis(30);
 
-  /** The first node of a new cluster. */
+  /** Initializes the cluster. */
   void found(LabState.Host host) throws IOException {
     run(host, program.init(folder.config(host.host())));
   }
 
-  /** A token for so many hosts, made by this one's agent. */
+  /** Creates a join token on this host's agent. */
   String token(LabState.Host member, int uses) {
     return new ApiClient(Path.of(member.socket()))
         .createToken(new TokenRequest(TOKEN_TTL_MILLIS, uses))
         .token();
   }
 
-  /** Any further node, through one that is a member. */
+  /** Joins through an existing member. */
   void join(LabState.Host host, LabState.Host member, String token) throws IOException {
     String seed =
         new PeerAddress(InetAddress.ofLiteral(member.address()), AgentConfigFile.GOSSIP_PORT)
@@ -37,15 +37,11 @@ record LabSetup(LabFolder folder, AgentProgram program) {
     run(host, program.join(folder.config(host.host()), seed, token));
   }
 
-  /**
-   * Has a host leave for good, if it has not yet, and join again as a new one with an empty disk.
-   *
-   * @return it with its agent started
-   */
+  /** Leaves if necessary, joins with an empty disk, and starts the agent. */
   LabState.Host rejoin(LabState state, int number) throws IOException {
     LabState.Host host = state.host(number);
-    LabState.Host member = memberBeside(state, number);
-    String token = token(member, 1); // who cannot come back does not leave
+    LabState.Host member = otherMember(state, number);
+    String token = token(member, 1);
     ProcessRef agent = host.agent();
     if (agent != null && agent.condition() != ProcessRef.Condition.GONE) {
       new ApiClient(Path.of(host.socket())).leave(new LeaveRequest(true));
@@ -55,7 +51,7 @@ record LabSetup(LabFolder folder, AgentProgram program) {
     return host.withAgent(LabAgents.start(folder, host, program));
   }
 
-  private static LabState.Host memberBeside(LabState state, int number) {
+  private static LabState.Host otherMember(LabState state, int number) {
     return state.hosts().stream()
         .filter(host -> host.host() != number && state.nat(host.host()).isEmpty())
         .filter(
@@ -73,7 +69,7 @@ record LabSetup(LabFolder folder, AgentProgram program) {
                         + " would be unable to rejoin"));
   }
 
-  /** Runs a command that ends by itself in the namespace of a host. */
+  /** Runs a command to completion in a host's namespace. */
   private void run(LabState.Host host, List<String> command) throws IOException {
     Path output = folder.host(host.host()).resolve("setup.log");
     ProcessBuilder builder = new ProcessBuilder(command);

@@ -12,15 +12,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is remembered of a lab between commands, as JSON in its folder.
+ * A lab's state between commands, saved as JSON.
  *
- * @param driver the data-plane driver the agents were told to take
- * @param underlayMtu bytes
  * @param complete false while it is being built
- * @param wire holds the router's namespace
- * @param cuts what the wire loses altogether
- * @param cutOnly of what is cut only this protocol is lost; null for all
- * @param lossPercent share the wire loses each way, by host
+ * @param wire the router's namespace
+ * @param cutOnly the protocol that cuts drop; null for all
+ * @param lossPercent by host, in each direction
  */
 public record LabState(
     String name,
@@ -48,19 +45,9 @@ public record LabState(
    */
   public record Nat(NatOptions options, String address, Namespace outer, Namespace inner) {}
 
-  /**
-   * A namespace that something holds.
-   *
-   * @param holder the process that does nothing but be in it
-   * @param netns path of the namespace, as nsenter takes it
-   * @param userns path of its user namespace, null when that is the machine's own
-   */
+  /** Namespace paths, kept alive by {@code holder}; {@code userns} is null for the initial one. */
   public record Namespace(ProcessRef holder, String netns, @Nullable String userns) {
-    /**
-     * Opens it, for the caller to close.
-     *
-     * @throws ApiException when its holder has ended
-     */
+    /** Opens the namespace; fails if its holder has exited. */
     NetworkNamespace open() {
       if (holder.condition() == ProcessRef.Condition.GONE) {
         throw new ApiException(
@@ -73,13 +60,7 @@ public record LabState(
     }
   }
 
-  /**
-   * One host.
-   *
-   * @param host 1..N
-   * @param agent null before its first start
-   * @param address on the underlay
-   */
+  /** A host, numbered from 1; {@code agent} is null before its first start. */
   public record Host(
       int host, Namespace namespace, @Nullable ProcessRef agent, String address, String socket) {
     Host withAgent(@Nullable ProcessRef next) {
@@ -91,11 +72,6 @@ public record LabState(
     }
   }
 
-  /**
-   * One host of the lab.
-   *
-   * @throws ApiException when there is none of this number
-   */
   Host host(int number) {
     if (number < 1 || number > hosts.size()) {
       throw new ApiException(
@@ -104,11 +80,7 @@ public record LabState(
     return hosts.get(number - 1);
   }
 
-  /**
-   * The agent of a host, which may be frozen.
-   *
-   * @throws ApiException when it has ended
-   */
+  /** A host's agent, possibly frozen; fails if it has exited. */
   ProcessRef runningAgent(int number) {
     ProcessRef agent = host(number).agent();
     if (agent == null || agent.condition() == ProcessRef.Condition.GONE) {

@@ -5,15 +5,15 @@ import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 
-/** The state of a lab that is up: read anew for each command, and changed under the lab's lock. */
+/** Loads a running lab's state for each command, and updates it under the lab's lock. */
 final class LabStore {
-  private final LabFolder folder;
+  private final LabDirectory folder;
 
-  LabStore(LabFolder folder) {
+  LabStore(LabDirectory folder) {
     this.folder = folder;
   }
 
-  /** Does something to the lab, and says what its state is then. */
+  /** Changes the lab and returns its new state. */
   interface Change {
     LabState apply(LabState state) throws IOException;
   }
@@ -27,11 +27,7 @@ final class LabStore {
     }
   }
 
-  /**
-   * The state as it is now.
-   *
-   * @throws ApiException when the lab is not up, or not whole
-   */
+  /** The current state; fails unless the lab is completely up. */
   LabState state() {
     LabState state =
         folder
@@ -46,21 +42,21 @@ final class LabStore {
                             + nameFlag()
                             + "'"));
     if (!state.complete()) {
-      throw notWhole();
+      throw incomplete();
     }
     return state;
   }
 
-  /** The router's namespace, which every lab has that is whole. */
+  /** The router's namespace. */
   LabState.Namespace wire(LabState state) {
     LabState.Namespace wire = state.wire();
     if (wire == null) {
-      throw notWhole();
+      throw incomplete();
     }
     return wire;
   }
 
-  private ApiException notWhole() {
+  private ApiException incomplete() {
     return new ApiException(
         ErrorKind.NOT_FOUND_OR_FALSE,
         "lab "
@@ -70,7 +66,7 @@ final class LabStore {
             + "'");
   }
 
-  /** What a command that an error suggests needs to mean this lab. */
+  /** The flag that selects this lab, for commands suggested in errors. */
   String nameFlag() {
     return folder.name().equals("default") ? "" : " --name " + folder.name();
   }

@@ -5,10 +5,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lab as {@code weft lab status} shows it.
+ * The output of {@code weft lab status}.
  *
- * @param cuts pairs of hosts of which the first cannot send to the second
- * @param cutOnly of what is cut only this protocol is lost; null for all
+ * @param cuts sender and receiver pairs whose packets are dropped
+ * @param cutOnly the protocol that cuts drop; null for all
  * @param lossPercent by host
  */
 public record LabView(
@@ -27,11 +27,8 @@ public record LabView(
   /**
    * One host.
    *
-   * @param pid of its agent, null when it has none
-   * @param netns path of its network namespace, as nsenter takes it
-   * @param userns path of its user namespace, null when that is the machine's own
-   * @param log the file that its agent writes to
-   * @param dataDir where its agent keeps what it knows
+   * @param pid null without an agent
+   * @param userns null for the initial user namespace
    * @param state "running", "stopped" (SIGSTOP) or "dead"
    */
   public record Host(
@@ -67,8 +64,8 @@ public record LabView(
         host.namespace().userns(),
         host.address(),
         host.socket(),
-        LabFolder.logBeside(host.socket()).toString(),
-        LabFolder.dataBeside(host.socket()).toString(),
+        LabDirectory.logBeside(host.socket()).toString(),
+        LabDirectory.dataBeside(host.socket()).toString(),
         switch (condition) {
           case RUNNING -> "running";
           case STOPPED -> "stopped";

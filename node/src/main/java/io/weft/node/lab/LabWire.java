@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** The wire between the hosts of a lab that is up: what it loses, its addresses, what passes. */
+/** Faults, renumbering and packet capture on a running lab's underlay. */
 final class LabWire {
-  private final LabFolder folder;
+  private final LabDirectory folder;
   private final LabStore store;
 
-  LabWire(LabFolder folder, LabStore store) {
+  LabWire(LabDirectory folder, LabStore store) {
     this.folder = folder;
     this.store = store;
   }
@@ -144,9 +144,8 @@ final class LabWire {
   }
 
   /**
-   * The kernel's ESP decrypts where a packet lies, and hosts of a lab share that memory with the
-   * tap and with netem's duplicates: so while bytes are sought such hosts get copies
-   * (docs/internals/chaos.md).
+   * Kernel ESP decrypts in place, in pages shared with the capture and with netem's duplicates. So
+   * such hosts get copies during a plaintext search (docs/internals/chaos.md).
    */
   WireView listen(byte[] sought, long millis) {
     LabState state = store.state();
@@ -185,7 +184,7 @@ final class LabWire {
     try (tap) {
       Thread.sleep(millis);
     } catch (InterruptedException e) {
-      // Whoever wanted to know has heard enough.
+      // An interrupt ends the capture early.
     }
     return count.view((System.nanoTime() - beganNanos) / 1e9, tap.missed());
   }

@@ -10,12 +10,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups of hosts that are cut from each other. Groups may overlap (the shared host reaches both);
- * a host in no group is cut from all.
+ * Groups of hosts that cannot reach each other. A host in two groups reaches both; a host in none
+ * is isolated.
  *
- * @param groups at least two, each of hosts 1..N
- * @param oneWay lose only what the first group sends to the others
- * @param only lose only this protocol; null for all
+ * @param oneWay drop only what the first group sends to the others
+ * @param only the protocol to drop; null for all
  */
 public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable WireProtocol only) {
   /** The same for one protocol only. */
@@ -23,12 +22,7 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
     return new Partition(groups, oneWay, protocol);
   }
 
-  /**
-   * Reads "1,2/3,4".
-   *
-   * @param hosts how many hosts there are
-   * @throws ApiException of kind USAGE that says what does not fit
-   */
+  /** Parses text such as "1,2/3,4" for a lab of {@code hosts} hosts. */
   public static Partition parse(String text, boolean oneWay, int hosts) {
     List<Set<Integer>> groups = new ArrayList<>();
     for (String group : text.split("/", -1)) {
@@ -39,7 +33,7 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
           ErrorKind.USAGE,
           "'" + text + "' is only one group: separate groups with /, for example 1,2/3");
     }
-    refuseIdle(text, groups);
+    rejectSubsets(text, groups);
     return new Partition(groups, oneWay, null);
   }
 
@@ -55,8 +49,8 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
     return members;
   }
 
-  /** A host may be in two groups; a group that is all in another most likely holds a slip. */
-  private static void refuseIdle(String text, List<Set<Integer>> groups) {
+  /** Groups may overlap, but one that is a subset of another is probably a typo. */
+  private static void rejectSubsets(String text, List<Set<Integer>> groups) {
     for (int i = 0; i < groups.size(); i++) {
       for (int j = 0; j < groups.size(); j++) {
         if (i != j && groups.get(i).containsAll(groups.get(j))) {
@@ -70,7 +64,6 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
     }
   }
 
-  /** Reads the number of a host. */
   public static int hostNumber(String text, int hosts) {
     try {
       int host = Integer.parseInt(text.strip());
@@ -84,7 +77,7 @@ public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable Wir
     throw new ApiException(ErrorKind.USAGE, "there is no host " + text + ": hosts are 1.." + hosts);
   }
 
-  /** Everything that this partition loses among so many hosts. */
+  /** The directions that this partition blocks. */
   public SortedSet<Direction> cuts(int hosts) {
     SortedSet<Direction> cuts = new TreeSet<>();
     for (int from = 1; from <= hosts; from++) {

@@ -16,10 +16,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Sends ICMP echo requests (RFC 792) out of a network namespace. The kernel on the other side
- * answers, so nothing has to run there. Not safe for use by several threads at once.
- */
+/** Sends ICMP echo requests (RFC 792) from a network namespace. Not thread-safe. */
 public final class Ping implements AutoCloseable {
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVTIMEO = 20;
@@ -29,7 +26,7 @@ public final class Ping implements AutoCloseable {
   private static final int ICMP_HEADER_BYTES = 8;
   private static final int MAX_PACKET_BYTES = 65_536;
 
-  /** What an IPv4 packet of an echo has around its payload. */
+  /** The IPv4 and ICMP headers. */
   public static final int OVERHEAD_BYTES = 20 + ICMP_HEADER_BYTES;
 
   private final Arena arena = Arena.ofShared();
@@ -47,12 +44,7 @@ public final class Ping implements AutoCloseable {
                     Sockets.AF_INET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, IPPROTO_ICMP));
   }
 
-  /**
-   * Sends one echo request and waits for its reply.
-   *
-   * @param payloadBytes what the request carries beside its header
-   * @return the round trip in milliseconds, empty when no reply came in time
-   */
+  /** Pings once, and returns the round trip in milliseconds; empty on timeout. */
   public OptionalDouble once(InetAddress to, int payloadBytes, int timeoutMillis) {
     long startNanos = System.nanoTime();
     long deadlineNanos = startNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -70,12 +62,7 @@ public final class Ping implements AutoCloseable {
     return OptionalDouble.empty();
   }
 
-  /**
-   * Sends one echo request.
-   *
-   * @param payloadBytes what it carries beside its header
-   * @return its sequence number; empty when it could not be sent, for want of a route for example
-   */
+  /** Sends a request, and returns its sequence number; empty if sending failed. */
   OptionalInt send(InetAddress to, int payloadBytes) {
     sequence = sequence + 1 & 0xffff;
     try (Arena local = Arena.ofConfined()) {
@@ -89,14 +76,9 @@ public final class Ping implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for one packet.
-   *
-   * @return the sequence number of the request that it answers; empty when none came in time, or
-   *     another's
-   */
+  /** The next reply's sequence number; empty on timeout or for an unrelated packet. */
   OptionalInt receive(long timeoutNanos) {
-    // A timeout of zero would mean none at all (socket(7)).
+    // A zero timeout would block forever (socket(7)).
     long micros = Math.max(1, TimeUnit.NANOSECONDS.toMicros(timeoutNanos));
     try (Arena local = Arena.ofConfined()) {
       MemorySegment timeout = local.allocate(16, 8);

@@ -8,22 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Pings in the background, at an even pace whatever is answered, as ping(8) does. An answer that
- * comes late is no loss: a machine may stand still for a second, and what it carries with it.
- */
+/** Pings in the background at a fixed rate. Late replies do not count as loss. */
 public final class PingLoop implements AutoCloseable {
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int PAYLOAD_BYTES = 56;
 
-  /** So long the last answers may take; what has not come by then is lost. */
+  /** How long to wait for the final replies. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /**
-   * What came of it.
-   *
-   * @param slowestMillis the longest round trip
-   */
+  /** The result of a run. */
   public record Tally(int sent, int lost, double slowestMillis) {}
 
   private final Ping ping;
@@ -33,13 +26,13 @@ public final class PingLoop implements AutoCloseable {
   private volatile boolean ending;
   private volatile boolean closed;
 
-  // The thread's own.
+  // Confined to the ping thread.
   private final TreeMap<Integer, Long> sentNanos = new TreeMap<>();
   private int sent;
   private int unsent;
   private long slowestNanos;
 
-  /** Begins; the namespace may be closed at once. */
+  /** Starts pinging; the caller may close the namespace. */
   public PingLoop(NetworkNamespace from, InetAddress to) {
     this.to = to;
     ping = new Ping(from);
@@ -50,14 +43,14 @@ public final class PingLoop implements AutoCloseable {
     try (ping) {
       boolean last;
       do {
-        last = ending; // so that one is sent after the word to end
+        last = ending; // so that one request follows the stop signal
         send();
         listen(INTERVAL_NANOS, true);
       } while (!last);
       listen(GRACE_NANOS, false);
       tally.complete(new Tally(sent, unsent + sentNanos.size(), slowestNanos / 1e6));
     } catch (RuntimeException | Error e) {
-      tally.completeExceptionally(e); // whoever waits hears of it
+      tally.completeExceptionally(e); // propagates to the waiting caller
     }
   }
 
@@ -86,11 +79,7 @@ public final class PingLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends one more, waits for what is not answered yet, and says what came of it all.
-   *
-   * @throws InterruptedException when the caller is to do something else
-   */
+  /** Sends a final request, waits for outstanding replies, and returns the result. */
   public Tally end() throws InterruptedException {
     ending = true;
     try {
@@ -100,7 +89,7 @@ public final class PingLoop implements AutoCloseable {
     }
   }
 
-  /** Ends at once; nothing of it is left in the namespace then. */
+  /** Stops immediately and closes the socket. */
   @Override
   public void close() {
     closed = true;

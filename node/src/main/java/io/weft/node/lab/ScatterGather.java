@@ -8,7 +8,7 @@ import io.weft.vxlan.ffi.Sockets;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Whether a device passes a packet's pages on as they are; without that it is given a copy. */
+/** Scatter-gather offload. Without it, a device gets a copy of each packet's pages. */
 final class ScatterGather {
   /** linux/sockios.h and linux/ethtool.h. */
   private static final long SIOCETHTOOL = 0x8946;

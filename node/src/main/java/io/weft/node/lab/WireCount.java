@@ -3,9 +3,9 @@ package io.weft.node.lab;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Sorts what passes between the hosts of a lab by what it is, and looks for bytes in clear. */
+/** Classifies captured underlay packets, and searches them for plaintext. */
 final class WireCount {
-  /** The kind that must never be there. */
+  /** Plaintext VXLAN, which must never appear. */
   static final String VXLAN = "vxlan-in-clear";
 
   private static final int ETHERNET_BYTES = 14;
@@ -24,12 +24,12 @@ final class WireCount {
   private final SortedMap<String, Long> packets = new TreeMap<>();
   private final SortedMap<String, Long> found = new TreeMap<>();
 
-  /** A count that looks for these bytes; for none when they are none. */
+  /** An empty pattern disables the search. */
   WireCount(byte[] sought) {
     this.sought = sought.clone();
   }
 
-  /** Takes in what comes from a host; the same goes on to another. */
+  /** Counts only incoming frames, because the router sees each packet twice. */
   synchronized void add(FrameTap.Frame frame) {
     if (!frame.outgoing()) {
       String kind = frame.kind();
@@ -43,7 +43,7 @@ final class WireCount {
   static String kind(byte[] frame) {
     int type = u16(frame, 12);
     if (type == IPV4 && (u16(frame, ETHERNET_BYTES + 6) & FRAGMENT_OFFSET) != 0) {
-      return "other"; // where the first fragment has its ports, this has any bytes
+      return "other"; // only the first fragment has ports
     }
     if (type == IPV4) {
       return kind(frame, u8(frame, ETHERNET_BYTES + 9), 4 * (u8(frame, ETHERNET_BYTES) & 0xf));

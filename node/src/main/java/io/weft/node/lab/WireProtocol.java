@@ -1,8 +1,8 @@
 package io.weft.node.lab;
 
-/** What a partition may be limited to, by its number in IP (IANA, Protocol Numbers). */
+/** The IP protocols that a partition can be limited to. */
 public enum WireProtocol {
-  /** Membership's datagrams and ESP in UDP. */
+  /** Gossip, and ESP in UDP. */
   udp(17),
   /** The links between agents. */
   tcp(6),

@@ -8,23 +8,17 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the router between the hosts of a lab throws away: packets between hosts that are cut apart,
- * and a share of the packets of hosts with loss. One nf_tables table of the family inet (linux/
- * netfilter/nf_tables.h), replaced as a whole in one transaction, so that no moment lies between
- * two states. Hosts are told by the router's devices: that holds for IPv4, IPv6 and every protocol.
- *
- * <pre>
- * chain forward { [meta l4proto P] iif . oif { cuts } drop; iif == N, numgen random mod 10000 &lt; P drop; oif == N, ... }
- * </pre>
+ * The router's partition and loss rules: one inet table, replaced atomically. Hosts are matched by
+ * interface, which covers both IP families and every protocol.
  */
 final class WireRules {
-  /** Loss is counted in parts of this. */
+  /** The denominator of loss rates. */
   static final int LOSS_SCALE = 10_000;
 
   private static final String TABLE = "weftlab";
   private static final String CHAIN = "forward";
 
-  /** Packets that come in by one device and would go out by another. */
+  /** Matches packets by input and output interface. */
   record Cut(int fromDevice, int toDevice) implements Comparable<Cut> {
     @Override
     public int compareTo(Cut other) {
@@ -36,10 +30,10 @@ final class WireRules {
   private WireRules() {}
 
   /**
-   * One transaction that puts these rules in the place of all former ones.
+   * A transaction that replaces all rules.
    *
-   * @param only cuts lose this protocol and no other; null for all
-   * @param lossByDevice parts of {@link #LOSS_SCALE} that are lost in each direction
+   * @param only the protocol that cuts drop; null for all
+   * @param lossByDevice in parts of {@link #LOSS_SCALE}, in each direction
    */
   static TableChange replace(
       SortedSet<Cut> cuts, @Nullable WireProtocol only, SortedMap<Integer, Integer> lossByDevice) {

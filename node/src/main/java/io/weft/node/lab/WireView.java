@@ -4,12 +4,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code weft lab wire} has heard between the hosts of a lab.
+ * The output of {@code weft lab wire}.
  *
- * @param packets how many of each kind: gossip, links, esp, esp-in-udp, vxlan-in-clear, other
- * @param found how many hold the bytes that were looked for; null when none were
+ * @param packets counts by kind: gossip, links, esp, esp-in-udp, vxlan-in-clear, other
+ * @param found packets that contain the pattern; null without a search
  * @param foundIn the same by kind
- * @param missed how many frames came too fast to be heard; a packet is two, coming and going
+ * @param missed frames that the capture dropped; each packet appears as two frames
  */
 public record WireView(
     double seconds,

@@ -30,7 +30,7 @@ class OldGenerationTest {
         }
         // Fewer than 30 looks in all, so that none collects by the clock.
         if (Boolean.parseBoolean(tended[0]) && i % 192 == 0) {
-          old.look();
+          old.poll();
         }
         most = Math.max(most, Runtime.getRuntime().totalMemory());
       }
@@ -50,11 +50,11 @@ class OldGenerationTest {
       System.gc();
       OldGeneration old = OldGeneration.ofThisProcess().orElseThrow();
       WeakReference<byte[]> garbage = new WeakReference<>(KEPT.remove());
-      int looks = 0;
-      for (; !garbage.refersTo(null) && looks < NEVER; looks++) {
-        old.look();
+      int polls = 0;
+      for (; !garbage.refersTo(null) && polls < NEVER; polls++) {
+        old.poll();
       }
-      System.out.print(looks);
+      System.out.print(polls);
     }
   }
 

@@ -34,7 +34,7 @@ final class LabNatTest {
 
   @BeforeEach
   void build(@TempDir Path root) throws IOException {
-    LabFolder folder = new LabFolder(root.resolve("labs"), "nat", false);
+    LabDirectory folder = new LabDirectory(root.resolve("labs"), "nat", false);
     AgentProgram none = new AgentProgram(List.of(), List.of());
     lab = new Lab(folder, none);
     folder.create();

@@ -32,7 +32,7 @@ final class LabTest {
   private static final int MTU = 1500;
 
   @TempDir Path root = Path.of("unset");
-  private LabFolder folder;
+  private LabDirectory folder;
   private Lab lab;
   private final List<String> progress = new ArrayList<>();
 
@@ -44,7 +44,7 @@ final class LabTest {
       throw Netns.skipOrFail(e);
     }
     // Not under the names of the machine's root: two runs side by side must not meet.
-    folder = new LabFolder(root.resolve("labs"), "t1", false);
+    folder = new LabDirectory(root.resolve("labs"), "t1", false);
     lab = new Lab(folder, AgentProgram.ofThisProcess(FakeWeft.class.getName()));
   }
 

@@ -45,7 +45,8 @@ final class BalancerRules {
       }
     }
     if (data.isYoung()) {
-      return Refusals.young(data, "an address that seems free may be in use: try again in %d s");
+      return Refusals.recovering(
+          data, "an address that seems free may be in use: try again in %d s");
     }
     Set<IpAddress> named = new TreeSet<>();
     data.services.values().forEach(service -> named.addAll(service.addresses()));

@@ -7,7 +7,6 @@ import java.util.HexFormat;
 
 /** Bytes as a value: immutable, equal by content, sorted as unsigned bytes. */
 public final class Blob implements Comparable<Blob> {
-  /** No bytes at all. */
   public static final Blob EMPTY = new Blob(new byte[0]);
 
   private final byte[] bytes;
@@ -33,7 +32,6 @@ public final class Blob implements Comparable<Blob> {
     return bytes.clone();
   }
 
-  /** How many bytes there are. */
   public int size() {
     return bytes.length;
   }

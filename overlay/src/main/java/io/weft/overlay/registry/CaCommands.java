@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class CaCommands {
   private CaCommands() {}
 
-  /**
-   * Keeps the CA's private key, sealed to this voter's identity key.
-   *
-   * @param rotation which CA's, see {@link CaRotation#number}
-   */
+  /** Stores the key of CA {@link CaRotation#number}, encrypted to a voter's identity key. */
   public record StoreWrappedCaKey(NodeId voter, Blob wrapped, int rotation)
       implements RegistryCommand {
 
@@ -45,15 +41,14 @@ public final class CaCommands {
   }
 
   /**
-   * Begins a {@link CaRotation}: from now on this is the CA. Join tokens are void.
+   * Starts a {@link CaRotation}, and invalidates all join tokens.
    *
-   * @param certificate DER
-   * @param keys its private key, sealed to each wanted voter and the standby
+   * @param certificate the new CA's, in DER
+   * @param keys its private key, encrypted to each wanted voter and the standby
    */
   public record RotateCa(
       int number, Blob certificate, Blob endorsement, SortedMap<NodeId, Blob> keys)
       implements RegistryCommand {
-    /** Copies the map. */
     public RotateCa {
       keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
     }
@@ -90,11 +85,7 @@ public final class CaCommands {
     }
   }
 
-  /**
-   * A host believes the CA of this rotation, also after a crash.
-   *
-   * @param renewed whether it shows a certificate of it, too
-   */
+  /** A host durably trusts this rotation's CA and, if {@code renewed}, has its certificate. */
   public record FollowCa(int number, NodeId host, boolean renewed) implements RegistryCommand {
 
     @Override

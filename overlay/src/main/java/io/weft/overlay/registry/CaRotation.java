@@ -4,23 +4,21 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 
 /**
- * The latest replacement of the cluster's CA (docs/internals/keys.md). First all hosts come to
- * believe the new one beside the former, then each gets a certificate of it, then the former is
- * believed no more.
+ * The latest CA rotation (docs/internals/keys.md). All hosts trust both CAs, then renew their
+ * certificates, then stop trusting the old CA.
  *
- * @param number counts rotations from 1
- * @param former the certificate of the CA before, DER
- * @param endorsement its signature under the new one's fingerprint
- * @param unaware the hosts that do not believe the new CA yet, by id
- * @param unrenewed the hosts that show no certificate of it yet, by id
+ * @param number counts from 1
+ * @param former the old CA's certificate, in DER
+ * @param endorsement the old CA's signature over the new one's fingerprint
+ * @param unaware the hosts that do not trust the new CA yet, sorted
+ * @param unrenewed the hosts that have not renewed yet, sorted
  */
 public record CaRotation(
     int number, Blob former, Blob endorsement, List<NodeId> unaware, List<NodeId> unrenewed) {
-  /** The cluster has the CA that it was founded with. */
+  /** The cluster still has its original CA. */
   public static final CaRotation NONE =
       new CaRotation(0, Blob.EMPTY, Blob.EMPTY, List.of(), List.of());
 
-  /** Copies the lists. */
   public CaRotation {
     unaware = List.copyOf(unaware);
     unrenewed = List.copyOf(unrenewed);
@@ -31,12 +29,12 @@ public record CaRotation(
     return !unrenewed.isEmpty();
   }
 
-  /** The hosts that have not taken the present step. */
+  /** The hosts that have not completed the current phase. */
   public List<NodeId> waitsFor() {
     return unaware.isEmpty() ? unrenewed : unaware;
   }
 
-  /** After this host has taken the first step, or both. */
+  /** The state after this host completes the first phase, or both. */
   CaRotation followedBy(NodeId host, boolean renewed) {
     return new CaRotation(
         number,

@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rules for replacing the CA: one rotation at a time, and nobody comes in or leaves meanwhile.
- */
+/** The rules for CA rotation: one at a time, and no joins or leaves meanwhile. */
 final class CaRules {
   private CaRules() {}
 
@@ -27,7 +25,7 @@ final class CaRules {
       return bad;
     }
     if (data.isYoung()) {
-      return Refusals.young(
+      return Refusals.recovering(
           data, "hosts that have not re-registered would be locked out; retry in %d s");
     }
     List<NodeId> hosts =
@@ -67,7 +65,7 @@ final class CaRules {
     }
   }
 
-  /** Who has the former key can make certificates, and must not get one of the new CA by them. */
+  /** A holder of the old key could forge a certificate and exchange it for a new one. */
   static @Nullable Refused underWay(RegistryData data) {
     return data.caRotation.isUnderWay()
         ? new Refused(

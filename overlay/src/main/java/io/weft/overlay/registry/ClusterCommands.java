@@ -14,13 +14,11 @@ public final class ClusterCommands {
   private ClusterCommands() {}
 
   /**
-   * The first entry of a cluster's log: it makes the cluster.
+   * The first log entry, which creates the cluster.
    *
-   * @param caCertificateDer the public part of the cluster's CA
-   * @param host the first host, which becomes the first wanted voter
-   * @param wrappedCaKey the CA's private key, sealed to the first host's identity key
-   * @param quarantineMillis how long a released or fenced block rests; for the whole cluster
-   * @param featureLevel the initial {@link FeatureLevel}
+   * @param host the first voter
+   * @param wrappedCaKey the CA's private key, encrypted to that host's identity key
+   * @param quarantineMillis the cluster-wide delay before a released or fenced block is reused
    */
   public record CreateGenesis(
       String cluster,
@@ -122,10 +120,7 @@ public final class ClusterCommands {
     }
   }
 
-  /**
-   * Asks for nothing. A copy of the registry that holds it holds all that was acknowledged before
-   * it was sent, so what is read there then is linearizable (docs/internals/registry.md).
-   */
+  /** A no-op. Reads on a replica that has applied it are linearizable. */
   public record Barrier() implements RegistryCommand {
 
     @Override
@@ -145,9 +140,8 @@ public final class ClusterCommands {
   }
 
   /**
-   * A part of the state with which a new era begins; the last part puts the state in the place of
-   * whatever there is. Never asked for by a member: it is written into a log before that log's
-   * first agent runs.
+   * A chunk of a recovery epoch's initial snapshot; the last one replaces the state. Written
+   * offline, never proposed by a member.
    */
   public record RestoreState(long offset, long totalBytes, Blob part) implements RegistryCommand {
 

@@ -2,45 +2,40 @@ package io.weft.overlay.registry;
 
 import java.util.List;
 
-/** The registry's answer to one command. */
+/** The result of a command. */
 public sealed interface CommandResult {
 
   /** The command was applied. */
   record Done(Answer answer) implements CommandResult {}
 
-  /**
-   * The command changed nothing.
-   *
-   * @param message one line for people: what was wrong and what to do
-   */
+  /** The command changed nothing; the message gives the cause and remedy. */
   record Refused(RefusalCode code, String message) implements CommandResult {}
 
-  /** What a command gives back. */
+  /** A command's return value. */
   sealed interface Answer {}
 
-  /** Nothing but the fact. */
+  /** No value. */
   record Nothing() implements Answer {}
 
-  /** Of CreateNetwork and RemoveNetwork. */
+  /** Returned by CreateNetwork and RemoveNetwork. */
   record NetworkAnswer(Network network) implements Answer {}
 
   /**
-   * Of LeaseBlock: all that the host now holds in the network. Of LeaseAddress: that lease. Of
-   * ReclaimBlocks: those of the named blocks that it now holds. Of ReleaseHost: what it gave.
+   * For LeaseBlock, all of the host's leases in the network. For LeaseAddress and ReclaimBlocks,
+   * those granted. For ReleaseHost, those released.
    */
   record LeaseAnswer(List<Lease> leases) implements Answer {
-    /** Copies the list. */
     public LeaseAnswer {
       leases = List.copyOf(leases);
     }
   }
 
-  /** Of CreateGenesis, RegisterHost, UseToken, RevokeHost. */
+  /** Returned by CreateGenesis, RegisterHost, UseToken and RevokeHost. */
   record HostAnswer(Host host) implements Answer {}
 
-  /** Of CreateService and RemoveService. */
+  /** Returned by CreateService and RemoveService. */
   record ServiceAnswer(Service service) implements Answer {}
 
-  /** Of CreateToken and RevokeToken. */
+  /** Returned by CreateToken and RevokeToken. */
   record TokenAnswer(Token token) implements Answer {}
 }

@@ -6,19 +6,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The life cycle of the gossip keys: which epochs are accepted, and which one seals. Never a key:
- * those lie on the hosts' disks and travel over their links only.
+ * The state of gossip key rotation. The keys themselves never enter the registry.
  *
- * @param revision the index in the log of the last change; 0 before the first
- * @param accepted what tells each accepted key from another of its epoch; empty for the key that
- *     the cluster was founded with, as there is no other. One, and two while a rotation is under
- *     way
- * @param used the epoch that seals
- * @param newest the highest epoch there ever was; none is given twice
+ * @param revision the log index of the last change; initially 0
+ * @param accepted fingerprints by epoch, two during a rotation; the initial key's is empty
+ * @param used the epoch that encrypts
+ * @param newest the highest epoch so far; epochs are never reused
  */
 public record GossipEpochs(long revision, SortedMap<Integer, Blob> accepted, int used, int newest) {
 
-  /** The epoch that a cluster is founded with. */
+  /** A new cluster's epoch. */
   public static final int FOUNDING_EPOCH = 1;
 
   /** Before any rotation. */
@@ -29,22 +26,20 @@ public record GossipEpochs(long revision, SortedMap<Integer, Blob> accepted, int
           FOUNDING_EPOCH,
           FOUNDING_EPOCH);
 
-  /** Where a rotation stands. */
+  /** The phase of a rotation. */
   public enum Phase {
-    /** None is under way. */
+    /** No rotation is in progress. */
     STEADY,
-    /** The next key is given to all hosts; none seals with it yet. */
+    /** The new key is being distributed, and does not encrypt yet. */
     INSTALLING,
-    /** The next key seals; the former is accepted until all hosts seal with the next. */
+    /** The new key encrypts; the old one is accepted until all hosts have switched. */
     RETIRING
   }
 
-  /** Copies the map. */
   public GossipEpochs {
     accepted = Collections.unmodifiableSortedMap(new TreeMap<>(accepted));
   }
 
-  /** Where the rotation stands. */
   public Phase phase() {
     OptionalInt other = other();
     return other.isEmpty()
@@ -52,7 +47,7 @@ public record GossipEpochs(long revision, SortedMap<Integer, Blob> accepted, int
         : other.getAsInt() > used ? Phase.INSTALLING : Phase.RETIRING;
   }
 
-  /** The accepted epoch that does not seal: the next, or the former. */
+  /** The accepted epoch that does not encrypt. */
   public OptionalInt other() {
     return accepted.keySet().stream()
         .mapToInt(Integer::intValue)
@@ -60,7 +55,7 @@ public record GossipEpochs(long revision, SortedMap<Integer, Blob> accepted, int
         .findFirst();
   }
 
-  /** What to tell whoever wants a second rotation while one is under way. */
+  /** The error for starting a second rotation. */
   public String underWay() {
     return "a rotation to gossip key %d is under way; 'weft keys' shows what it waits for"
         .formatted(Math.max(used, other().orElse(used)));

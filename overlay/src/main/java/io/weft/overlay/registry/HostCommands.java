@@ -9,8 +9,8 @@ public final class HostCommands {
   private HostCommands() {}
 
   /**
-   * A host that is a member by certificate makes itself known, or comes back, or is renamed. One
-   * that was fenced gets back, under a higher fence, those of its blocks that nobody had since.
+   * Registers, reactivates or renames a host that has a certificate. A fenced host regains its
+   * unclaimed blocks under a higher fence.
    */
   public record RegisterHost(NodeId host, String name) implements RegistryCommand {
 
@@ -40,7 +40,7 @@ public final class HostCommands {
     }
   }
 
-  /** A host leaves in good order: its blocks go into quarantine. */
+  /** A graceful leave, which quarantines the host's blocks. */
   public record ReleaseHost(NodeId host) implements RegistryCommand {
 
     @Override
@@ -69,10 +69,7 @@ public final class HostCommands {
     }
   }
 
-  /**
-   * An operator's word that a host will not come back: its blocks are fenced, and reusable after
-   * the quarantine, and it votes no more. Should it come back after all, it registers again.
-   */
+  /** Removes a lost host: fences its blocks and ends its vote. It may register again. */
   public record FenceHost(NodeId host) implements RegistryCommand {
 
     @Override

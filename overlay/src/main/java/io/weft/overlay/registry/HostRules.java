@@ -56,7 +56,7 @@ final class HostRules {
     return bad != null ? bad : new Done(new HostAnswer(activate(data, c.host(), c.name())));
   }
 
-  /** One that was fenced comes back to those of its blocks that nobody had since. */
+  /** A fenced host regains the blocks that no other host has leased since. */
   static Host activate(RegistryData data, NodeId id, String name) {
     LeaseRules.regain(data, id);
     return put(data, id, name, HostState.ACTIVE);
@@ -144,10 +144,10 @@ final class HostRules {
     }
     put(data, id, known.name(), hostState);
     VoterRules.reviewStandby(data);
-    CaRules.advance(data, id, true); // it is waited for no more
+    CaRules.advance(data, id, true); // the rotation stops waiting for it
     List<Lease> given = new ArrayList<>();
     for (Lease lease : data.heldBy(id, null)) {
-      given.add(data.rest(lease, leaseState));
+      given.add(data.quarantine(lease, leaseState));
     }
     return new Done(new LeaseAnswer(given));
   }

@@ -1,13 +1,13 @@
 package io.weft.overlay.registry;
 
-/** Where a host stands with the registry (not whether it is alive: that is gossip's to say). */
+/** A host's registration state. Liveness comes from gossip. */
 public enum HostState {
   /** A full member. */
   ACTIVE,
-  /** Left in good order; it registers again when it comes back. */
+  /** Left gracefully; may register again. */
   LEFT,
-  /** Held gone for good; it registers again should it come back. */
+  /** Declared lost; may register again. */
   FENCED,
-  /** Shut out for good. */
+  /** Permanently revoked. */
   REVOKED
 }

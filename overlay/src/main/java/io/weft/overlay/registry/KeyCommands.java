@@ -7,13 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyCommands {
   private KeyCommands() {}
 
-  /**
-   * Begins a rotation of the gossip key: from now on this one is accepted beside the one in use.
-   *
-   * @param epoch one more than the highest there ever was
-   * @param fingerprint see {@link io.weft.security.keyring.GossipKeys#fingerprint}; the key itself
-   *     never stands in the log
-   */
+  /** Starts a gossip key rotation by accepting a second key, of the next epoch. */
   public record InstallGossipKey(int epoch, Blob fingerprint) implements RegistryCommand {
 
     @Override
@@ -46,7 +40,7 @@ public final class KeyCommands {
     }
   }
 
-  /** All have the key: it seals from now on. */
+  /** Switches encryption to a key that all hosts have. */
   public record UseGossipKey(int epoch) implements RegistryCommand {
 
     @Override
@@ -70,7 +64,7 @@ public final class KeyCommands {
     }
   }
 
-  /** A key is accepted no more: all seal with its successor, or nobody has it any more. */
+  /** Stops accepting a key that is superseded or lost. */
   public record RemoveGossipKey(int epoch) implements RegistryCommand {
 
     @Override
@@ -94,7 +88,7 @@ public final class KeyCommands {
     }
   }
 
-  /** Every host that hears of this agrees on new tunnel keys with each of its peers. */
+  /** Makes every host rekey all of its tunnels. */
   public record BeginTunnelEpoch() implements RegistryCommand {
 
     @Override

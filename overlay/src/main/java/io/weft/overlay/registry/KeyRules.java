@@ -9,9 +9,8 @@ import io.weft.overlay.registry.KeyCommands.UseGossipKey;
 import java.util.Objects;
 
 /**
- * The rules for key epochs. Of gossip keys: one rotation at a time; epochs only rise; the key that
- * seals is always accepted. When a step is due is not decided here: whoever asks has looked at the
- * hosts. A step that was taken already is no fault.
+ * The rules for key epochs: one gossip rotation at a time, epochs only increase, and the encrypting
+ * key is always accepted. Steps are idempotent; the proposer decides when they are due.
  */
 final class KeyRules {
   private KeyRules() {}

@@ -17,7 +17,6 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
   /** Matches every endpoint. */
   public static final LabelSelector ALL = new LabelSelector(new TreeMap<>());
 
-  /** Copies the collections. */
   public LabelSelector {
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     expressions = List.copyOf(expressions);

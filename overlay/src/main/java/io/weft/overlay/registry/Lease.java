@@ -4,11 +4,11 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpPrefix;
 
 /**
- * A block of one network in the hand of one host, or resting after it.
+ * An address block that a host holds, or that is quarantined.
  *
- * @param networkName the name that the network has, or had when it was removed
- * @param fence rises with every lease given; a higher one always wins over a lower one
- * @param reusableAtMillis the log's time from which another host may get it; 0 while it is leased
+ * @param networkName retained after the network is removed
+ * @param fence a fencing token; the higher one wins
+ * @param reusableAtMillis the log time at which the quarantine ends; 0 while leased
  */
 public record Lease(
     String networkId,

@@ -14,15 +14,13 @@ public final class LeaseCommands {
   private LeaseCommands() {}
 
   /**
-   * Leases a block of the network (one of each family that it has) to the host. A host that holds
-   * one is answered with those it holds.
+   * Leases one block per IP family to the host, or returns those that it already holds.
    *
-   * @param avoid blocks that may not be given, because the host has seen them in foreign use
-   * @param additional one IPv4 block more than the host holds already
+   * @param avoid blocks that the host has seen in use elsewhere
+   * @param additional requests one more IPv4 block
    */
   public record LeaseBlock(String network, NodeId host, List<IpPrefix> avoid, boolean additional)
       implements RegistryCommand {
-    /** Copies the list. */
     public LeaseBlock {
       avoid = List.copyOf(avoid);
     }
@@ -99,11 +97,7 @@ public final class LeaseCommands {
     }
   }
 
-  /**
-   * Leases one address of a network's reserved part to the host, for an endpoint that asks for it.
-   * Each time under a new fence, also where the host has it: a release that is still on its way
-   * means the lease before.
-   */
+  /** Leases a reserved address, always under a new fence so that a delayed release is ignored. */
   public record LeaseAddress(String network, NodeId host, IpAddress address)
       implements RegistryCommand {
 
@@ -140,11 +134,7 @@ public final class LeaseCommands {
     }
   }
 
-  /**
-   * The host has no endpoint with this reserved address any more, and any host may have it at once.
-   *
-   * @param fence of the lease that is given back; one of a higher fence stays
-   */
+  /** Releases a reserved address without quarantine, unless its lease has a higher fence. */
   public record ReleaseAddress(NodeId host, String networkId, IpAddress address, long fence)
       implements RegistryCommand {
 
@@ -175,15 +165,9 @@ public final class LeaseCommands {
     }
   }
 
-  /**
-   * A host's endpoints lie in these blocks of a network, and the registry does not say that they
-   * are its own: an era began with a state that is older than their lease.
-   *
-   * @param fence of the lease that the addresses came from
-   */
+  /** Reclaims blocks in use whose lease, with this fence, was lost in a recovery. */
   public record ReclaimBlocks(NodeId host, String networkId, List<IpPrefix> blocks, long fence)
       implements RegistryCommand {
-    /** Copies the list. */
     public ReclaimBlocks {
       blocks = List.copyOf(blocks);
     }
@@ -252,7 +236,7 @@ public final class LeaseCommands {
 
     @Override
     public CommandResult apply(RegistryData data) {
-      return RangeRules.giveBack(data, this);
+      return RangeRules.returnRange(data, this);
     }
 
     @Override

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for blocks (INV-IPAM-1, INV-IPAM-2): a block is free when no lease of it stands in the
- * registry, and one that was given back or fenced stands there until its quarantine is over.
+ * The rules for blocks (INV-IPAM-1, INV-IPAM-2). A block is free if it has no lease; a released or
+ * fenced lease remains until its quarantine ends.
  */
 final class LeaseRules {
   /** How many holders a refusal names. */
@@ -47,7 +47,7 @@ final class LeaseRules {
     if (none != null) {
       return none;
     }
-    // Nothing is changed before all is found, so that a refusal leaves no half of a lease behind.
+    // Find all blocks first, so that a refusal changes nothing.
     granted.forEach(data.leases::put);
     return new Done(new LeaseAnswer(data.heldBy(c.host(), network.id())));
   }
@@ -79,7 +79,7 @@ final class LeaseRules {
     Lease known = data.leases.at(network.id(), c.address()).orElse(null);
     if (known == null) {
       if (data.isYoung()) {
-        return Refusals.young(data, BLOCKS_ON_HOLD);
+        return Refusals.recovering(data, BLOCKS_ON_HOLD);
       }
       if (data.leases.size() >= RegistryLimits.MAX_LEASES) {
         return Refusals.leaseLimit();
@@ -131,7 +131,7 @@ final class LeaseRules {
       return null;
     }
     if (data.isYoung()) {
-      return Refusals.young(data, BLOCKS_ON_HOLD);
+      return Refusals.recovering(data, BLOCKS_ON_HOLD);
     }
     Optional<IpPrefix> block = RangeRules.largestFree(data, network, subnet, c.avoid());
     if (block.isEmpty()) {
@@ -154,10 +154,10 @@ final class LeaseRules {
     return null;
   }
 
-  /** Who has a subnet's blocks, those with the most first. */
+  /** The holders of a subnet's blocks, largest first. */
   private static String holders(RegistryData data, Network network, IpPrefix subnet) {
     TreeMap<NodeId, Integer> held = new TreeMap<>();
-    int resting = 0;
+    int quarantined = 0;
     for (Lease lease : data.leases.of(network.id()).values()) {
       if (!subnet.contains(lease.block()) || network.reserves(lease.block())) {
         continue;
@@ -165,7 +165,7 @@ final class LeaseRules {
       if (lease.state() == LeaseState.LEASED) {
         held.merge(lease.holder(), 1, Integer::sum);
       } else {
-        resting++;
+        quarantined++;
       }
     }
     List<String> parts = new ArrayList<>();
@@ -176,8 +176,8 @@ final class LeaseRules {
     if (held.size() > MAX_NAMED) {
       parts.add("%d more hosts hold the rest".formatted(held.size() - MAX_NAMED));
     }
-    if (resting > 0) {
-      parts.add(resting + " in quarantine");
+    if (quarantined > 0) {
+      parts.add(quarantined + " in quarantine");
     }
     return String.join(", ", parts);
   }
@@ -187,10 +187,7 @@ final class LeaseRules {
     return host == null ? id.shortForm() : host.name();
   }
 
-  /**
-   * Gives a host what was fenced when it was held gone for good, as far as nobody else has had it
-   * since: its endpoints keep their addresses, and the fence rises.
-   */
+  /** Returns a host's fenced, unclaimed blocks under a higher fence, so addresses survive. */
   static void regain(RegistryData data, NodeId host) {
     for (Lease lease : data.leases.heldBy(host, null, LeaseState.FENCED)) {
       if (data.networks.withId(lease.networkId()) != null) {
@@ -207,10 +204,7 @@ final class LeaseRules {
     }
   }
 
-  /**
-   * Gives a host back the blocks that its endpoints lie in, where the registry lost their lease.
-   * Those that it may not have are missing in the answer: the host gives its endpoints there up.
-   */
+  /** Restores lost leases. The host detaches its endpoints in blocks missing from the result. */
   static CommandResult reclaim(RegistryData data, ReclaimBlocks c) {
     Refused bad = Refusals.activeHost(data, c.host());
     if (bad != null) {
@@ -237,7 +231,7 @@ final class LeaseRules {
           .anyMatch(
               l ->
                   !block.contains(l.block())
-                      || (!l.holder().equals(c.host()) && !wasOver(data, l, c.fence())))) {
+                      || (!l.holder().equals(c.host()) && !hadEnded(data, l, c.fence())))) {
         continue;
       }
       if (known.isEmpty() && data.leases.size() >= RegistryLimits.MAX_LEASES) {
@@ -249,7 +243,7 @@ final class LeaseRules {
         data.leases.put(newLease(data, network, block, c.host()));
       }
     }
-    // Only these: a host may hold thousands, and answers are remembered.
+    // Only these: a host may hold thousands, and results are cached.
     return new Done(
         new LeaseAnswer(
             data.heldBy(c.host(), network.id()).stream()
@@ -258,13 +252,12 @@ final class LeaseRules {
   }
 
   /**
-   * Whether another's lease had ended before the claimant's began, as far as the registry knows it
-   * without the claimant's word: it rested already when the era began. One that is in use stays,
-   * however high a fence is named, or any member could take any block after a recovery.
+   * Whether the other lease was already quarantined when the recovery epoch began. An active lease
+   * stays whatever fence is claimed, or any member could take any block after a recovery.
    */
-  private static boolean wasOver(RegistryData data, Lease known, long claimedFence) {
+  private static boolean hadEnded(RegistryData data, Lease known, long claimedFence) {
     return known.state() != LeaseState.LEASED
-        && known.reusableAtMillis() < data.restUntilMillis
+        && known.reusableAtMillis() < data.recoveryUntilMillis
         && known.fence() < claimedFence
         && claimedFence < data.era;
   }

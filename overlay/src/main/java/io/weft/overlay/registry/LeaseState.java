@@ -1,11 +1,11 @@
 package io.weft.overlay.registry;
 
-/** Where a block stands. Only {@link #LEASED} blocks may be used by their holder. */
+/** A block's state. Its holder may use it only while {@link #LEASED}. */
 public enum LeaseState {
   /** In use by its holder. */
   LEASED,
-  /** Given back; rests until the quarantine is over. */
+  /** Released, and not yet reusable. */
   QUARANTINED,
-  /** Taken from a host that is held dead; rests until the quarantine is over. */
+  /** Taken from a lost host, and not yet reusable. */
   FENCED
 }

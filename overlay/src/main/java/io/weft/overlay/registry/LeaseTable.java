@@ -16,15 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All leases, in use or resting. No command goes through all of them: they are found by network and
- * block, by holder, and by when their rest is over, and a network's next free block is known.
- */
+/** All leases, indexed by block, holder and quarantine expiry so that no command scans them. */
 final class LeaseTable {
   /** Ids are ASCII. */
   private static final String AFTER_ALL_IDS = "\u007f";
 
-  /** Where a lease is found: blocks of one network follow one another. */
+  /** Orders leases by network, then block. */
   private record Key(String networkId, IpPrefix block) implements Comparable<Key> {
     /** No block sorts before it. */
     private static final IpPrefix FIRST = IpPrefix.parseSubnet("0.0.0.0/0");
@@ -44,7 +41,7 @@ final class LeaseTable {
     }
   }
 
-  /** The same for one holder: its leases follow one another. */
+  /** Orders leases by holder. */
   private record Held(NodeId holder, Key key) implements Comparable<Held> {
     @Override
     public int compareTo(Held other) {
@@ -57,9 +54,9 @@ final class LeaseTable {
   private final TreeMap<Key, Lease> leases = new TreeMap<>();
   private final TreeMap<Held, Lease> byHolder = new TreeMap<>();
   private final TreeMap<String, TakenRanges> taken = new TreeMap<>();
-  private final Resting<Key> resting = new Resting<>();
+  private final ExpiryQueue<Key> quarantined = new ExpiryQueue<>();
 
-  /** Blocks whose lease came, went or changed since {@link #forgetChanges}. */
+  /** Blocks whose lease changed since {@link #clearChanges}. */
   private final TreeSet<Key> changed = new TreeSet<>();
 
   int size() {
@@ -71,7 +68,7 @@ final class LeaseTable {
     return Collections.unmodifiableCollection(leases.values());
   }
 
-  void forgetChanges() {
+  void clearChanges() {
     changed.clear();
   }
 
@@ -87,7 +84,7 @@ final class LeaseTable {
     return changes;
   }
 
-  /** Adds a lease, in place of one of the same block. */
+  /** Adds or replaces a block's lease. */
   void put(Lease lease) {
     Key key = Key.of(lease);
     remove(key);
@@ -96,11 +93,11 @@ final class LeaseTable {
     byHolder.put(new Held(lease.holder(), key), lease);
     taken.computeIfAbsent(lease.networkId(), n -> new TakenRanges()).take(lease.block());
     if (lease.state() != LeaseState.LEASED) {
-      resting.add(key, lease.reusableAtMillis());
+      quarantined.add(key, lease.reusableAtMillis());
     }
   }
 
-  /** Ends a lease without a rest. */
+  /** Ends a lease without quarantine. */
   void release(Lease lease) {
     remove(Key.of(lease));
   }
@@ -111,7 +108,7 @@ final class LeaseTable {
       return;
     }
     changed.add(key);
-    resting.remove(key, lease.reusableAtMillis());
+    quarantined.remove(key, lease.reusableAtMillis());
     byHolder.remove(new Held(lease.holder(), key));
     TakenRanges ranges = taken.get(key.networkId());
     if (ranges != null) {
@@ -122,9 +119,9 @@ final class LeaseTable {
     }
   }
 
-  /** Drops those that have rested long enough. */
-  void forgetRested(long nowMillis) {
-    resting.over(nowMillis).forEach(this::remove);
+  /** Drops the leases whose quarantine has expired. */
+  void expireQuarantines(long nowMillis) {
+    quarantined.removeExpired(nowMillis).forEach(this::remove);
   }
 
   /** The holder's leases in this state, in one network or, with null, in all. */
@@ -146,7 +143,7 @@ final class LeaseTable {
     return leases.subMap(Key.beginOf(networkId), Key.beginOf(after(networkId)));
   }
 
-  /** No other id sorts between an id and the same with the lowest character behind it. */
+  /** Appending the lowest character gives an ID's immediate successor. */
   private static String after(String networkId) {
     return networkId + "\0";
   }
@@ -180,7 +177,7 @@ final class LeaseTable {
     return List.copyOf(leases.subMap(from, true, to, true).values());
   }
 
-  /** The lowest block of the subnet that nobody has and that overlaps none of those to avoid. */
+  /** The subnet's lowest free block outside the ranges to avoid. */
   Optional<IpPrefix> lowestFree(
       String networkId, IpPrefix subnet, int blockLength, List<IpPrefix> avoid) {
     TakenRanges avoided = new TakenRanges();

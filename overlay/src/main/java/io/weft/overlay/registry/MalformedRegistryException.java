@@ -2,13 +2,12 @@ package io.weft.overlay.registry;
 
 import io.weft.overlay.consensus.ReplicaHaltedException;
 
-/** Bytes that are no command, result or snapshot of this format; the message says why. */
+/** A command, result or snapshot cannot be decoded. */
 public final class MalformedRegistryException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final boolean unsupported;
 
-  /** With the cause in one line. */
   public MalformedRegistryException(String message) {
     this(message, false);
   }

@@ -9,15 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A network of the cluster.
  *
- * @param name what people call it; unique at any time
- * @param id never used again, also when a network of the same name is made later
- * @param vni VXLAN network identifier, 1 to 16777214
- * @param mtu bytes; hosts use less where their tunnels need it
- * @param hostBlockLength prefix length of one host's IPv4 block
- * @param hostBlockLength6 prefix length of one host's IPv6 block, 0 without IPv6
- * @param reserved a part of {@code subnet} that no host's block has an address of, or null: each
- *     address in it is leased by itself, to the host whose endpoint asks for it
- * @param kind what it provides to its endpoints
+ * @param name unique among current networks
+ * @param id never reused
+ * @param vni 1 to 16777214
+ * @param mtu an upper bound; hosts lower it to fit their tunnels
+ * @param hostBlockLength prefix length of a host's IPv4 block
+ * @param hostBlockLength6 prefix length of a host's IPv6 block; 0 without IPv6
+ * @param reserved a range of {@code subnet} whose addresses are leased singly on request, or null
  * @param composeKey its key in the Compose file that created it, or empty
  */
 public record Network(

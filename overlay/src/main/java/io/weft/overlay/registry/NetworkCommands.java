@@ -10,16 +10,14 @@ public final class NetworkCommands {
   private NetworkCommands() {}
 
   /**
-   * Makes a network.
+   * Creates a network.
    *
-   * @param subnet IPv4, or null: the next free /16 of {@link RegistryLimits#AUTOMATIC_SUBNETS}
-   * @param subnet6 IPv6, or null: none
-   * @param vni 1 to 16777214, or 0: the next free one from {@link
-   *     RegistryLimits#FIRST_AUTOMATIC_VNI}
-   * @param mtu bytes, or 0: {@link RegistryLimits#DEFAULT_MTU}
-   * @param hostBlockLength prefix length of one host's IPv4 block, or 0: 24 where it fits
-   * @param avoid what no subnet may overlap: where the hosts themselves have addresses, as far as
-   *     the host that asks knows
+   * @param subnet null for the next free /16 of {@link RegistryLimits#AUTOMATIC_SUBNETS}
+   * @param subnet6 null for no IPv6
+   * @param vni 0 for the next free one from {@link RegistryLimits#FIRST_AUTOMATIC_VNI}
+   * @param mtu 0 for {@link RegistryLimits#DEFAULT_MTU}
+   * @param hostBlockLength 0 for /24 where it fits
+   * @param avoid the underlay ranges known to the requester, which no subnet may overlap
    * @param reserved see {@link Network#reserved}
    */
   public record CreateNetwork(
@@ -37,7 +35,6 @@ public final class NetworkCommands {
     /** The feature level from which a network keeps its Compose key. */
     public static final int COMPOSE_KEY_LEVEL = 3;
 
-    /** Copies the list. */
     public CreateNetwork {
       avoid = List.copyOf(avoid);
     }
@@ -76,19 +73,16 @@ public final class NetworkCommands {
       this(name, subnet, subnet6, vni, mtu, hostBlockLength, List.of(), null);
     }
 
-    /** The same with these blocks to avoid. */
     public CreateNetwork avoiding(List<IpPrefix> blocks) {
       return new CreateNetwork(
           name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind, composeKey);
     }
 
-    /** The same with this part of the subnet reserved. */
     public CreateNetwork reserving(@Nullable IpPrefix part) {
       return new CreateNetwork(
           name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind, composeKey);
     }
 
-    /** The same with another kind. */
     public CreateNetwork ofKind(NetworkKind other) {
       return new CreateNetwork(
           name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, other, composeKey);

@@ -41,7 +41,7 @@ final class NetworkRules {
           RefusalCode.LIMIT, "the limit of %d networks is reached".formatted(data.networks.size()));
     }
     if (c.subnet() == null && data.isYoung()) {
-      return Refusals.young(
+      return Refusals.recovering(
           data,
           "a subnet that seems free may be in use: specify one with --subnet, or wait for %d s");
     }
@@ -99,7 +99,7 @@ final class NetworkRules {
         Math.max(RegistryLimits.HOST_BLOCK_LENGTH, subnet.length() + SPARE_HOST_BITS));
   }
 
-  /** The first of the reserved range that nobody uses, nor used within the quarantine. */
+  /** The first automatic subnet that is neither in use nor quarantined. */
   private static Optional<IpPrefix> automaticSubnet(RegistryData data, CreateNetwork c) {
     return BlockPool.lowestFree(
         RegistryLimits.AUTOMATIC_SUBNETS,
@@ -121,7 +121,7 @@ final class NetworkRules {
       return Refusals.invalid(
           "subnet %s: the prefix length must be %d to %d".formatted(subnet, min, max));
     }
-    if (Unusable.contains(subnet)) {
+    if (SpecialRanges.contains(subnet)) {
       return Refusals.invalid(
           "subnet %s lies in a range that no network can use (loopback, link-local, multicast or"
                   .formatted(subnet)
@@ -138,7 +138,7 @@ final class NetworkRules {
     if (!data.networks.overlaps(subnet)) {
       return null;
     }
-    // To be refused: the first by name is told.
+    // The refusal names the first conflict in name order.
     for (Network other : data.networks.all()) {
       IpPrefix theirs = ipv6 ? other.subnet6() : other.subnet();
       if (theirs != null && theirs.overlaps(subnet)) {
@@ -195,7 +195,7 @@ final class NetworkRules {
       if (data.featureLevel >= TemporaryNetwork.LEVEL && TemporaryNetwork.matches(c.name())) {
         data.leases.release(lease); // no workload ever had these addresses
       } else {
-        data.rest(lease, LeaseState.QUARANTINED);
+        data.quarantine(lease, LeaseState.QUARANTINED);
       }
     }
     ServiceRules.removeAll(data, network);

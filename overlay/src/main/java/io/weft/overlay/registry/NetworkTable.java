@@ -11,13 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The networks, and those removed whose subnet and VNI rest. No command goes through all of them:
- * names, ids, VNIs and subnets are each found at once.
- */
+/** Current and quarantined networks, indexed by name, ID, VNI and subnet. */
 final class NetworkTable {
 
-  /** A removed network, whose subnet and VNI rest. */
+  /** A removed network, whose subnet and VNI are quarantined. */
   record Retired(Network network, long reusableAtMillis) {}
 
   private final TreeMap<String, Network> byName = new TreeMap<>();
@@ -25,17 +22,17 @@ final class NetworkTable {
   private final TreeMap<Integer, Network> byVni = new TreeMap<>();
   private final TreeMap<String, Retired> retired = new TreeMap<>();
   private final TreeMap<Integer, Retired> retiredByVni = new TreeMap<>();
-  private final Resting<String> resting = new Resting<>();
+  private final ExpiryQueue<String> quarantined = new ExpiryQueue<>();
   private final BlockBag subnets = new BlockBag();
   private final BlockBag retiredSubnets = new BlockBag();
 
-  /** Which VNIs of the automatic range are in use or rest, counted from its first. */
+  /** The used or quarantined VNIs, as offsets into the automatic range. */
   private final BitSet automaticVnis = new BitSet();
 
-  /** Ids of networks that came or went since {@link #forgetChanges}. */
+  /** The IDs of networks added or removed since {@link #clearChanges}. */
   private final TreeSet<String> changed = new TreeSet<>();
 
-  void forgetChanges() {
+  void clearChanges() {
     changed.clear();
   }
 
@@ -55,12 +52,12 @@ final class NetworkTable {
     return byName.size();
   }
 
-  /** All that are there, by name. */
+  /** Current networks, by name. */
   Collection<Network> all() {
     return Collections.unmodifiableCollection(byName.values());
   }
 
-  /** All that were removed and rest, by id. */
+  /** Quarantined networks, by ID. */
   Collection<Retired> retired() {
     return Collections.unmodifiableCollection(retired.values());
   }
@@ -94,7 +91,7 @@ final class NetworkTable {
     }
   }
 
-  /** Takes a network out; its subnet and VNI rest until then. */
+  /** Removes a network, and quarantines its subnet and VNI. */
   void retire(Network network, long reusableAtMillis) {
     changed.add(network.id());
     byName.remove(network.name());
@@ -113,12 +110,12 @@ final class NetworkTable {
     retiredByVni.put(gone.network().vni(), gone);
     mark(gone.network().vni(), true);
     retiredSubnets.add(gone.network().subnet());
-    resting.add(gone.network().id(), gone.reusableAtMillis());
+    quarantined.add(gone.network().id(), gone.reusableAtMillis());
   }
 
-  /** Drops those that have rested long enough. */
-  void forgetRested(long nowMillis) {
-    for (String id : resting.over(nowMillis)) {
+  /** Drops the networks whose quarantine has expired. */
+  void expireQuarantines(long nowMillis) {
+    for (String id : quarantined.removeExpired(nowMillis)) {
       Retired gone = retired.remove(id);
       if (gone != null) {
         retiredByVni.remove(gone.network().vni());
@@ -134,11 +131,7 @@ final class NetworkTable {
     }
   }
 
-  /**
-   * The first VNI for automatic choice that is neither in use nor rests, or 0.
-   *
-   * @param from where the search begins; what is below comes last
-   */
+  /** The first free automatic VNI at or after {@code from}, wrapping around; 0 if none. */
   int freeVni(int from) {
     int first = RegistryLimits.FIRST_AUTOMATIC_VNI;
     int vni = first + automaticVnis.nextClearBit(from - first);
@@ -146,12 +139,12 @@ final class NetworkTable {
     return vni <= RegistryLimits.LAST_AUTOMATIC_VNI ? vni : 0;
   }
 
-  /** Whether the block has an address of a network that is there. */
+  /** Whether the block overlaps a current network. */
   boolean overlaps(IpPrefix block) {
     return subnets.overlaps(block);
   }
 
-  /** Whether the block has an address of a removed network's IPv4 subnet that rests. */
+  /** Whether the block overlaps a quarantined IPv4 subnet. */
   boolean overlapsRetired(IpPrefix block) {
     return retiredSubnets.overlaps(block);
   }

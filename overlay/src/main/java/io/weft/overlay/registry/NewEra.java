@@ -10,14 +10,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the registry goes on where its voters are lost for good, or what they hold is not wanted any
- * more: one host begins a new era with a state that it has, as the only voter.
+ * Starts a recovery epoch ("era"): one host continues from a snapshot as the only voter.
  *
- * @param era above every index of the eras before, see {@link #after}
- * @param voter the host that begins it
- * @param caKey the CA's key, sealed to it; empty where it has none
- * @param gossipEpochs the gossip keys that this host has
- * @param revoked who was shut out since the state was kept, as far as is known
+ * @param era above every index of earlier epochs; see {@link #after}
+ * @param caKey the CA's key, encrypted to the voter; empty if it has none
+ * @param gossipEpochs the voter's gossip keys
+ * @param revoked the hosts known to be revoked since the snapshot
  * @param newCa the CA that {@code caKey} belongs to, if it replaces a lost one
  */
 public record NewEra(
@@ -32,21 +30,18 @@ public record NewEra(
   public record NewCa(Blob former, Blob certificate) {}
 
   /**
-   * Eras begin at multiples of this, so that the indexes of two never meet: a log grows by this in
-   * thirty years of ten entries a second, and all stay within what JSON's readers take exactly.
+   * Epochs start at multiples of this, so their indexes never overlap. It lasts 30 years at ten
+   * entries a second, and keeps indexes exact as JSON numbers.
    */
   static final long SPAN = 10_000_000_000L;
 
-  /** Of so many possible eras that could follow, one is drawn. */
+  /** The number of candidates for the next epoch. */
   public static final int CHOICES = 1000;
 
-  /**
-   * Automatic VNIs that an era has to itself; there is one share more than {@link #after} draws.
-   */
+  /** Automatic VNIs per epoch; there is one more share than {@link #after} has candidates. */
   private static final int VNIS =
       (RegistryLimits.LAST_AUTOMATIC_VNI - RegistryLimits.FIRST_AUTOMATIC_VNI + 1) / (CHOICES + 2);
 
-  /** Copies the set. */
   public NewEra {
     revoked = Collections.unmodifiableSortedSet(new TreeSet<>(revoked));
   }
@@ -63,46 +58,34 @@ public record NewEra(
   }
 
   /**
-   * An era after this index.
+   * An epoch after this index.
    *
-   * @param chance 0 to {@link #CHOICES} - 1, at random: two hosts that are both made the only voter
-   *     begin two eras then, of which all follow the later one
+   * @param chance random, below {@link #CHOICES}, to order concurrent recoveries
    */
   public static long after(long index, int chance) {
     return (index / SPAN + 1 + chance) * SPAN;
   }
 
-  /** The era that an entry or a state of this index belongs to. */
+  /** The epoch of a log index. */
   public static long of(long index) {
     return index / SPAN * SPAN;
   }
 
-  /**
-   * What the CA signs for who is to follow from an earlier era: the whole state, as of this index.
-   * Whoever has its key may sign, at any time, so it is of no matter who began the era.
-   */
+  /** What the CA signs so that hosts of an earlier epoch accept this snapshot. */
   public static String statement(long index, byte[] state) {
     return "weft registry at %d: %s".formatted(index, Blob.sha256(state));
   }
 
   /**
-   * The VNI from which on an era chooses. Networks that were lost with an earlier one may be in use
-   * on hosts that have not heard of it, and no frame may cross (INV-NET-5): an era's first {@value
-   * #VNIS} networks share no VNI with those of the founding era, nor of the one before.
+   * An epoch's first automatic VNI. Lost networks may still be in use, so its first {@value #VNIS}
+   * VNIs differ from those of the initial and the previous epoch (INV-NET-5).
    */
   static int firstVni(long era) {
     int share = era == 0 ? 0 : 1 + Math.toIntExact(era / SPAN % (CHOICES + 1));
     return RegistryLimits.FIRST_AUTOMATIC_VNI + share * VNIS;
   }
 
-  /**
-   * The commands with which the new log begins.
-   *
-   * <p>Hosts, networks and leases stay as they are. Join tokens are void: how often they were used
-   * since is not known.
-   *
-   * @param state a snapshot of the registry
-   */
+  /** The new log's first commands. Drops join tokens, whose use counts may be stale. */
   public List<RegistryCommand> begin(byte[] state) throws MalformedRegistryException {
     RegistryData data = SnapshotCodec.decode(state);
     if (data.caCertificate == null) {
@@ -121,10 +104,10 @@ public record NewEra(
         .filter(host -> host.state() != HostState.REVOKED)
         .forEach(host -> data.revocations.mayHoldCaKey(host.id()));
     for (NodeId host : revoked) {
-      shutOut(data, host);
+      revoke(data, host);
     }
     if (caKey.size() > 0) {
-      data.wrappedCaKeys.clear(); // whoever votes next is given it anew
+      data.wrappedCaKeys.clear(); // future voters receive it again
       data.wrappedCaKeys.put(voter, caKey);
     }
 
@@ -139,8 +122,8 @@ public record NewEra(
     return parts(Blob.of(SnapshotCodec.encode(data)));
   }
 
-  /** Also one that the state does not know yet: its certificate is as good as any other. */
-  private void shutOut(RegistryData data, NodeId host) {
+  /** Also revokes a host that the snapshot lacks, because its certificate is valid. */
+  private void revoke(RegistryData data, NodeId host) {
     Host known = data.hosts.get(host);
     if (known == null) {
       HostRules.put(data, host, host.shortForm(), HostState.REVOKED);
@@ -166,7 +149,7 @@ public record NewEra(
     return parts;
   }
 
-  /** Takes a part in, if it follows; the first one always does. */
+  /** Appends a chunk if it is the first or the next in order. */
   static boolean take(RegistryData data, RestoreState part) {
     if (part.offset() == 0) {
       data.restoring.reset();
@@ -182,17 +165,14 @@ public record NewEra(
     return follows;
   }
 
-  /**
-   * The state whose last part has come. Nothing of the one before has a say in it: replicas that
-   * began with another one are the same from here on.
-   */
+  /** Decodes the completed snapshot. It ignores the previous state, so replicas converge. */
   static RegistryData begun(RegistryData before) throws MalformedRegistryException {
     RegistryData data = SnapshotCodec.decode(before.restoring.toByteArray());
     data.index = before.index;
     data.sequence = Math.max(data.sequence + 1, before.index);
     data.entryMillis = before.entryMillis;
     data.timeMillis = Math.max(data.timeMillis, before.entryMillis);
-    data.restUntilMillis = RegistryData.REST_NOT_BEGUN;
+    data.recoveryUntilMillis = RegistryData.QUARANTINE_NOT_STARTED;
     return data;
   }
 }

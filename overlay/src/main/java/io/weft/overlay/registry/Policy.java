@@ -28,7 +28,6 @@ public record Policy(
     LabelSelector select,
     Map<PolicyDirection, List<Rule>> directions,
     boolean kubernetes) {
-  /** Copies the rules. */
   public Policy {
     SortedMap<PolicyDirection, List<Rule>> copy = new TreeMap<>();
     directions.forEach((direction, rules) -> copy.put(direction, List.copyOf(rules)));
@@ -72,7 +71,6 @@ public record Policy(
    * @param ports if these and {@code namedPorts} are empty, every port and protocol
    */
   public record Rule(List<PolicyPeer> peers, List<PortRange> ports, List<NamedPort> namedPorts) {
-    /** Copies the lists. */
     public Rule {
       peers = List.copyOf(peers);
       ports = List.copyOf(ports);

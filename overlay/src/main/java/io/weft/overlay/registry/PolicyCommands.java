@@ -14,7 +14,7 @@ public final class PolicyCommands {
     return Optional.ofNullable(PolicyRules.check(policy)).map(CommandResult.Refused::message);
   }
 
-  /** Makes a policy, or puts it in the place of the one of its name. */
+  /** Creates a policy, or replaces the one with its name. */
   public record ApplyPolicy(Policy policy) implements RegistryCommand {
     @Override
     public FeatureLevel.Requirement requirement() {

@@ -53,7 +53,6 @@ public sealed interface PolicyPeer {
     /** They share one nftables rule, which has at most 128 expressions. */
     private static final int MAX_EXCEPTIONS = 100;
 
-    /** Checks the block. */
     public Addresses {
       IpPrefix cidr = block.cidr();
       if (!IpAddress.of(cidr.base().toInetAddress()).equals(cidr.base())) {

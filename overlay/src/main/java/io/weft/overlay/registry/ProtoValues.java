@@ -12,7 +12,7 @@ import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Small values between this package's types and those on the wire, checked on the way in. */
+/** Converts small values to and from protobuf, validating on decode. */
 final class ProtoValues {
   private static final int NODE_ID_BYTES = 32;
 

@@ -15,15 +15,15 @@ final class RangeRules {
   private RangeRules() {}
 
   /** Needs no quarantine: the holder stopped using the range durably before it asked. */
-  static CommandResult giveBack(RegistryData data, ReturnRange c) {
+  static CommandResult returnRange(RegistryData data, ReturnRange c) {
     Lease lease = data.leases.at(c.networkId(), c.range().base()).filter(c::appliesTo).orElse(null);
     if (lease != null) {
-      List<IpPrefix> rest = SpareRanges.without(lease.block(), c.range());
-      if (data.leases.size() - 1 + rest.size() > RegistryLimits.MAX_LEASES) {
+      List<IpPrefix> quarantine = SpareRanges.without(lease.block(), c.range());
+      if (data.leases.size() - 1 + quarantine.size() > RegistryLimits.MAX_LEASES) {
         return Refusals.leaseLimit();
       }
       data.leases.release(lease);
-      for (IpPrefix part : rest) {
+      for (IpPrefix part : quarantine) {
         data.leases.put(
             new Lease(
                 lease.networkId(),

@@ -5,7 +5,7 @@ import io.weft.security.identity.NodeId;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that several commands share: null when all is well. */
+/** Shared validation; each check returns null on success. */
 final class Refusals {
   private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
   private static final Pattern LABEL = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,62}");
@@ -46,7 +46,7 @@ final class Refusals {
                 .formatted(what, blob.size(), RegistryLimits.MAX_BLOB_BYTES));
   }
 
-  /** A host that is known and not shut out; it may have left or be fenced. */
+  /** Requires a known, unrevoked host; it may have left or be fenced. */
   static @Nullable Refused knownHost(RegistryData data, NodeId id) {
     Host host = data.hosts.get(id);
     if (host == null) {
@@ -71,12 +71,12 @@ final class Refusals {
     return bad;
   }
 
-  /** What was lost with the era before may be in use. */
-  static Refused young(RegistryData data, String why) {
+  /** Resources lost in a recovery may still be in use. */
+  static Refused recovering(RegistryData data, String why) {
     return new Refused(
         RefusalCode.WRONG_PHASE,
         "the registry was recovered a short time ago, and "
-            + why.formatted(Math.ceilDiv(data.restUntilMillis - data.timeMillis, 1000)));
+            + why.formatted(Math.ceilDiv(data.recoveryUntilMillis - data.timeMillis, 1000)));
   }
 
   static Refused noNetwork(String name) {

@@ -5,17 +5,13 @@ import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * One thing of the registry as it is after an entry of the log. Who applies all changes in order,
- * each to the thing of its {@link #key}, has the same networks, leases, policies and hosts as the
- * registry.
- */
+/** An object's state after a log entry. Applying all changes by key reproduces the registry. */
 public sealed interface RegistryChange {
 
-  /** What the thing is found by, among those of its kind. */
+  /** Identifies the object within its kind. */
   String key();
 
-  /** A network is there, or is otherwise than before. */
+  /** A network was created or updated. */
   record NetworkIs(Network network) implements RegistryChange {
     @Override
     public String key() {
@@ -23,7 +19,6 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** A network is gone. */
   record NetworkGone(String id) implements RegistryChange {
     @Override
     public String key() {
@@ -31,7 +26,7 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** A block is leased, or rests. */
+  /** A block was leased or quarantined. */
   record LeaseIs(Lease lease) implements RegistryChange {
     @Override
     public String key() {
@@ -55,7 +50,6 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** A service is gone. */
   record ServiceGone(String name) implements RegistryChange {
     @Override
     public String key() {
@@ -63,7 +57,7 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** A host has come, or stands otherwise than before. */
+  /** A host was registered or updated. */
   record HostIs(Host host) implements RegistryChange {
     @Override
     public String key() {
@@ -79,7 +73,7 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** A policy is there, or is otherwise than before. */
+  /** A policy was created or updated. */
   record PolicyIs(Policy policy) implements RegistryChange {
     @Override
     public String key() {
@@ -87,7 +81,6 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** A policy is gone. */
   record PolicyGone(String name) implements RegistryChange {
     @Override
     public String key() {
@@ -95,7 +88,7 @@ public sealed interface RegistryChange {
     }
   }
 
-  /** All that there is, as changes to an empty registry. */
+  /** The whole state, as changes to an empty registry. */
   static List<RegistryChange> all(RegistryView view) {
     List<RegistryChange> all = new ArrayList<>();
     view.hosts().forEach(host -> all.add(new HostIs(host)));

@@ -5,14 +5,14 @@ import io.weft.overlay.registry.proto.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands as bytes of the log, each in an envelope with its idempotency key. */
+/** Encodes commands for the log, each with its idempotency key. */
 public final class RegistryCodec {
 
   /**
-   * A command and the key under which it is applied once.
+   * A command and its idempotency key.
    *
-   * @param key {@link RegistryLimits#IDEMPOTENCY_KEY_BYTES} bytes, random for each new intent
-   * @param sentAfter an index of the log from before it was first sent; 0 where that is not said
+   * @param key {@link RegistryLimits#IDEMPOTENCY_KEY_BYTES} random bytes, reused on retries
+   * @param sentAfter a log index from before the first attempt; 0 if unknown
    */
   public record Envelope(Blob key, long sentAfter, RegistryCommand command) {}
 
@@ -56,7 +56,7 @@ public final class RegistryCodec {
     return envelope.build().toByteArray();
   }
 
-  /** Reads a command; whatever the bytes are, the only failure is the declared one. */
+  /** Decodes a command; arbitrary input throws only the declared exception. */
   public static Envelope decode(byte[] bytes) throws MalformedRegistryException {
     if (bytes.length > RegistryLimits.MAX_COMMAND_BYTES) {
       throw new MalformedRegistryException(

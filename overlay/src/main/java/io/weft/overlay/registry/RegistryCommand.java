@@ -4,7 +4,7 @@ import io.weft.overlay.registry.proto.Command;
 
 /**
  * An entry of the Raft log. To add one, add its message to {@code registry.proto} and a record to
- * its resource's class, such as {@link NetworkCommands}.
+ * its resource's class, such as {@code NetworkCommands}.
  */
 public interface RegistryCommand {
   /** Whether a voter may propose this command for another host. */

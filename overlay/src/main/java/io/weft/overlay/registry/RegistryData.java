@@ -10,19 +10,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry's tables. All are sorted, but for the remembered answers, which keep their age. Each
- * command is applied by every voter, one after another: none may go through all leases or networks.
+ * The registry's mutable tables, sorted except for the result cache, which is in insertion order.
+ * Every voter applies commands serially, so none may scan all leases or networks.
  */
 final class RegistryData {
-  /** Rises with every command, and at least to its log index: fences and ids come from it. */
+  /** The source of fences and IDs. Increases with every command, at least to its log index. */
   long sequence;
 
-  /** Of the entry that is applied. */
+  /** The current entry's index. */
   long index;
 
   long timeMillis;
 
-  /** What the entry that is applied says, though an earlier one may have said more. */
+  /** The current entry's timestamp, which may be below an earlier one. */
   long entryMillis;
 
   long quarantineMillis;
@@ -32,16 +32,13 @@ final class RegistryData {
   /** See {@link RegistryView#era}. */
   long era;
 
-  /**
-   * Of a new era that no agent runs in yet: it begins offline, and the host may be started hours
-   * later, when nobody has told yet which blocks its endpoints lie in.
-   */
-  static final long REST_NOT_BEGUN = Long.MAX_VALUE;
+  /** Recovery is offline, so its quarantine starts only once an agent runs. */
+  static final long QUARANTINE_NOT_STARTED = Long.MAX_VALUE;
 
-  /** Until then nothing is given that seems free: it may be in use, and that was lost. */
-  long restUntilMillis;
+  /** No allocation until then: a recovery may have lost leases that are in use. */
+  long recoveryUntilMillis;
 
-  /** What has come of a state that is to take this one's place. */
+  /** The snapshot chunks received so far. */
   final ByteArrayOutputStream restoring = new ByteArrayOutputStream();
 
   String cluster = "";
@@ -58,17 +55,17 @@ final class RegistryData {
   final TreeMap<String, Service> services = new TreeMap<>();
   GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   long tunnelEpoch;
-  final LinkedHashMap<Blob, Blob> remembered = new LinkedHashMap<>();
+  final LinkedHashMap<Blob, Blob> cachedResults = new LinkedHashMap<>();
 
   final TreeMap<String, Policy> policies = new TreeMap<>();
 
-  /** The sequence at which a policy last came, changed or went; 0 if none ever did. */
+  /** The sequence of the last policy change; initially 0. */
   long policyRevision;
 
-  /** What the entry that is applied did to policies and services. */
+  /** The current entry's changes to policies and services. */
   final List<RegistryChange> changedByName = new ArrayList<>();
 
-  /** Hosts that came or changed with the entry that is applied. */
+  /** The hosts that the current entry changed. */
   private final TreeSet<NodeId> changedHosts = new TreeSet<>();
 
   void removeHost(NodeId id) {
@@ -82,7 +79,7 @@ final class RegistryData {
     }
   }
 
-  /** What the entry that was applied last has changed, as it is now. */
+  /** The changes of the last applied entry. */
   List<RegistryChange> changes() {
     List<RegistryChange> changes = new ArrayList<>();
     for (NodeId id : changedHosts) {
@@ -95,39 +92,39 @@ final class RegistryData {
     return changes;
   }
 
-  /** Moves the clock and forgets what has rested long enough. */
+  /** Advances the clock and expires quarantines. */
   void advance(long entryIndex, long nowMillis) {
     changedHosts.clear();
     changedByName.clear();
-    networks.forgetChanges();
-    leases.forgetChanges();
+    networks.clearChanges();
+    leases.clearChanges();
     index = entryIndex;
     sequence = Math.max(sequence + 1, index);
     entryMillis = nowMillis;
     timeMillis = Math.max(timeMillis, nowMillis);
-    if (restUntilMillis == REST_NOT_BEGUN) {
-      restUntilMillis = timeMillis + quarantineMillis;
+    if (recoveryUntilMillis == QUARANTINE_NOT_STARTED) {
+      recoveryUntilMillis = timeMillis + quarantineMillis;
     }
-    leases.forgetRested(timeMillis);
-    networks.forgetRested(timeMillis);
+    leases.expireQuarantines(timeMillis);
+    networks.expireQuarantines(timeMillis);
   }
 
-  /** Whether hosts may still be in another era, or have not told yet what was lost with it. */
+  /** Whether hosts may still have to reclaim leases lost in a recovery. */
   boolean isYoung() {
-    return timeMillis < restUntilMillis;
+    return timeMillis < recoveryUntilMillis;
   }
 
-  /** Whether a command that came after this index may be remembered no more. */
-  boolean mayHaveForgotten(long sentAfter) {
+  /** Whether the result of a command sent after this index may have been evicted. */
+  boolean mayHaveEvicted(long sentAfter) {
     return sentAfter != 0
-        && remembered.size() >= RegistryLimits.MAX_REMEMBERED_RESULTS
+        && cachedResults.size() >= RegistryLimits.MAX_REMEMBERED_RESULTS
         && index - sentAfter > RegistryLimits.MAX_REMEMBERED_RESULTS;
   }
 
   void remember(Blob key, Blob result) {
-    remembered.put(key, result);
-    var oldest = remembered.entrySet().iterator();
-    for (int extra = remembered.size() - RegistryLimits.MAX_REMEMBERED_RESULTS;
+    cachedResults.put(key, result);
+    var oldest = cachedResults.entrySet().iterator();
+    for (int extra = cachedResults.size() - RegistryLimits.MAX_REMEMBERED_RESULTS;
         extra > 0;
         extra--) {
       oldest.next();
@@ -140,9 +137,9 @@ final class RegistryData {
     return leases.heldBy(holder, networkId, LeaseState.LEASED);
   }
 
-  /** Takes the lease out of use until the quarantine is over, and gives it back as it now is. */
-  Lease rest(Lease lease, LeaseState state) {
-    Lease resting =
+  /** Quarantines the lease, and returns its new value. */
+  Lease quarantine(Lease lease, LeaseState state) {
+    Lease quarantined =
         new Lease(
             lease.networkId(),
             lease.networkName(),
@@ -151,7 +148,7 @@ final class RegistryData {
             lease.fence(),
             state,
             timeMillis + quarantineMillis);
-    leases.put(resting);
-    return resting;
+    leases.put(quarantined);
+    return quarantined;
   }
 }

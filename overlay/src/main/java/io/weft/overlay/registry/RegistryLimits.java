@@ -8,10 +8,10 @@ public final class RegistryLimits {
   /** Bytes of an idempotency key. */
   public static final int IDEMPOTENCY_KEY_BYTES = 16;
 
-  /** Answers remembered for retried commands; the oldest go first. */
+  /** Results cached for retries; the oldest are evicted first. */
   public static final int MAX_REMEMBERED_RESULTS = 4096;
 
-  /** Where subnets come from when none is asked for. */
+  /** The pool of default subnets. */
   public static final IpPrefix AUTOMATIC_SUBNETS = IpPrefix.parseSubnet("10.32.0.0/12");
 
   /** Prefix length of an automatic subnet. */
@@ -50,16 +50,13 @@ public final class RegistryLimits {
   /** Prefix length of the smallest IPv4 subnet. */
   public static final int MAX_SUBNET_LENGTH = 28;
 
-  /** Networks at once. */
   public static final int MAX_NETWORKS = 16_384;
 
-  /** Services at once. */
   public static final int MAX_SERVICES = 4096;
 
   /** Drained or reweighted backends of one service. */
   public static final int MAX_BACKEND_SETTINGS = 128;
 
-  /** Policies at once. */
   public static final int MAX_POLICIES = 1024;
 
   /** Rules of one policy. */
@@ -68,10 +65,7 @@ public final class RegistryLimits {
   /** Ports and ranges of ports in one rule. */
   public static final int MAX_RULE_PORTS = 32;
 
-  /**
-   * Ports and ranges in all policies of a network. One endpoint may get them all as rules of the
-   * kernel, which are read each second and must fit the bound on that dump.
-   */
+  /** Ports and ranges in a network's policies; bounds one endpoint's nftables rules. */
   public static final int MAX_NETWORK_PORTS = 1024;
 
   /** Bytes of one policy in the log. */
@@ -101,7 +95,7 @@ public final class RegistryLimits {
   /** A voter's restart takes less. */
   public static final long MIN_REPLACE_AFTER_MILLIS = 10_000;
 
-  /** The longest time for which a voter that has failed keeps its place: 30 days. */
+  /** The longest delay before a failed voter is replaced: 30 days. */
   public static final long MAX_REPLACE_AFTER_MILLIS = 30L * 24 * 3600 * 1000;
 
   /** Bytes of one sealed CA key, and of a CA certificate. */
@@ -116,10 +110,10 @@ public final class RegistryLimits {
   /** Bytes of a whole state. */
   public static final int MAX_STATE_BYTES = 64 << 20;
 
-  /** Bytes of one part of a state that is restored: with its envelope it is a command. */
+  /** A snapshot chunk, which must fit a command with its envelope. */
   public static final int RESTORE_PART_BYTES = 60_000;
 
-  /** Blocks that a host says it uses, in one command. */
+  /** Blocks reclaimed by one command. */
   public static final int MAX_RECLAIMED = 64;
 
   /** The longest quarantine: 30 days. */

@@ -3,11 +3,11 @@ package io.weft.overlay.registry;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.consensus.StateMachine;
 
-/** The registry as the replicated log drives it. One thread at a time. */
+/** Adapts the registry to the replicated log. Not thread-safe. */
 public final class RegistryMachine implements StateMachine {
   private RegistryState state = new RegistryState();
 
-  /** The state as it is now; another object after a restore. */
+  /** The current state; a restore replaces the object. */
   public RegistryState state() {
     return state;
   }
@@ -22,10 +22,7 @@ public final class RegistryMachine implements StateMachine {
     return state.snapshot();
   }
 
-  /**
-   * @throws ReplicaHaltedException when the snapshot is of another version or damaged: a host that
-   *     went on without the state would answer wrongly, so it must not go on
-   */
+  /** Halts the replica if the snapshot is corrupt or unsupported. */
   @Override
   public void restore(byte[] snapshot) {
     if (snapshot.length == 0) {

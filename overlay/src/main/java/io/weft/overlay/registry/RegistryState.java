@@ -13,16 +13,10 @@ import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The registry: a machine that turns the log's commands into state, the same on every host.
- *
- * <p>It depends on nothing but the commands, their order and the times that the log gives them. Not
- * safe for use by several threads: one thread applies and reads.
- */
+/** The registry's state machine: a function of the log's commands and times. Not thread-safe. */
 public final class RegistryState implements RegistryView {
   private RegistryData data;
 
-  /** Before the first command. */
   public RegistryState() {
     this(new RegistryData());
   }
@@ -32,12 +26,10 @@ public final class RegistryState implements RegistryView {
   }
 
   /**
-   * Applies one entry of the log. A corrupt or invalid command gives a {@link Refused}. A command
-   * whose idempotency key was seen gives the answer that it got then.
+   * Applies a log entry. An invalid command is {@link Refused}; a retry gets its cached result.
    *
-   * @param index of the entry in the log; rising
-   * @param timeMillis the leader's time in the entry; where it goes back, the largest seen counts
-   * @return an encoded {@link CommandResult}, see {@link ResultCodec}
+   * @param timeMillis the leader's timestamp; log time never decreases
+   * @return an encoded {@link CommandResult}
    * @throws ReplicaHaltedException if the entry needs a newer build
    */
   public byte[] apply(long index, long timeMillis, byte[] command) {
@@ -61,11 +53,11 @@ public final class RegistryState implements RegistryView {
     if (envelope.command() instanceof Barrier || envelope.command() instanceof RaiseFeatureLevel) {
       return ResultCodec.encode(apply(envelope.command()));
     }
-    Blob before = data.remembered.get(envelope.key());
+    Blob before = data.cachedResults.get(envelope.key());
     if (before != null) {
       return before.toByteArray();
     }
-    if (data.mayHaveForgotten(envelope.sentAfter())) {
+    if (data.mayHaveEvicted(envelope.sentAfter())) {
       return ResultCodec.encode(
           new Refused(
               RefusalCode.TOO_LATE,
@@ -106,10 +98,7 @@ public final class RegistryState implements RegistryView {
     return new Done(new Nothing());
   }
 
-  /**
-   * What the last entry changed, as it is now; never all that a new {@link #era} has changed, for
-   * which see {@link RegistryChange#all}.
-   */
+  /** The last entry's changes. After a recovery, use {@link RegistryChange#all} instead. */
   public List<RegistryChange> changes() {
     return data.changes();
   }
@@ -119,7 +108,7 @@ public final class RegistryState implements RegistryView {
     return SnapshotCodec.encode(data);
   }
 
-  /** The state that a snapshot was taken of. */
+  /** Decodes a snapshot. */
   public static RegistryState restore(byte[] snapshot) throws MalformedRegistryException {
     return new RegistryState(SnapshotCodec.decode(snapshot));
   }

@@ -6,7 +6,7 @@ import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 
-/** What can be read of the registry. All lists are sorted, and the same on every host. */
+/** Read access to the registry. All lists are sorted, and identical on every host. */
 public interface RegistryView {
 
   /** Whether the cluster has been created. */
@@ -19,28 +19,24 @@ public interface RegistryView {
   int featureLevel();
 
   /**
-   * Which of the registry's lives this is. 0 since the cluster was founded; each recovery and each
-   * restore begins a new era with a new log, whose indexes are all above this number, and so above
-   * those of any earlier era: what is of a later era always counts.
+   * The recovery epoch, initially 0. Each recovery or restore starts a log whose indexes exceed
+   * this number and all earlier indexes, so the later epoch wins.
    */
   long era();
 
   /** The log's time: the largest seen, in milliseconds since 1970. It never goes back. */
   long timeMillis();
 
-  /** How long a released or fenced block rests, in milliseconds. */
+  /** How long a released or fenced block is quarantined. */
   long quarantineMillis();
 
   /** All networks, by name. */
   List<Network> networks();
 
-  /** The network of this name. */
   Optional<Network> network(String name);
 
-  /** The network of this id. */
   Optional<Network> networkById(String id);
 
-  /** The network of this VNI. */
   Optional<Network> networkByVni(int vni);
 
   /** All network policies, by name. */
@@ -51,13 +47,10 @@ public interface RegistryView {
     return policies().stream().filter(policy -> policy.network().equals(network.name())).toList();
   }
 
-  /**
-   * Rises whenever the policies change, and with each era, which may bring back older ones; 0 where
-   * there cannot ever have been any.
-   */
+  /** Increases with each policy change or recovery; 0 if there never were policies. */
   long policyRevision();
 
-  /** All leases, by network id and block: those in use and those that rest. */
+  /** All leases, including quarantined ones, by network ID and block. */
   List<Lease> leases();
 
   /** The leases that the host may use in the network. */
@@ -69,19 +62,18 @@ public interface RegistryView {
   /** All tokens, by id. */
   List<Token> tokens();
 
-  /** Whether it was recovered so lately that it gives nobody what only seems to be free. */
+  /** Whether allocation is suspended after a recent recovery. */
   boolean isYoung();
 
   /** All hosts, by id. */
   List<Host> hosts();
 
-  /** The host of this id. */
   Optional<Host> host(NodeId id);
 
   /** Which hosts should be voters, by id. */
   List<NodeId> wantedVoters();
 
-  /** What the leader has to heed when it chooses voters. */
+  /** The constraints on voter selection. */
   VoterPolicy voterPolicy();
 
   /** The public part of the cluster's CA, DER. */
@@ -117,10 +109,10 @@ public interface RegistryView {
   /** The active hosts that hold the CA key, by ID. */
   List<Host> caKeyHolders();
 
-  /** Which gossip keys are accepted, and which one seals. */
+  /** Which gossip keys are accepted, and which one encrypts. */
   GossipEpochs gossipEpochs();
 
-  /** How often all hosts were told to replace their tunnels' keys; the keys are theirs alone. */
+  /** The number of cluster-wide tunnel key rotations. */
   long tunnelEpoch();
 
   /** Whether the host is a full member. */

@@ -12,15 +12,11 @@ import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rules for a network's reserved addresses (docs/internals/registry.md): each is leased by
- * itself, to one host at a time, and goes from one to the next without a rest when the first gives
- * it back.
- */
+/** The rules for reserved addresses: leased singly, and reusable as soon as released. */
 final class ReservedRules {
   private ReservedRules() {}
 
-  /** What is wrong with a part of a new network's subnet that is to be reserved, or null. */
+  /** Why this range cannot be reserved, or null. */
   static @Nullable Refused check(IpPrefix subnet, int blockLength, IpPrefix reserved) {
     if (!subnet.contains(reserved) || reserved.length() == subnet.length()) {
       return Refusals.invalid(
@@ -43,7 +39,7 @@ final class ReservedRules {
     if (network == null) {
       return Refusals.noNetwork(c.network());
     }
-    bad = askable(network, c.address());
+    bad = checkRequestable(network, c.address());
     if (bad != null) {
       return bad;
     }
@@ -55,9 +51,10 @@ final class ReservedRules {
     if (known != null && !known.holder().equals(c.host())) {
       return taken(data, known);
     }
-    // What a lease of before a recovery says may be long over, and the address another's since.
+    // After a recovery the lease may be stale, and the address in use elsewhere.
     if (data.isYoung() && (known == null || known.fence() < data.era)) {
-      return Refusals.young(data, "an address that seems free may be in use: try again in %d s");
+      return Refusals.recovering(
+          data, "an address that seems free may be in use: try again in %d s");
     }
     if (known == null && data.leases.size() >= RegistryLimits.MAX_LEASES) {
       return Refusals.leaseLimit();
@@ -67,8 +64,8 @@ final class ReservedRules {
     return new Done(new LeaseAnswer(List.of(lease)));
   }
 
-  /** Why nobody can ask for this address, or null. */
-  static @Nullable Refused askable(Network network, IpAddress address) {
+  /** Why this address cannot be requested, or null. */
+  static @Nullable Refused checkRequestable(Network network, IpAddress address) {
     return network.reserves(address) && !LocalAddresses.isNeverGiven(network.subnet(), address)
         ? null
         : Refusals.invalid(

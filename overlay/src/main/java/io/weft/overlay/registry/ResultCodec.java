@@ -14,11 +14,10 @@ import io.weft.overlay.registry.proto.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers as bytes. */
+/** Encodes command results. */
 public final class ResultCodec {
   private ResultCodec() {}
 
-  /** The bytes of an answer. */
   public static byte[] encode(CommandResult result) {
     Result.Builder proto = Result.newBuilder();
     switch (result) {
@@ -43,7 +42,7 @@ public final class ResultCodec {
     return done.build();
   }
 
-  /** Reads an answer; whatever the bytes are, the only failure is the declared one. */
+  /** Decodes a result; arbitrary input throws only the declared exception. */
   public static CommandResult decode(byte[] bytes) throws MalformedRegistryException {
     Result result;
     try {
@@ -77,7 +76,7 @@ public final class ResultCodec {
     };
   }
 
-  /** A code that a newer voter knows and we do not still is a refusal, with its message. */
+  /** An unknown code from a newer voter is still a refusal. */
   private static RefusalCode code(String name) {
     for (RefusalCode code : RefusalCode.values()) {
       if (code.name().equals(name)) {

@@ -53,7 +53,7 @@ final class Revocations {
 
   boolean acceptsUnknownHosts() {
     return data.era > 0
-        && data.timeMillis - REGISTRATION_MILLIS < data.restUntilMillis
+        && data.timeMillis - REGISTRATION_MILLIS < data.recoveryUntilMillis
         && !caExposed();
   }
 
@@ -108,7 +108,7 @@ final class Revocations {
             .toList();
     int surplus = Math.max(departed.size() - RegistryLimits.KEPT_DEPARTURES, full ? 1 : 0);
     int room = Math.max(0, RegistryLimits.MAX_TOMBSTONES - tombstones.size());
-    departed.stream().limit(Math.min(surplus, room)).forEach(this::bury);
+    departed.stream().limit(Math.min(surplus, room)).forEach(this::addTombstone);
   }
 
   private boolean prunable(Host host) {
@@ -119,7 +119,7 @@ final class Revocations {
         && data.leases.heldBy(host.id(), null, LeaseState.FENCED).isEmpty();
   }
 
-  private void bury(Host host) {
+  private void addTombstone(Host host) {
     if (exposesCa(host) || tombstones.size() >= RegistryLimits.MAX_TOMBSTONES / 2) {
       required = required.replacing(data.caRotation);
     }

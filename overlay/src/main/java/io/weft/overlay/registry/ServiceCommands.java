@@ -72,7 +72,7 @@ public final class ServiceCommands {
     }
   }
 
-  /** Takes a service's name from its address, which no endpoint may have. */
+  /** Removes a service; no endpoint may hold its address. */
   public record RemoveService(String name) implements RegistryCommand {
 
     @Override

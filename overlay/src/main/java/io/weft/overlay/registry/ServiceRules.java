@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for services' addresses: no two have the same, and none is given up while in use. */
+/** The rules for service addresses: unique, and never released while in use. */
 final class ServiceRules {
   private ServiceRules() {}
 
@@ -41,7 +41,7 @@ final class ServiceRules {
     data.services.values().forEach(service -> named.put(service.address(), service.name()));
     IpAddress address = c.address();
     if (address == null && data.isYoung()) {
-      return Refusals.young(
+      return Refusals.recovering(
           data,
           "an address that seems free may be in use: specify one with --ip, or wait for %d s");
     }
@@ -52,7 +52,7 @@ final class ServiceRules {
           "no address of %s is free; 'weft service ls' and 'weft leases' show who has them"
               .formatted(reserved));
     }
-    bad = ReservedRules.askable(network, address);
+    bad = ReservedRules.checkRequestable(network, address);
     if (bad != null) {
       return bad;
     }
@@ -86,7 +86,9 @@ final class ServiceRules {
     return LongStream.range(0, reserved.size().longValueExact())
         .mapToObj(reserved.base()::plus)
         .filter(
-            address -> !named.contains(address) && ReservedRules.askable(network, address) == null)
+            address ->
+                !named.contains(address)
+                    && ReservedRules.checkRequestable(network, address) == null)
         .filter(address -> data.leases.at(network.id(), address).isEmpty())
         .findFirst()
         .orElse(null);
@@ -110,7 +112,7 @@ final class ServiceRules {
     return new Done(new ServiceAnswer(service));
   }
 
-  /** Those of a network that is removed go with it. */
+  /** Removes a network's services. */
   static void removeAll(RegistryData data, Network network) {
     data.services.values().stream()
         .filter(service -> service.network().equals(network.name()))

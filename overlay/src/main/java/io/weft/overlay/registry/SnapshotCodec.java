@@ -8,15 +8,13 @@ import io.weft.overlay.registry.proto.RetiredNetwork;
 import io.weft.overlay.registry.proto.Snapshot;
 
 /**
- * The whole state as bytes: versioned, and in one order, so that equal states are equal bytes.
- *
- * <p>Written is the lowest format that can say all of it, so that an older reader takes what it
- * understands, and refuses what it would forget a part of.
+ * Encodes snapshots canonically, in the oldest format that can hold the state. An older reader thus
+ * refuses only snapshots from which it would lose data.
  */
 final class SnapshotCodec {
   private static final int FIRST_FORMAT = 1;
 
-  /** With eras, and what operators said of the voters. */
+  /** With recovery epochs and the voter policy. */
   private static final int FORMAT_WITH_ERAS = 2;
 
   /** With networks that have reserved addresses. */
@@ -51,7 +49,7 @@ final class SnapshotCodec {
             .setFeatureLevel(FeatureLevel.encode(data.featureLevel))
             .setEra(data.era)
             .setTunnelEpoch(data.tunnelEpoch)
-            .setRestUntilMillis(data.restUntilMillis)
+            .setRestUntilMillis(data.recoveryUntilMillis)
             .setRestoring(ByteString.copyFrom(data.restoring.toByteArray()))
             .setSequence(data.sequence)
             .setTimeMillis(data.timeMillis)
@@ -83,7 +81,7 @@ final class SnapshotCodec {
       snapshot.setCaRotation(StateCodec.caRotation(data.caRotation));
     }
     data.services.values().forEach(s -> snapshot.addServices(ServiceCodec.encode(s)));
-    data.remembered.forEach(
+    data.cachedResults.forEach(
         (key, result) ->
             snapshot.addRemembered(
                 Remembered.newBuilder()
@@ -142,7 +140,7 @@ final class SnapshotCodec {
     data.timeMillis = snapshot.getTimeMillis();
     data.era = snapshot.getEra();
     data.tunnelEpoch = snapshot.getTunnelEpoch();
-    data.restUntilMillis = snapshot.getRestUntilMillis();
+    data.recoveryUntilMillis = snapshot.getRestUntilMillis();
     data.restoring.writeBytes(snapshot.getRestoring().toByteArray());
     data.cluster = snapshot.getCluster();
     data.quarantineMillis = snapshot.getQuarantineMillis();
@@ -180,7 +178,7 @@ final class SnapshotCodec {
       data.services.put(proto.getName(), ServiceCodec.decode(proto));
     }
     for (var proto : snapshot.getRememberedList()) {
-      data.remembered.put(
+      data.cachedResults.put(
           ProtoValues.blob(proto.getIdempotencyKey()), ProtoValues.blob(proto.getResult()));
     }
     if (snapshot.hasGossipEpochs()) {

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The registry's own records between their types here and those on the wire. */
+/** Converts the registry's records to and from protobuf. */
 final class StateCodec {
   private StateCodec() {}
 

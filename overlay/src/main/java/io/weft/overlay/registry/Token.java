@@ -19,12 +19,10 @@ public record Token(
     int usesAllowed,
     SortedSet<NodeId> usedBy,
     boolean revoked) {
-  /** Copies the set. */
   public Token {
     usedBy = Collections.unmodifiableSortedSet(new TreeSet<>(usedBy));
   }
 
-  /** How many joins are left. */
   public int usesLeft() {
     return Math.max(0, usesAllowed - usedBy.size());
   }

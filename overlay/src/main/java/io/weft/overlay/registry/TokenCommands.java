@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class TokenCommands {
   private TokenCommands() {}
 
-  /** Makes a join token known; the secret itself never stands in the log. */
+  /** Registers a join token; its secret never enters the log. */
   public record CreateToken(String id, Blob secretHash, long expiresAtMillis, int uses)
       implements RegistryCommand {
 
@@ -78,7 +78,7 @@ public final class TokenCommands {
     }
   }
 
-  /** A token is not to be used any more. */
+  /** Invalidates a token. */
   public record RevokeToken(String id) implements RegistryCommand {
 
     @Override

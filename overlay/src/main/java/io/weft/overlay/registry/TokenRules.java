@@ -35,7 +35,7 @@ final class TokenRules {
       return new Refused(RefusalCode.EXISTS, "token %s already exists".formatted(c.id()));
     }
     if (data.tokens.size() >= RegistryLimits.MAX_TOKENS) {
-      // Only when room is needed: until then an expired token is still answered as expired.
+      // Only when full, so that an expired token is still reported as expired.
       data.tokens.values().removeIf(t -> t.expiresAtMillis() <= data.timeMillis);
     }
     if (data.tokens.size() >= RegistryLimits.MAX_TOKENS) {
@@ -51,7 +51,7 @@ final class TokenRules {
 
   static CommandResult use(RegistryData data, UseToken c) {
     Token token = data.tokens.get(c.id());
-    // One answer for an unknown id and a wrong secret, so that ids cannot be tried out.
+    // The same error for an unknown ID and a wrong secret prevents enumeration.
     if (token == null
         || !MessageDigest.isEqual(token.secretHash().toByteArray(), c.secretHash().toByteArray())) {
       return new Refused(

@@ -11,7 +11,6 @@ public final class VoterCommands {
 
   /** Which hosts should be voters; the engine follows as they are reachable. */
   public record SetWantedVoters(List<NodeId> voters) implements RegistryCommand {
-    /** Copies the list. */
     public SetWantedVoters {
       voters = List.copyOf(voters);
     }
@@ -39,7 +38,7 @@ public final class VoterCommands {
     }
   }
 
-  /** What the leader has to heed when it chooses voters. */
+  /** Sets the constraints on voter selection. */
   public record SetVoterPolicy(VoterPolicy policy) implements RegistryCommand {
 
     @Override

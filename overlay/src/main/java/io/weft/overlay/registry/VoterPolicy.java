@@ -4,21 +4,16 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 
 /**
- * What the operators said of the registry's voters. It stands in the registry, and not in each
- * host's configuration, so that one leader after the other follows the same
- * (docs/internals/registry.md).
+ * The operator's constraints on voter selection, replicated so that all leaders agree.
  *
- * @param count how many voters there are once there are as many hosts, odd; 0: as the number of
- *     hosts asks for
- * @param replaceAfterMillis a voter that has been held failed for so long is replaced
- * @param pinned who votes, by id; empty: the cluster chooses. The place of one that has left, or
- *     was removed or revoked, is another's meanwhile
+ * @param count the target number, odd; 0 to scale with the number of hosts
+ * @param replaceAfterMillis the delay before a failed voter is replaced
+ * @param pinned sorted voter IDs, or empty for automatic selection; a departed one is substituted
  */
 public record VoterPolicy(int count, long replaceAfterMillis, List<NodeId> pinned) {
-  /** The cluster does it all by itself. */
+  /** Automatic selection. */
   public static final VoterPolicy AUTOMATIC = new VoterPolicy(0, 600_000, List.of());
 
-  /** Sorts the list. */
   public VoterPolicy {
     pinned = pinned.stream().sorted().distinct().toList();
   }

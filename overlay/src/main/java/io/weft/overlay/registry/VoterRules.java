@@ -13,7 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for voters and the CA's custody, which is theirs. */
+/** The rules for voters and their custody of the CA key. */
 final class VoterRules {
   private static final int STANDBY_LEVEL = 3;
 
@@ -68,7 +68,7 @@ final class VoterRules {
     return new Done(new Nothing());
   }
 
-  /** Why a host cannot be taken out of the cluster: it alone votes. */
+  /** Refuses to remove the only voter. */
   static @Nullable Refused onlyVoter(RegistryData data, Host host) {
     return List.copyOf(data.wantedVoters).equals(List.of(host.id()))
         ? new Refused(
@@ -97,8 +97,8 @@ final class VoterRules {
   }
 
   /**
-   * Takes the CA's key from those that are voters no more, but only when every voter holds it:
-   * until then a former voter may be the only one that can pass it on. A standby keeps it.
+   * Withdraws the CA key from former voters, except the standby, once every voter has it. Until
+   * then, a former voter may be its only holder.
    */
   static void withdrawCaKeys(RegistryData data) {
     if (data.wrappedCaKeys.keySet().containsAll(data.wantedVoters)) {

@@ -79,15 +79,15 @@ class LeaseBlockAtTest {
   @Test
   void aReturnSplitsItsLeaseAndCannotAffectALaterOne() {
     Lease lease = commands.lease(at(1, "10.32.7.9")).getFirst();
-    var giveBack =
+    var returnRange =
         new LeaseCommands.ReturnRange(
             host(1), lease.networkId(), IpPrefix.parse("10.32.7.64/26"), lease.fence());
-    commands.done(giveBack);
+    commands.done(returnRange);
     assertThat(commands.state.leases())
         .extracting(l -> l.block().toString())
         .containsExactly("10.32.7.0/26", "10.32.7.128/25");
     commands.done(at(1, "10.32.7.70"));
-    commands.done(giveBack);
+    commands.done(returnRange);
     assertThat(commands.state.leases()).hasSize(3);
   }
 

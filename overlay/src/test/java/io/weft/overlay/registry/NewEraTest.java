@@ -126,14 +126,14 @@ class NewEraTest {
   void nobodyGetsABlockThatAnotherHoldsByNamingAHighFenceINVIPAM1() throws Exception {
     Network network = commands.network(CreateNetwork.named("a"));
     Lease held = commands.lease("a", 1).getFirst();
-    Commands young = begin(commands.state.snapshot());
+    Commands recovering = begin(commands.state.snapshot());
     ReclaimBlocks claim =
-        new ReclaimBlocks(host(2), network.id(), List.of(held.block()), young.state.era() - 1);
+        new ReclaimBlocks(host(2), network.id(), List.of(held.block()), recovering.state.era() - 1);
 
-    assertThat(young.lease(claim)).isEmpty();
-    assertThat(young.state.leasesOf(network.id(), host(1))).containsExactly(held);
-    young.done(new ReleaseHost(host(1)));
-    assertThat(young.lease(claim)).as("it rests since, and not from before").isEmpty();
+    assertThat(recovering.lease(claim)).isEmpty();
+    assertThat(recovering.state.leasesOf(network.id(), host(1))).containsExactly(held);
+    recovering.done(new ReleaseHost(host(1)));
+    assertThat(recovering.lease(claim)).as("it rests since, and not from before").isEmpty();
   }
 
   @Test
@@ -144,10 +144,12 @@ class NewEraTest {
     byte[] old = commands.state.snapshot();
     long fence = commands.index + 10; // of a lease that was lost
     commands.timeMillis += Commands.QUARANTINE_MILLIS / 2;
-    Commands young = begin(old);
+    Commands recovering = begin(old);
 
-    assertThat(young.state.leases()).extracting(Lease::holder).containsExactly(host(1));
-    assertThat(young.lease(new ReclaimBlocks(host(2), network.id(), List.of(first.block()), fence)))
+    assertThat(recovering.state.leases()).extracting(Lease::holder).containsExactly(host(1));
+    assertThat(
+            recovering.lease(
+                new ReclaimBlocks(host(2), network.id(), List.of(first.block()), fence)))
         .extracting(Lease::holder)
         .containsExactly(host(2));
   }

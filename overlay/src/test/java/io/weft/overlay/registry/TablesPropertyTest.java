@@ -50,7 +50,7 @@ class TablesPropertyTest {
     for (Lease lease : puts) {
       now++;
       long time = now;
-      table.forgetRested(time);
+      table.expireQuarantines(time);
       plain.values().removeIf(l -> l.state() != LeaseState.LEASED && l.reusableAtMillis() <= time);
       table.put(lease);
       plain.put(lease.networkId() + lease.block(), lease);
@@ -104,7 +104,7 @@ class TablesPropertyTest {
     for (int turn : turns) {
       now++;
       long time = now;
-      table.forgetRested(time);
+      table.expireQuarantines(time);
       gone.values().removeIf(r -> r.reusableAtMillis() <= time);
       Network known = there.remove("n" + turn);
       if (known != null) {

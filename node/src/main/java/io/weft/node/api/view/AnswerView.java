@@ -1,12 +1,9 @@
 package io.weft.node.api.view;
 
 /**
- * What one member answered.
+ * A member's response to a query.
  *
- * @param node its name
- * @param id its identity
- * @param payload the answer, written as {@code encoding} says
- * @param encoding "text" or "base64"
- * @param millis from the question to the answer
+ * @param encoding of the payload: "text" or "base64"
+ * @param millis the response time
  */
 public record AnswerView(String node, String id, String payload, String encoding, long millis) {}

@@ -8,19 +8,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint to make.
+ * An endpoint to create.
  *
- * @param network the name of the network
- * @param netns absolute path of the network namespace to put it in, as nsenter takes
- * @param ip the address wanted, null for the next free one of the block of this host
- * @param name its name, null to derive one from its identity
- * @param labels null counts as none
- * @param ifname the interface name inside the namespace, null for the first free "weft0",
- *     "weft1"...
- * @param aliases further DNS names
+ * @param netns the absolute path of its network namespace
+ * @param ip null for the next free address in this host's block
+ * @param name null to derive one from its ID
+ * @param labels null for none
+ * @param ifname null for the first free of "weft0", "weft1"...
+ * @param aliases additional DNS names
  * @param dns whether the namespace gets a resolver
  * @param defaultRoute whether it gets masqueraded outbound traffic
- * @param allowedAddresses further addresses or CIDRs that it may use
+ * @param allowedAddresses additional source addresses or CIDRs
  */
 public record AttachRequest(
     String network,
@@ -34,7 +32,6 @@ public record AttachRequest(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean defaultRoute,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> allowedAddresses) {
-  /** Copies the labels, so that the request never changes. */
   public AttachRequest {
     labels =
         labels == null ? new TreeMap<>() : Collections.unmodifiableSortedMap(new TreeMap<>(labels));

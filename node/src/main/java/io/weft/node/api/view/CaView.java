@@ -3,10 +3,10 @@ package io.weft.node.api.view;
 import java.util.List;
 
 /**
- * The CA that has signed this node's certificate.
+ * The CA that signed this node's certificate.
  *
  * @param fingerprint SHA-256 of its certificate, in hex
- * @param expires when, in ISO 8601
- * @param waitingFor names of the hosts that a rotation waits for; empty when none is under way
+ * @param expires ISO 8601
+ * @param waitingFor the hosts that a rotation waits for; empty if none is in progress
  */
 public record CaView(String fingerprint, String expires, List<String> waitingFor) {}

@@ -4,17 +4,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network to create; what is null is chosen by the registry.
+ * A network to create; the registry chooses defaults for null values.
  *
  * @param subnet IPv4 CIDR
  * @param subnet6 IPv6 CIDR
  * @param vni 1..16777214
- * @param mtu bytes
- * @param hostBlock prefix length of the address block that each host leases
- * @param reserved CIDR: a part of {@code subnet} whose addresses are only had by asking for them,
- *     on any host; none if null
- * @param kind "overlay" (the default), "internal" or "pool"; omitted if null, because older agents
- *     refuse unknown keys
+ * @param hostBlock prefix length of the block that each host leases
+ * @param reserved a CIDR in {@code subnet} for explicitly requested addresses; null for none
+ * @param kind "overlay" (default), "internal" or "pool"; omitted if null, for older agents
  */
 public record CreateNetworkRequest(
     String name,

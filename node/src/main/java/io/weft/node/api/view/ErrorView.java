@@ -1,12 +1,7 @@
 package io.weft.node.api.view;
 
-/** The body of an answer that is an error. */
+/** The body of an error response. */
 public record ErrorView(Detail error) {
-  /**
-   * What went wrong.
-   *
-   * @param kind the name of an {@code ErrorKind}
-   * @param message one line: what is wrong and how to mend it
-   */
+  /** The name of an {@code ErrorKind}, and one line with the cause and remedy. */
   public record Detail(String kind, String message) {}
 }

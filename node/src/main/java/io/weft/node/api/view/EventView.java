@@ -4,14 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event of the ordered stream.
+ * An event of the ordered stream.
  *
- * @param index rises by one an event since the agent started
+ * @param index a sequence number that restarts with the agent
  * @param time ISO 8601
- * @param type for example "member-joined", "tunnel-up", "lease-granted", "user-event"
- * @param subject what it happened to
- * @param cause why
- * @param user of a "user-event", what was fired; absent else
+ * @param type such as "member-joined" or "tunnel-up"
+ * @param user present only for a "user-event"
  */
 public record EventView(
     long index,
@@ -20,7 +18,7 @@ public record EventView(
     String subject,
     String cause,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UserEventView user) {
-  /** One that no user fired. */
+  /** A system event. */
   public EventView(long index, String time, String type, String subject, String cause) {
     this(index, time, type, subject, cause, null);
   }

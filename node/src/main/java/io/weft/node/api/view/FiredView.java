@@ -1,8 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * A user's event that is on its way.
- *
- * @param ltime its Lamport time
- */
+/** The Lamport time of a published user event. */
 public record FiredView(String name, long ltime) {}

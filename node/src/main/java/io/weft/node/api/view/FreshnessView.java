@@ -1,7 +1,7 @@
 package io.weft.node.api.view;
 
-/** How this node's copy of the registry stands; see {@link RegistryRead}. */
+/** The freshness of this node's replica; see {@link RegistryRead}. */
 public record FreshnessView(boolean stale, long ageSeconds) implements RegistryRead {
-  /** As new as the registry itself. */
+  /** Up to date. */
   public static final FreshnessView CURRENT = new FreshnessView(false, 0);
 }

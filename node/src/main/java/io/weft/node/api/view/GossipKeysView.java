@@ -5,11 +5,10 @@ import java.util.List;
 /**
  * The gossip keyring.
  *
- * @param epoch of the key that this node seals with
- * @param accepted the epochs that this node accepts
- * @param phase where a rotation stands: "steady" without one, "installing" while the next key is
- *     given to all, "retiring" while all go over to it
- * @param waitingFor names of the hosts that the rotation waits for, as this node sees them
+ * @param epoch of the key that this node encrypts with
+ * @param accepted the epochs that it decrypts
+ * @param phase "steady", "installing" (distributing the new key) or "retiring" (switching to it)
+ * @param waitingFor the hosts that the rotation waits for
  */
 public record GossipKeysView(
     int epoch, List<Integer> accepted, String phase, List<String> waitingFor) {

@@ -1,8 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * A host as the registry knows it; whether it is alive is told by {@link MemberView}.
- *
- * @param state "active", "left", "fenced" or "revoked"
- */
+/** A registered host: "active", "left", "fenced" or "revoked". {@link MemberView} has liveness. */
 public record HostView(String id, String name, String state) {}

@@ -3,13 +3,12 @@ package io.weft.node.api.view;
 import java.util.List;
 
 /**
- * How it stands with the addresses, as this node sees it.
+ * This node's audit of address allocation.
  *
- * @param registryIndex the last entry of the registry's log that is known here
- * @param registryInReach whether the registry can be written from here; if not, it may have changed
- *     since, and hosts that count as absent may only be cut off from this one
- * @param networks a row for each subnet, ordered by network's name, IPv4 first
- * @param findings what does not fit, the worst first
+ * @param registryIndex the last log entry applied here
+ * @param registryInReach whether a quorum is reachable; if not, the findings may be stale
+ * @param networks a row per subnet, ordered by network name, IPv4 first
+ * @param findings inconsistencies, most severe first
  */
 public record IpamCheckView(
     long registryIndex,

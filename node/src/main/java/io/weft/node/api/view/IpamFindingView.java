@@ -4,15 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something about addresses that does not fit.
+ * An inconsistency in address allocation.
  *
  * @param kind "conflict", "stray", "no-network", "orphan", "leak" or "full"
- * @param network the name of the network; the identity of one that is no more
- * @param block CIDR, null when it is about no block
- * @param address null when it is about no single address
- * @param hosts the identities of the hosts that are concerned
- * @param wrong what is wrong, one line
- * @param mend what can be done, or happens by itself, one line
+ * @param network its name, or its ID if removed
+ * @param block the affected CIDR, if any
+ * @param hosts the IDs of the affected hosts
+ * @param wrong the problem
+ * @param mend the remedy
  */
 public record IpamFindingView(
     String kind,

@@ -3,10 +3,10 @@ package io.weft.node.api.view;
 import java.util.List;
 
 /**
- * The keys at work on this node; never a key itself.
+ * Metadata of this node's keys, without key material.
  *
- * @param tunnelEpoch how often all hosts were told to replace their tunnel keys
- * @param tunnelRotation the {@link TunnelRotationView#number} of the last rotation that has begun
+ * @param tunnelEpoch the number of cluster-wide tunnel key rotations
+ * @param tunnelRotation the {@link TunnelRotationView#number} of the last rotation started
  */
 public record KeysView(
     GossipKeysView gossip,

@@ -1,8 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * Asks for a block for this host.
- *
- * @param network the name of the network
- */
+/** Requests a block of the named network for this host. */
 public record LeaseRequest(String network) {}

@@ -1,8 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * A graceful leave.
- *
- * @param purge whether the data directory is emptied as well
- */
+/** A graceful leave; {@code purge} also empties the data directory. */
 public record LeaveRequest(boolean purge) {}

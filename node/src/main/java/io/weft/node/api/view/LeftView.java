@@ -1,4 +1,4 @@
 package io.weft.node.api.view;
 
-/** What a leave answers once the peers were told and the blocks released. */
+/** The response to a leave, after peers are notified and blocks released. */
 public record LeftView(String node, String state, boolean purged) {}

@@ -4,12 +4,11 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the cluster as this node sees it.
+ * A cluster member as this node sees it.
  *
  * @param state "alive", "suspect", "failed" or "left"
- * @param rttMillis the lesser of the last two round trips that this node measured; -1 when it did
- *     not yet (what it estimates between others, {@code weft rtt} tells)
- * @param degraded why it is not well although it is there (only TCP reaches it); else null
+ * @param rttMillis the lower of the last two measurements; -1 if there are none
+ * @param degraded why it is only partly reachable, such as by TCP alone; otherwise null
  */
 public record MemberView(
     String id,

@@ -1,8 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * What init and join answer.
- *
- * @param node the new node identity, 64 hex digits
- */
+/** The result of init or join; {@code node} is the new ID in hex. */
 public record MembershipView(String node, String cluster, String dataDir) {}

@@ -4,14 +4,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One overlay network.
+ * An overlay network.
  *
- * @param id the identity that never changes or comes back
- * @param subnet IPv4 CIDR, null when the network has IPv6 only
- * @param subnet6 IPv6 CIDR, null when the network has IPv4 only
- * @param hostBlock prefix length of the address block that each host leases
- * @param reserved CIDR: the part of {@code subnet} whose addresses are only had by asking for them,
- *     on any host, or null
+ * @param id immutable and never reused
+ * @param subnet IPv4 CIDR, or null
+ * @param subnet6 IPv6 CIDR, or null
+ * @param hostBlock prefix length of the block that each host leases
+ * @param reserved a CIDR in {@code subnet} for explicitly requested addresses, or null
  * @param kind "overlay", "internal" (no route out) or "pool" (addresses only)
  */
 public record NetworkView(

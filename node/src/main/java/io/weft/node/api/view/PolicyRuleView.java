@@ -6,11 +6,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a policy allows; with neither {@code from} nor {@code cidr}, to anybody.
+ * An allow rule; with neither {@code from} nor {@code cidr}, it matches any source.
  *
  * @param from labels of endpoints in the same network
- * @param cidr source addresses
- * @param ports such as tcp/5432, udp/8000-8100 and icmp; all traffic if null
+ * @param ports such as tcp/5432, udp/8000-8100 and icmp; null for all traffic
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PolicyRuleView(

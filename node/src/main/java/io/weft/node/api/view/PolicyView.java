@@ -6,12 +6,11 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network policy, as it is applied and as it is listed.
+ * A network policy, in requests and listings.
  *
- * @param network its name
- * @param select the labels that an endpoint must all have; with none, every endpoint is selected
- * @param allow what they take beside replies
- * @param spec of a Kubernetes NetworkPolicy; {@code select} then repeats its labels, and {@code
+ * @param select the labels that an endpoint must have; empty selects all
+ * @param allow the permitted ingress, in addition to replies
+ * @param spec for a Kubernetes NetworkPolicy; {@code select} then repeats its labels, and {@code
  *     allow} is empty
  */
 public record PolicyView(

@@ -8,15 +8,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query of the members.
+ * A query to the members.
  *
- * @param name what is asked
- * @param payload what goes with it; null: nothing
- * @param encoding how the payload is written: "text" (also if null) or "base64"
- * @param nodes only these, by name, identity or the first 8 characters of that or more; null or
- *     none: all
- * @param labels only those with all of these labels; null counts as none
- * @param timeoutMillis how long to wait; null for what the size of the cluster takes
+ * @param encoding of the optional payload: "text" (default) or "base64"
+ * @param nodes names, IDs or ID prefixes of at least 8 characters; null or empty for all
+ * @param labels the labels that a member must have; null for none
+ * @param timeoutMillis null to scale with the cluster's size
  */
 public record QueryRequest(
     String name,
@@ -25,9 +22,8 @@ public record QueryRequest(
     @Nullable List<String> nodes,
     @Nullable SortedMap<String, String> labels,
     @Nullable Integer timeoutMillis) {
-  /** Copies the collections, so that the request never changes. */
   public QueryRequest {
-    // JSON may well name null, which is refused with a better word than a list's.
+    // Keeps null elements, which validation rejects with a clearer error.
     nodes = nodes == null ? List.of() : Collections.unmodifiableList(new ArrayList<>(nodes));
     labels =
         labels == null ? new TreeMap<>() : Collections.unmodifiableSortedMap(new TreeMap<>(labels));

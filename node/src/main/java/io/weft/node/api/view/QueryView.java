@@ -3,13 +3,13 @@ package io.weft.node.api.view;
 import java.util.List;
 
 /**
- * What came of a query.
+ * The result of a query.
  *
  * @param ltime its Lamport time
- * @param acks how many members said that it has come, those that answered among them
- * @param answers in the order in which they came
- * @param missing the names of members that were there and asked, and said nothing in time
- * @param leftOut answers that were not kept, because there were too many bytes of them already
+ * @param acks how many members acknowledged or responded
+ * @param answers in arrival order
+ * @param missing the names of queried members that timed out
+ * @param leftOut responses dropped because of the size limit
  */
 public record QueryView(
     String name,

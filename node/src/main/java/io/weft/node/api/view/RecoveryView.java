@@ -4,17 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A new era of the registry, begun or about to begin.
+ * A planned or completed registry recovery.
  *
- * @param node the name of the host that is its only voter at first
- * @param done whether it has begun
- * @param fromIndex the last entry that is in the state it begins with
- * @param fromTerm the term in which this host's log ends; 0 where the state comes from no log
- * @param fromTime when that state was kept, as in RFC 3339
- * @param backup where the registry was kept that this host had before; null where it had none, or
- *     nothing was done
- * @param formerVoters the names of the other voters by that state
- * @param holdsCaKey whether this host can sign: without it no host can join
+ * @param node the name of the initial voter
+ * @param fromIndex the last log entry in the recovered state
+ * @param fromTerm the last term of this host's log; 0 if the state is not from a log
+ * @param fromTime when that state was saved (RFC 3339)
+ * @param backup the path of this host's previous registry; null if none was saved
+ * @param formerVoters the names of that state's other voters
+ * @param holdsCaKey whether this host has the CA key, which joins need
  */
 public record RecoveryView(
     String node,

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing of the registry as it is after a change. Where there is no key of its kind, it is gone.
+ * A registry object after a change. It was deleted if the field for its kind is absent.
  *
  * @param kind "network", "lease", "policy", "service" or "host"
- * @param id what it is found by among its kind
- * @param service without its host: leases tell where it runs
+ * @param id unique within its kind
+ * @param service without its host, which the leases give
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RegistryChangeView(
@@ -19,7 +19,7 @@ public record RegistryChangeView(
     @Nullable HostView host,
     @Nullable PolicyView policy,
     @Nullable ServiceView service) {
-  /** Of anything but a policy or a service. */
+  /** A change to a network, lease or host. */
   public RegistryChangeView(
       String kind,
       String id,

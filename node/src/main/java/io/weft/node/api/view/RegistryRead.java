@@ -1,14 +1,13 @@
 package io.weft.node.api.view;
 
 /**
- * An answer that rests on this node's copy of the registry. What is read of the registry alone is
- * linearizable unless it says that it is stale, or was asked for as local; else the copy follows
- * within moments while a majority of the voters is heard of.
+ * A response based on this node's replica. Reads of the registry alone are linearizable unless
+ * stale or requested as local; other reads are eventually consistent.
  */
 public interface RegistryRead {
-  /** Whether no majority of the registry's voters is heard of: it may have changed since. */
+  /** Whether this node has lost contact with a quorum. */
   boolean stale();
 
-  /** For how long that has been so, in seconds; 0 while it is not. */
+  /** How long it has been stale; 0 if it is not. */
   long ageSeconds();
 }

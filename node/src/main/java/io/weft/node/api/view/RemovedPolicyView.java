@@ -1,4 +1,4 @@
 package io.weft.node.api.view;
 
-/** The policy of this name is gone. */
+/** The name of a removed policy. */
 public record RemovedPolicyView(String name) {}

@@ -1,13 +1,11 @@
 package io.weft.node.api.view;
 
 /**
- * A host that will not come back.
+ * A removed host.
  *
- * @param node its identity
- * @param name what it was called
  * @param state always "removed"
- * @param fencedBlocks how many address blocks were taken from it by this request
- * @param freeAfterMillis after this time others may have them
+ * @param fencedBlocks how many address blocks this request fenced
+ * @param freeAfterMillis the delay until they can be reused
  */
 public record RemovedView(
     String node, String name, String state, int fencedBlocks, long freeAfterMillis) {}

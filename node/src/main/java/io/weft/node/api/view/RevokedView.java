@@ -1,11 +1,9 @@
 package io.weft.node.api.view;
 
 /**
- * A host that was shut out for good.
+ * A permanently revoked host.
  *
- * @param node its identity
- * @param name what it was called
  * @param state always "revoked"
- * @param fencedBlocks how many address blocks were taken from it by this request
+ * @param fencedBlocks how many address blocks this request fenced
  */
 public record RevokedView(String node, String name, String state, int fencedBlocks) {}

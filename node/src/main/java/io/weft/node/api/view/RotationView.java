@@ -1,8 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * A rotation of the gossip key that has begun.
- *
- * @param epoch of the new key
- */
+/** A started gossip key rotation, with the new key's epoch. */
 public record RotationView(int epoch) {}

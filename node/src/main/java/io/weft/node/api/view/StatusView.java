@@ -4,19 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node believes about itself.
+ * This node's status.
  *
- * @param node the node identity, 64 hex digits
- * @param name the node name (may change; the identity does not)
- * @param address where this node gossips, as "10.0.0.1:7940"
+ * @param node its immutable ID, in hex
+ * @param address its gossip address, such as "10.0.0.1:7940"
  * @param state "starting", "alive" or "leaving"
  * @param raftRole "leader", "follower", "candidate", "client" (not a voter) or "none"
- * @param term the registry's term, null where this node is no voter and takes no part in it
- * @param members members known, this node included, those that left excluded
- * @param alive how many of them are alive
+ * @param term null on a non-voter
+ * @param members including this node, excluding those that left
  * @param driver "kernel", "user" or "clear"
- * @param driverWhy why that driver was taken
- * @param mtu the largest MTU an overlay network can have on this underlay, bytes
+ * @param driverWhy why that driver was chosen
+ * @param mtu the largest overlay MTU on this underlay
  * @param featureLevel the cluster's feature level
  * @param supportedFeatureLevel the highest level that this node advertises
  * @param outdatedHosts active hosts that keep the cluster below this build's level

@@ -1,13 +1,10 @@
 package io.weft.node.api.view;
 
 /**
- * How one subnet of a network is used. A block that has rested long enough counts as free.
+ * The utilization of a subnet. A block whose quarantine has expired counts as free.
  *
- * @param network its name
- * @param subnet CIDR
- * @param blocks how many there are; each is leased, quarantined, fenced or free
- * @param endpoints with an address in it
- * @param addresses in use, each once
+ * @param blocks the total of leased, quarantined, fenced and free blocks
+ * @param addresses distinct addresses in use
  */
 public record SubnetUseView(
     String network,

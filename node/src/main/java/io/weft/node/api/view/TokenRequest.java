@@ -1,9 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * A join token to make.
- *
- * @param ttlMillis how long it is valid, milliseconds
- * @param uses how many nodes may join with it
- */
+/** A join token to create, valid for {@code uses} joins. */
 public record TokenRequest(long ttlMillis, int uses) {}

@@ -1,9 +1,4 @@
 package io.weft.node.api.view;
 
-/**
- * A join token. The token itself is shown once and never again.
- *
- * @param expires ISO 8601
- * @param uses how many nodes may join with it
- */
+/** A new join token, shown only once; {@code expires} is ISO 8601. */
 public record TokenView(String token, String expires, int uses) {}

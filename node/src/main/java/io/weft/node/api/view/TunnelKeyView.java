@@ -1,13 +1,9 @@
 package io.weft.node.api.view;
 
 /**
- * The key that this node sends to a peer with.
+ * The outbound key for a peer.
  *
- * @param peer its identity
- * @param spi which key: each has another
- * @param ageSeconds since it came into use
- * @param packets sent under it
- * @param rotation the {@link TunnelRotationView#number} of the last rotation that is done with the
- *     peer: both ends send with keys that were made after it was asked for
+ * @param packets sent with this key
+ * @param rotation the last {@link TunnelRotationView#number} completed in both directions
  */
 public record TunnelKeyView(String peer, long spi, long ageSeconds, long packets, long rotation) {}

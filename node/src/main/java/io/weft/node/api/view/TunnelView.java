@@ -5,23 +5,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encrypted tunnel to one peer.
+ * The encrypted tunnel to a peer.
  *
  * @param driver "kernel", "user" or "clear"
- * @param state "up", "degraded" (small packets pass, those of full size do not), "connecting" or
- *     "down"
- * @param mtu bytes an overlay packet may have on this path
- * @param pathMtu bytes of the longest overlay packet that was seen to pass; 0 while none was
- * @param rttMillis the lesser of the last two round trips through the tunnel; -1 while none was
- *     measured
- * @param lossPercent of the last probes; -1 while there were none
- * @param spiIn the SPI we receive on, 0 when none
- * @param spiOut the SPI we send with, 0 when none
- * @param rekeyedAt when the keys were last changed (ISO 8601), null before the first exchange
- * @param replayDrops packets dropped as replayed
- * @param authDrops packets dropped as forged or broken
- * @param roamedTo address and port to which frames go, since the peer's come from there; null while
- *     they go to {@code address}
+ * @param state "up", "degraded" (only small packets pass), "connecting" or "down"
+ * @param mtu the overlay MTU on this path
+ * @param pathMtu the largest overlay packet confirmed to pass; 0 if unknown
+ * @param rttMillis the lower of the last two measurements; -1 if unknown
+ * @param lossPercent over recent probes; -1 if unknown
+ * @param spiIn 0 if none
+ * @param spiOut 0 if none
+ * @param rekeyedAt ISO 8601; null before the first key exchange
+ * @param roamedTo the peer's observed address and port, if used instead of {@code address}
  * @param path "direct", "relay", or "tls" for the direct TLS link
  * @param via the names of the relays, in order
  * @param overTls whether any hop uses a TLS link

@@ -5,14 +5,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * All tunnels, ordered by peer.
- *
- * @param drops packets that this host did not pass on, such as those in clear, by cause; only
- *     causes that have occurred
- */
+/** All tunnels, ordered by peer, and this host's nonzero drop counters by cause. */
 public record TunnelsView(List<TunnelView> tunnels, SortedMap<String, Long> drops) {
-  /** An older agent tells of no drops. */
+  /** Older agents send no drop counters. */
   public TunnelsView {
     drops = Objects.requireNonNullElseGet(drops, TreeMap::new);
   }

@@ -1,14 +1,11 @@
 package io.weft.node.api.view;
 
 /**
- * What a user fired.
+ * A user event.
  *
- * @param name what kind of event it is
- * @param payload what goes with it, written as {@code encoding} says
- * @param encoding "text" or "base64"
- * @param from the name of the node where it was fired
- * @param fromId that node's identity
- * @param ltime Lamport time: later events have higher ones wherever the earlier had been seen
+ * @param encoding of the payload: "text" or "base64"
+ * @param from the name of the publishing node
+ * @param ltime its Lamport time
  */
 public record UserEventView(
     String name, String payload, String encoding, String from, String fromId, long ltime) {}

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the registry's voters are chosen.
  *
- * @param pinned who votes, by identity; none: the cluster chooses
- * @param count how many it chooses; null: as the number of hosts asks for
- * @param replaceAfterMillis how long after it failed a voter is replaced, unless it is pinned
+ * @param pinned voter IDs; empty for automatic selection
+ * @param count null to scale with the number of hosts
+ * @param replaceAfterMillis the delay before a failed, unpinned voter is replaced
  */
 public record VoterPolicyView(
     List<String> pinned, @Nullable Integer count, long replaceAfterMillis) {}

@@ -6,20 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is to vote.
+ * A change of the voter policy.
  *
- * @param hosts exactly these, by name, identity or the first 8 characters of that or more; null or
- *     none: the cluster chooses
- * @param count how many the cluster chooses, once there are as many hosts: 1, 3, 5 or 7; null: as
- *     the number of hosts asks for
- * @param replaceAfterMillis how long after it failed a voter is replaced; null for 10 minutes, or,
- *     with hosts named, as before
+ * @param hosts names, IDs or ID prefixes of at least 8 characters; null or empty for automatic
+ * @param count 1, 3, 5 or 7; null to scale with the number of hosts
+ * @param replaceAfterMillis the delay before a failed voter is replaced; null means 10 minutes, or
+ *     unchanged if hosts are named
  */
 public record VotersRequest(
     @Nullable List<String> hosts, @Nullable Integer count, @Nullable Long replaceAfterMillis) {
-  /** Copies the list. */
   public VotersRequest {
-    // JSON may well name null, which is refused with a better word than a list's.
+    // Keeps null elements, which validation rejects with a clearer error.
     hosts = hosts == null ? List.of() : Collections.unmodifiableList(new ArrayList<>(hosts));
   }
 

@@ -1,4 +1,7 @@
-/** The objects of the API, with the JSON keys of the interface contract. */
+/**
+ * Request and response bodies. {@code ApiClient} exposes them, so their package is released API;
+ * other bodies belong in their {@code node.resource} package.
+ */
 @NullMarked
 @PublicApi
 package io.weft.node.api.view;

@@ -26,12 +26,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The folder of one lab: {@code /run/weft-lab/NAME} for root, {@code
- * ${XDG_RUNTIME_DIR:-/tmp}/weft-lab-UID/NAME} for an ordinary user, whose launcher looks there for
- * the file "holder".
+ * A lab's directory: {@code /run/weft-lab/NAME} for root, otherwise {@code
+ * ${XDG_RUNTIME_DIR:-/tmp}/weft-lab-UID/NAME}, where the launcher reads the file "holder".
  */
-final class LabFolder {
-  /** Where the machine's named namespaces are, as {@code ip netns} has them. */
+final class LabDirectory {
+  /** The directory of {@code ip netns}. */
   static final Path NAMED_NAMESPACES = Path.of("/run/netns");
 
   /** Short enough for names of devices, namespaces and sockets. */
@@ -49,7 +48,7 @@ final class LabFolder {
   private final String name;
   private final boolean machineRoot;
 
-  LabFolder(Path root, String name, boolean machineRoot) {
+  LabDirectory(Path root, String name, boolean machineRoot) {
     if (!NAME.matcher(name).matches()) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -60,18 +59,18 @@ final class LabFolder {
     this.machineRoot = machineRoot;
   }
 
-  /** The folder where it belongs for whoever runs this. */
-  static LabFolder of(String name) {
+  /** The directory for the current user. */
+  static LabDirectory of(String name) {
     long outerUser = outerUser();
     if (outerUser == 0) {
-      return new LabFolder(Path.of("/run/weft-lab"), name, true);
+      return new LabDirectory(Path.of("/run/weft-lab"), name, true);
     }
     String runtime = System.getenv("XDG_RUNTIME_DIR");
     Path base = Path.of(runtime == null || runtime.isEmpty() ? "/tmp" : runtime);
-    return new LabFolder(base.resolve("weft-lab-" + outerUser), name, false);
+    return new LabDirectory(base.resolve("weft-lab-" + outerUser), name, false);
   }
 
-  /** Who we are outside of our user namespace (user_namespaces(7)); 0 for the machine's root. */
+  /** Our UID outside the user namespace (user_namespaces(7)). */
   private static long outerUser() {
     try {
       long inner = ((Number) Files.getAttribute(Path.of("/proc/self"), "unix:uid")).longValue();
@@ -121,7 +120,7 @@ final class LabFolder {
     return new LabDisk(dataBeside(socket(host).toString()));
   }
 
-  /** All that hosts have of their own, whether those are in the lab's state or not. */
+  /** All host disks, including those missing from the saved state. */
   List<LabDisk> disks() {
     return IntStream.rangeClosed(1, LabNetwork.MAX_HOSTS)
         .mapToObj(this::disk)
@@ -138,7 +137,7 @@ final class LabFolder {
     return Path.of(socket).resolveSibling("agent.log");
   }
 
-  /** What the agent that has this socket keeps. */
+  /** The data directory of the agent that has this socket. */
   static Path dataBeside(String socket) {
     return Path.of(socket).resolveSibling("data");
   }
@@ -147,7 +146,7 @@ final class LabFolder {
     return Files.exists(path(), LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** Makes the folder; it and the one above belong to us alone. */
+  /** Creates the directory and its parent, private to this user. */
   void create() throws IOException {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       Files.createDirectories(root.getParent());
@@ -155,7 +154,7 @@ final class LabFolder {
     }
     if (Files.isSymbolicLink(root)
         || !Files.getOwner(root).equals(Files.getOwner(Path.of("/proc/self")))) {
-      // Another user may have made it first where everybody can write.
+      // Another user may have created it first under a world-writable parent.
       throw new ApiException(
           ErrorKind.NOT_PERMITTED,
           root + " is owned by another user: remove it or set XDG_RUNTIME_DIR");
@@ -163,7 +162,7 @@ final class LabFolder {
     Files.createDirectory(path(), PosixFilePermissions.asFileAttribute(OWNER_ONLY));
   }
 
-  /** Keeps other commands on this lab out until closed. */
+  /** Excludes other commands on this lab until closed. */
   FileChannel lock() throws IOException {
     FileChannel channel =
         FileChannel.open(path().resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -197,7 +196,7 @@ final class LabFolder {
         StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** The state, empty when there is none that can be read. */
+  /** The saved state; empty if missing or unreadable. */
   Optional<LabState> read() {
     try {
       return Optional.of(
@@ -207,7 +206,7 @@ final class LabFolder {
     }
   }
 
-  /** Where the machine's root names the namespace of a host. */
+  /** The bind mount of a host's namespace; only root creates it. */
   Path boundNamespace(String suffix) {
     return NAMED_NAMESPACES.resolve(boundPrefix() + suffix);
   }
@@ -216,7 +215,7 @@ final class LabFolder {
     return "weft-" + name + "-";
   }
 
-  /** All namespaces that carry names of this lab, whether they are in its state or not. */
+  /** This lab's named namespaces, including those missing from the saved state. */
   List<Path> boundNamespaces() throws IOException {
     Pattern ours = Pattern.compile(Pattern.quote(boundPrefix()) + "(wire|(h|nat|carrier)\\d+)");
     try (Stream<Path> files = Files.list(NAMED_NAMESPACES)) {
@@ -226,7 +225,7 @@ final class LabFolder {
     }
   }
 
-  /** Removes the folder with all that is in it, and the one above when it is empty. */
+  /** Deletes the directory recursively, and its parent if empty. */
   void delete() throws IOException {
     if (exists()) {
       try (Stream<Path> files = Files.walk(path())) {
@@ -238,7 +237,7 @@ final class LabFolder {
     try {
       Files.deleteIfExists(root);
     } catch (DirectoryNotEmptyException e) {
-      // Another lab lives beside.
+      // Another lab still uses it.
       return;
     }
   }

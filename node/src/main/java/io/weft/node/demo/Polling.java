@@ -4,15 +4,14 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.concurrent.TimeUnit;
 
-/** How the demo waits for what should come to hold, and when it gives up. */
-final class Patience {
-  /** What is said of a step whose waiting was cut short. */
+/** Polls for a condition, with a timeout. */
+final class Polling {
   static final String INTERRUPTED = "interrupted";
 
   private static final int POLL_MILLIS = 50;
   private static final int CONVERGE_SECONDS = 180;
 
-  private Patience() {}
+  private Polling() {}
 
   interface Question {
     boolean holds();

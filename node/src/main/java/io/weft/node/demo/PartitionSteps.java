@@ -16,16 +16,16 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The acts of the demo that cut the last host off, see both sides notice, and have it back. */
-final class PartitionActs {
+/** The demo steps that partition the last host and heal it. */
+final class PartitionSteps {
   /** One packet in this many may be lost on a loaded machine while others are cut off. */
   private static final int TOLERATED_LOSS_DIVISOR = 20;
 
   private final Lab lab;
   private final int hosts;
-  private final NetworkActs network;
+  private final NetworkSteps network;
 
-  PartitionActs(Lab lab, int hosts, NetworkActs network) {
+  PartitionSteps(Lab lab, int hosts, NetworkSteps network) {
     this.lab = lab;
     this.hosts = hosts;
     this.network = network;
@@ -62,7 +62,7 @@ final class PartitionActs {
       return loop.end();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ApiException(ErrorKind.REFUSED, Patience.INTERRUPTED, e);
+      throw new ApiException(ErrorKind.REFUSED, Polling.INTERRUPTED, e);
     }
   }
 
@@ -70,10 +70,10 @@ final class PartitionActs {
     long cutNanos = System.nanoTime();
     lab.partition(new Partition(List.of(new HashSet<>(others), Set.of(last)), false, null));
     String[] firstOthers = {name(last)};
-    String[] firstLast = others.stream().map(PartitionActs::name).toArray(String[]::new);
+    String[] firstLast = others.stream().map(PartitionSteps::name).toArray(String[]::new);
     Set<String> suspected = new HashSet<>();
     double suspectSeconds = -1;
-    long deadlineNanos = Patience.deadline();
+    long deadlineNanos = Polling.deadline();
     while (System.nanoTime() < deadlineNanos) {
       boolean allFailed = true;
       for (int host = 1; host <= last; host++) {
@@ -98,12 +98,12 @@ final class PartitionActs {
             suspectSeconds,
             secondsSince(cutNanos));
       }
-      Patience.pause();
+      Polling.pause();
     }
-    throw Patience.timeout("host " + last + " is failed on both sides");
+    throw Polling.timeout("host " + last + " is failed on both sides");
   }
 
-  /** Failed without having been suspected would mean that nobody had the chance to object. */
+  /** A member must be suspected before it fails, so that it can refute. */
   private void checkSuspectEvents(int last) {
     for (int host : new int[] {1, last}) {
       if (client(host).events(0).events().stream()
@@ -123,7 +123,7 @@ final class PartitionActs {
     long startNanos = System.nanoTime();
     for (int host = 1; host <= hosts; host++) {
       int here = host;
-      Patience.await(
+      Polling.await(
           "host " + host + " sees all alive",
           () ->
               client(here).members().members().stream()

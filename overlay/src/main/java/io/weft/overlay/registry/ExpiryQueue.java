@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What rests, by when it may be used again. */
-final class Resting<K extends Comparable<K>> {
+/** Quarantined keys, ordered by expiry. */
+final class ExpiryQueue<K extends Comparable<K>> {
   private record Rest<K extends Comparable<K>>(long untilMillis, K key)
       implements Comparable<Rest<K>> {
     @Override
@@ -25,12 +25,12 @@ final class Resting<K extends Comparable<K>> {
     rests.remove(new Rest<>(untilMillis, key));
   }
 
-  /** Takes out and gives back all whose time has come. */
-  List<K> over(long nowMillis) {
-    List<K> over = new ArrayList<>();
+  /** Removes and returns the expired keys. */
+  List<K> removeExpired(long nowMillis) {
+    List<K> removeExpired = new ArrayList<>();
     while (!rests.isEmpty() && rests.first().untilMillis() <= nowMillis) {
-      over.add(rests.removeFirst().key());
+      removeExpired.add(rests.removeFirst().key());
     }
-    return over;
+    return removeExpired;
   }
 }

@@ -21,8 +21,8 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The acts of the demo that make a network, put an endpoint on each host, and see it carry. */
-final class NetworkActs {
+/** The demo steps that create a network, attach endpoints and send traffic. */
+final class NetworkSteps {
   private static final String NETWORK = "demo";
   private static final String SUBNET = "10.42.0.0/16";
   private static final int PAYLOAD_BYTES = 56;
@@ -35,13 +35,13 @@ final class NetworkActs {
   private String driver;
   private int mtu;
 
-  NetworkActs(Lab lab, LabOptions options) {
+  NetworkSteps(Lab lab, LabOptions options) {
     this.lab = lab;
     this.hosts = options.hosts();
     this.driver = options.driver();
   }
 
-  /** The one that was asked for, until there is a network; then the one the first host has. */
+  /** The first host's driver, or the requested one until a network exists. */
   String driver() {
     return driver;
   }
@@ -74,8 +74,8 @@ final class NetworkActs {
       int here = host;
       Path namespace = lab.newEndpointNamespace();
       namespaces.add(namespace);
-      // A host may hear of the network a moment after the one that made it.
-      Patience.await(
+      // Replication to this host may lag.
+      Polling.await(
           "host " + host + " knows the network",
           () ->
               client(here).networks().networks().stream()
@@ -109,7 +109,7 @@ final class NetworkActs {
             String what =
                 "host " + from + " reaches host " + to + " at " + address.getHostAddress();
             slowest = Math.max(slowest, awaitPing(ping, address, PAYLOAD_BYTES, what));
-            // A path that carries small packets only would be a black hole.
+            // Full-size packets detect an MTU black hole.
             int full = mtu - Ping.OVERHEAD_BYTES;
             slowest =
                 Math.max(slowest, awaitPing(ping, address, full, what + " with " + mtu + " B"));
@@ -128,7 +128,7 @@ final class NetworkActs {
 
   private static double awaitPing(Ping ping, InetAddress to, int payloadBytes, String what) {
     OptionalDouble[] answer = {OptionalDouble.empty()};
-    Patience.await(
+    Polling.await(
         what,
         () -> {
           answer[0] = ping.once(to, payloadBytes, PING_TIMEOUT_MILLIS);
@@ -141,7 +141,7 @@ final class NetworkActs {
     Set<String> drivers = new HashSet<>();
     for (int host = 1; host <= hosts; host++) {
       ApiClient client = client(host);
-      Patience.await(
+      Polling.await(
           "host " + host + " has " + (hosts - 1) + " tunnels up",
           () -> up(client.tunnels().tunnels()) >= hosts - 1);
       client.tunnels().tunnels().forEach(tunnel -> drivers.add(tunnel.driver()));

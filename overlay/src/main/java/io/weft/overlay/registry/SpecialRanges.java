@@ -3,8 +3,8 @@ package io.weft.overlay.registry;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 
-/** Ranges that no overlay network can use, because hosts treat them in a way of their own. */
-final class Unusable {
+/** Special-purpose ranges that no overlay network can use. */
+final class SpecialRanges {
   /** RFC 6890, sections 2.2.2 and 2.2.3: this host, loopback, link-local, multicast, reserved. */
   private static final List<IpPrefix> RANGES =
       List.of(
@@ -16,7 +16,7 @@ final class Unusable {
           IpPrefix.parseSubnet("fe80::/10"),
           IpPrefix.parseSubnet("ff00::/8"));
 
-  private Unusable() {}
+  private SpecialRanges() {}
 
   static boolean contains(IpPrefix block) {
     return RANGES.stream().anyMatch(block::overlaps);
