@@ -64,21 +64,6 @@ import java.util.List;
 final class Controllers {
   private Controllers() {}
 
-  /** Those that override a method, in order. A step need not call the empty defaults. */
-  static Controller[] overriding(List<Controller> all, String method) {
-    return all.stream()
-        .filter(controller -> overrides(controller, method))
-        .toArray(Controller[]::new);
-  }
-
-  private static boolean overrides(Controller controller, String method) {
-    try {
-      return controller.getClass().getMethod(method).getDeclaringClass() != Controller.class;
-    } catch (NoSuchMethodException e) {
-      throw new IllegalArgumentException("Controller has no method " + method, e);
-    }
-  }
-
   /** In the order in which data flows: membership, then the registry, then the plan. */
   static List<Controller> of(
       Cluster cluster,

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.control.Scheduler;
 import io.weft.overlay.agent.control.TunnelRotation;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.keys.KeyRotationController;
@@ -63,9 +64,7 @@ public final class HostCore {
   private final GossipCore gossip;
   private final Cluster cluster;
   private final List<Controller> controllers;
-  private final Controller[] running;
-  private final Controller[] settling;
-  private final Controller[] timed;
+  private final Scheduler scheduler;
 
   /**
    * A host that is about to start; its first input is {@link HostInput.Start}.
@@ -109,9 +108,7 @@ public final class HostCore {
             codec);
     cluster = Cluster.of(context, gossip);
     controllers = Controllers.of(cluster, gossip, keyring, exchange, signer);
-    running = Controllers.overriding(controllers, "runDue");
-    settling = Controllers.overriding(controllers, "settle");
-    timed = Controllers.overriding(controllers, "nextDeadlineNanos");
+    scheduler = new Scheduler(context, controllers);
     context.bus.on(HostInput.Start.class, _ -> controllers.forEach(Controller::start));
     context.bus.on(HostInput.Timer.class, _ -> {});
     controllers.forEach(controller -> controller.subscribe(context.bus));
@@ -122,28 +119,21 @@ public final class HostCore {
     step(nowNanos, List.of(input), out);
   }
 
-  /**
-   * Takes what has come, in order, and then does all that is due, once: under load most of a host's
-   * work would else be to look for what the next input changes again.
-   */
+  /** Delivers a batch of inputs in order, then runs the controllers that are due or dirty. */
   public void step(long nowNanos, List<HostInput> inputs, HostEffects out) {
     context.enter(nowNanos, out);
     inputs.forEach(context.bus::deliver);
-    for (Controller controller : running) {
-      controller.runDue();
-    }
-    for (Controller controller : settling) {
-      controller.settle();
-    }
+    scheduler.run();
+  }
+
+  /** See {@link Scheduler#checkWakeups}. */
+  public void checkWakeups() {
+    scheduler.checkWakeups();
   }
 
   /** When the next {@link HostInput.Timer} is due. */
   public long nextDeadlineNanos() {
-    long next = Long.MAX_VALUE;
-    for (Controller controller : timed) {
-      next = Math.min(next, controller.nextDeadlineNanos());
-    }
-    return next;
+    return scheduler.nextDeadlineNanos();
   }
 
   /** One feature's controller, for reading its state. Changes must go through {@link #step}. */

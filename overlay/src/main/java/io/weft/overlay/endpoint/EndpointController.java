@@ -301,6 +301,11 @@ public final class EndpointController {
     returns.runDue();
   }
 
+  /** Whether {@link #runDue} may have work before its deadline. */
+  public boolean isDirty() {
+    return reserved.isDirty();
+  }
+
   /** When {@link #runDue} next has work. */
   public long nextDeadlineNanos() {
     long next = Math.min(detachments.nextDeadlineNanos(), plans.nextDeadlineNanos());

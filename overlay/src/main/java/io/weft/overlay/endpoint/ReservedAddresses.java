@@ -192,6 +192,10 @@ public final class ReservedAddresses {
     host.submit(new ClusterCommands.Barrier(), Reply.of(_ -> release(), _ -> lookIn(RETRY_MILLIS)));
   }
 
+  boolean isDirty() {
+    return !waiting.isEmpty() || host.registry().era() > era;
+  }
+
   private void release() {
     Lease left = leftOver();
     if (left == null) {

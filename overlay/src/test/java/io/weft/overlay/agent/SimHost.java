@@ -175,6 +175,7 @@ final class SimHost {
       HostCore started =
           new HostCore(
               options, new CheapExchange(number), new CheapSigner(id), world.clock.random());
+      started.checkWakeups();
       core = started;
       engine = made;
       listener.life = started;

@@ -85,12 +85,17 @@ final class HostStart {
     RandomGenerator random = random("core", life);
     disk.peersAtStart = disk.peers == null ? List.of() : disk.peers;
     try {
-      return new HostCore(
-          options(made, engine),
-          new SeededKeyExchange(random("exchange", life)),
-          new CheapSigner(made.identity().id()),
-          random,
-          host.environment().codec());
+      HostCore core =
+          new HostCore(
+              options(made, engine),
+              new SeededKeyExchange(random("exchange", life)),
+              new CheapSigner(made.identity().id()),
+              random,
+              host.environment().codec());
+      if (Boolean.getBoolean("weft.checkWakeups")) {
+        core.checkWakeups();
+      }
+      return core;
     } catch (MalformedRegistryException e) {
       throw new AssertionError("cannot decode a locally written registry", e);
     }

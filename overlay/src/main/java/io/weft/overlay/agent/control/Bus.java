@@ -16,6 +16,7 @@ public final class Bus {
   private final Map<Class<?>, List<Consumer<Object>>> subscribers = new LinkedHashMap<>();
   private final Map<RegistryMessage.BodyCase, BiConsumer<NodeId, RegistryMessage>> receivers =
       new EnumMap<>(RegistryMessage.BodyCase.class);
+  private long dispatched;
 
   /** Subscribes to one type of {@link HostInput} or {@link Signal}. */
   public <T extends Record> void on(Class<T> type, Consumer<? super T> subscriber) {
@@ -59,7 +60,12 @@ public final class Bus {
     receivers.getOrDefault(message.getBodyCase(), (_, _) -> {}).accept(peer, message);
   }
 
+  long dispatched() {
+    return dispatched;
+  }
+
   private boolean dispatch(Object value) {
+    dispatched++;
     List<Consumer<Object>> all = subscribers.getOrDefault(value.getClass(), List.of());
     all.forEach(subscriber -> subscriber.accept(value));
     return !all.isEmpty();

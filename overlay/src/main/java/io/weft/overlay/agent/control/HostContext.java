@@ -35,6 +35,7 @@ public final class HostContext {
 
   private @Nullable HostEffects out;
   private long nowNanos;
+  private long activity;
   private boolean planStale = true;
   private boolean endpointsChanged;
   private Runnable saveRegistry = () -> {};
@@ -61,7 +62,13 @@ public final class HostContext {
     return nowNanos + millis * NANOS_PER_MILLI;
   }
 
+  /** Increases with every effect, signal and invalidation of the plan. */
+  long activity() {
+    return activity + bus.dispatched();
+  }
+
   public HostEffects out() {
+    activity++;
     return Objects.requireNonNull(out, "effects requested outside a step");
   }
 
@@ -120,12 +127,18 @@ public final class HostContext {
   }
 
   public void planIsStale() {
+    activity++;
     planStale = true;
   }
 
   /** Like {@link #planIsStale}, but spares the planner its pass over the hosts. */
   public void endpointsChanged() {
+    activity++;
     endpointsChanged = true;
+  }
+
+  public boolean needsPlan() {
+    return planStale || endpointsChanged;
   }
 
   public boolean takeEndpointsChanged() {

@@ -135,6 +135,11 @@ public final class LeaseRecovery implements Controller {
         });
   }
 
+  @Override
+  public boolean isDirty() {
+    return replica.view().era() > era;
+  }
+
   private static String key(String networkId, IpPrefix block) {
     return networkId + " " + block;
   }

@@ -92,6 +92,11 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   }
 
   @Override
+  public boolean isDirty() {
+    return lifecycle.isDirty();
+  }
+
+  @Override
   public long nextDeadlineNanos() {
     return lifecycle.nextDeadlineNanos();
   }

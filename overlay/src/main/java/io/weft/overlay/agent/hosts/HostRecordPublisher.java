@@ -16,7 +16,7 @@ public final class HostRecordPublisher implements Controller {
   private final Cluster cluster;
   private final NatDetector nats;
   private final KeyringController keys;
-  private @Nullable HostRecord told;
+  private @Nullable HostRecord published;
 
   public HostRecordPublisher(Cluster cluster, NatDetector nats, KeyringController keys) {
     this.cluster = cluster;
@@ -24,9 +24,11 @@ public final class HostRecordPublisher implements Controller {
     this.keys = keys;
   }
 
-  /** Tells it if it has changed; the registry's index alone is no news within one era. */
   @Override
   public void runDue() {
+    if (!isDirty()) {
+      return;
+    }
     HostOptions options = cluster.context().options;
     long registryIndex = cluster.replica().index();
     HostRecord host =
@@ -39,11 +41,18 @@ public final class HostRecordPublisher implements Controller {
             cluster.voters().ownRole(),
             registryIndex,
             keys.held());
-    if (told == null
-        || NewEra.of(told.registryIndex()) != NewEra.of(registryIndex)
-        || !host.equals(told.withRegistryIndex(registryIndex))) {
-      told = host;
-      cluster.context().gossip(new GossipInput.PutRecord(HostRecord.KEY, RecordCodec.encode(host)));
-    }
+    published = host;
+    cluster.context().gossip(new GossipInput.PutRecord(HostRecord.KEY, RecordCodec.encode(host)));
+  }
+
+  /** The registry index is republished only with a new recovery epoch. */
+  @Override
+  public boolean isDirty() {
+    return published == null
+        || NewEra.of(published.registryIndex()) != NewEra.of(cluster.replica().index())
+        || !published.udp().equals(nats.wish())
+        || published.innerMtu() != cluster.context().tunnelMtu
+        || !published.registryRole().equals(cluster.voters().ownRole())
+        || !published.keys().equals(keys.held());
   }
 }

@@ -61,6 +61,7 @@ public final class LeaveController implements Controller {
   private final EndpointController endpoints;
   private Phase phase = Phase.STAYING;
   private long emptyDeadlineNanos = Long.MAX_VALUE;
+  private long checkedIndex = -1;
   private long handoverDeadlineNanos = Long.MAX_VALUE;
   private final PendingRelease doubt;
   private @Nullable Reply<NodeId> reply;
@@ -201,6 +202,7 @@ public final class LeaveController implements Controller {
 
   @Override
   public void runDue() {
+    checkedIndex = replica.index();
     if (phase == Phase.STAYING) {
       doubt.runDue();
     } else if (phase == Phase.EMPTYING) {
@@ -230,6 +232,11 @@ public final class LeaveController implements Controller {
       handoverDeadlineNanos = context.inMillis(LOOK_MILLIS);
       tellThatItStays();
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return phase != Phase.STAYING || checkedIndex != replica.index();
   }
 
   private void tellThatItStays() {

@@ -112,6 +112,11 @@ public final class RotationScheduler implements Controller {
     }
   }
 
+  @Override
+  public boolean isDirty() {
+    return checkNanos <= context.now();
+  }
+
   private void rotateCa() {
     ClusterCa current = cluster.localCa().ca();
     if (current == null || admin.notAllHere() != null) {

@@ -101,7 +101,7 @@ public final class AllocationGuard implements Controller {
   @Override
   public void runDue() {
     caughtUp = caughtUp || rollback.caughtUp() || catchUpNanos <= context.now();
-    if (caughtUp && (usedUnverified || instances.instance().restored()) && !probing) {
+    if (caughtUp && needsProbe()) {
       probing = true;
       cluster.proposer().probe(this::confirmed, _ -> probing = false);
     }
@@ -112,6 +112,15 @@ public final class AllocationGuard implements Controller {
     while (!waiting.isEmpty() && !holding()) {
       request(waiting.removeFirst());
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return !caughtUp || needsProbe() || confirmationUnsaved || !waiting.isEmpty();
+  }
+
+  private boolean needsProbe() {
+    return (usedUnverified || instances.instance().restored()) && !probing;
   }
 
   private void confirmed() {

@@ -55,6 +55,11 @@ public final class InstanceController implements Controller {
     cluster.links().yielded(gossip.yieldedTo().isPresent());
   }
 
+  @Override
+  public boolean isDirty() {
+    return gossip.yieldedTo().isPresent() || cluster.links().hasYielded();
+  }
+
   private void announce(Instance started) {
     instance = started;
     if (instance.epoch() == 0) {

@@ -97,6 +97,11 @@ public final class RollbackDetector implements Controller {
     }
   }
 
+  @Override
+  public boolean isDirty() {
+    return !unmatched.isEmpty();
+  }
+
   private boolean matches(Hello hello) {
     Map.Entry<Long, Long> own = times.floorEntry(hello.getRegistryIndex());
     return hello.getRegistryIndex() <= replica.index()

@@ -98,6 +98,11 @@ public final class CaController implements Controller {
     }
   }
 
+  @Override
+  public boolean isDirty() {
+    return !replica.view().caRotation().equals(seen);
+  }
+
   private void follow(CaRotation rotation) {
     if (isPresentCa(context.identity.caCertificate())) {
       tell(rotation, true);

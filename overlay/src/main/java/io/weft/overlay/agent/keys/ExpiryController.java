@@ -53,6 +53,11 @@ public final class ExpiryController implements Controller {
     }
   }
 
+  @Override
+  public boolean isDirty() {
+    return checkNanos <= context.now();
+  }
+
   /** Whether the CA should be replaced without waiting for an operator. */
   public boolean caRotationDue() {
     return endsWithin(context.identity.caCertificate(), ROTATE_CA);

@@ -343,6 +343,11 @@ public final class KeyringController implements Controller {
     againNanos = lacks ? notBeforeNanos : Long.MAX_VALUE;
   }
 
+  @Override
+  public boolean isDirty() {
+    return offered != null || keyring.unknownKeys() != unknownSeen;
+  }
+
   /** The linked peers that say they hold what is missing here, or else all. */
   private List<NodeId> whomToAsk() {
     List<NodeId> peers = links.up();

@@ -365,7 +365,7 @@ public final class Links {
     }
   }
 
-  boolean hasYielded() {
+  public boolean hasYielded() {
     return yielded;
   }
 

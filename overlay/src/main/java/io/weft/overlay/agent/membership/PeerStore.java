@@ -81,7 +81,7 @@ public final class PeerStore implements Controller {
 
   /** Saves it if something changed. */
   @Override
-  public void settle() {
+  public void runDue() {
     if (!changed) {
       return;
     }
@@ -97,6 +97,11 @@ public final class PeerStore implements Controller {
     if (!kept.equals(saved) && context.out().savePeers(kept)) {
       saved = kept;
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return changed;
   }
 
   /** Prefers the addresses that this host can dial, and leaves out those that it must not. */

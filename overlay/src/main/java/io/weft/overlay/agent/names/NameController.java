@@ -115,24 +115,33 @@ public final class NameController implements Controller {
   }
 
   @Override
-  public void settle() {
+  public void runDue() {
+    probeIfDue();
     boolean unused = resolvers == 0;
     local.published().diff(published, (_, old, now) -> resolvers += usesDns(now) - usesDns(old));
     published = local.published();
     if (unused && resolvers > 0) {
       round += ROUNDS_PER_RETRY; // nothing was probed, so no earlier response counts
     }
-    if (roundNanos == Long.MAX_VALUE && !peers.isEmpty() && resolvers > 0) {
+    if (needsRound()) {
       roundNanos = context.inMillis(ROUND_MILLIS);
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return !published.equals(local.published()) || needsRound();
+  }
+
+  private boolean needsRound() {
+    return roundNanos == Long.MAX_VALUE && !peers.isEmpty() && resolvers > 0;
   }
 
   private static int usesDns(@Nullable LocalEndpoint endpoint) {
     return endpoint != null && endpoint.options().dns() ? 1 : 0;
   }
 
-  @Override
-  public void runDue() {
+  private void probeIfDue() {
     if (roundNanos > context.now()) {
       return;
     }

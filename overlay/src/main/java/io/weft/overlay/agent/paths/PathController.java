@@ -186,7 +186,7 @@ public final class PathController implements Controller {
 
   @Override
   public void runDue() {
-    if (!enabled && cluster.routing().enabled() && context.options.driver() != DriverKind.CLEAR) {
+    if (becomesEnabled()) {
       enabled = true;
       context.planIsStale();
       membersChanged();
@@ -206,6 +206,15 @@ public final class PathController implements Controller {
     circuits.runDue();
     expected.runDue();
     saved.runDue();
+  }
+
+  @Override
+  public boolean isDirty() {
+    return becomesEnabled() || localRevision != local.revision() || !heldKeys.isEmpty();
+  }
+
+  private boolean becomesEnabled() {
+    return !enabled && cluster.routing().enabled() && context.options.driver() != DriverKind.CLEAR;
   }
 
   @Override

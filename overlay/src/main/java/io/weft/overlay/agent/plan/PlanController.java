@@ -93,7 +93,7 @@ public final class PlanController implements Controller {
   }
 
   @Override
-  public void settle() {
+  public void runDue() {
     // An endpoint that is rolled back because the plan failed makes it stale again.
     while (true) {
       boolean hosts = context.takePlanStale();
@@ -106,6 +106,11 @@ public final class PlanController implements Controller {
       paths.planned(context.planVersion());
       local.planned(context.planVersion());
     }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return context.needsPlan() ? context.now() : Long.MAX_VALUE;
   }
 
   private void registryUpdated(RegistryUpdate update) {

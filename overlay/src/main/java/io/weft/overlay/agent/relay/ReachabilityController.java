@@ -92,7 +92,7 @@ public final class ReachabilityController implements Controller {
 
   @Override
   public void runDue() {
-    if (udpBlocked != gossip.udpBlocked() || !unreachable.equals(dialer.unreachable())) {
+    if (isDirty()) {
       udpBlocked = gossip.udpBlocked();
       unreachable = dialer.unreachable();
       review.at(context.now());
@@ -119,6 +119,11 @@ public final class ReachabilityController implements Controller {
               ? new GossipInput.RemoveRecord(Reachability.KEY)
               : new GossipInput.PutRecord(Reachability.KEY, now.encode()));
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return udpBlocked != gossip.udpBlocked() || !unreachable.equals(dialer.unreachable());
   }
 
   /**

@@ -141,7 +141,7 @@ public final class Proposer implements Controller {
               "nothing was changed: " + logFailure + "; " + Storage.REMEDY));
       return;
     }
-    long aloneMillis = replica.ageMillis(context.now());
+    long aloneMillis = voters.engineFollows() ? 0 : replica.ageMillis(context.now());
     long knownAfter = voters.engineServes() ? ALONE_MILLIS : ReplicationController.SILENT_MILLIS;
     if (replica.view().created() && !voters.engineFollows() && aloneMillis > knownAfter) {
       reply.refused(

@@ -197,17 +197,6 @@ public final class ReplicationController implements Controller {
     watchers.replaceAll((peer, w) -> new Watcher(sendNews(peer, w.sentIndex()), w.untilNanos()));
   }
 
-  /**
-   * Keeps the registry on this host's disk, a while after it changed, so that a burst of changes
-   * costs one write. It is a copy: the voters hold the registry itself.
-   */
-  @Override
-  public void settle() {
-    if (saveNanos <= context.now()) {
-      save();
-    }
-  }
-
   /** Keeps the registry now, if it changed: something that goes to the disk next rests on it. */
   void save() {
     if (saveNanos != Long.MAX_VALUE) {
@@ -399,9 +388,12 @@ public final class ReplicationController implements Controller {
   /** A voter may have come up, or this host may have become one. */
   @Override
   public void runDue() {
+    if (saveNanos <= context.now()) {
+      save();
+    }
     hashes.runDue();
     boolean follows = voters.engineFollows();
-    if (follows) {
+    if (follows || followed) {
       replica.isCurrent(context.now());
     }
     if (follows != followed) {
@@ -427,6 +419,11 @@ public final class ReplicationController implements Controller {
       source = next;
       ask();
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return followed != voters.engineFollows() || hashes.isDue();
   }
 
   private void ask() {

@@ -54,8 +54,12 @@ public final class StateHashCheck {
     }
   }
 
+  boolean isDue() {
+    return publishNanos <= context.now() && voters.leads() && isComparable();
+  }
+
   public void runDue() {
-    if (publishNanos <= context.now() && voters.leads() && isComparable()) {
+    if (isDue()) {
       publishNanos = context.inMillis(PUBLISH_MILLIS);
       byte[] message =
           RegistryMessage.newBuilder().setStateHashes(published()).build().toByteArray();

@@ -32,7 +32,6 @@ public final class UpgradeController implements Controller {
     this.proposer = cluster.proposer();
   }
 
-  /** Needs no deadline: {@link EngineController} wakes the core just as often. */
   @Override
   public void runDue() {
     RegistryView view = replica.view();
@@ -58,6 +57,12 @@ public final class UpgradeController implements Controller {
             RaiseFeatureLevel.to(level + 1, view), new Ignored<>(() -> raising = false));
       }
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return replica.view().featureLevel() != enforced
+        || (enforced < context.options.maxFeatureLevel() && voters.leads());
   }
 
   public UpgradeBlockers blockers(int level) {

@@ -170,6 +170,15 @@ public final class ServiceController implements Controller {
       takeoverPollNanos = over ? Long.MAX_VALUE : context.inMillis(TAKEOVER_POLL_MILLIS);
       stale |= over;
     }
+    if (isDirty()) {
+      replan();
+    }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return servicesStale
+        || (!services.isEmpty() && (stale || topologyRevision != plans.topologyRevision()));
   }
 
   /** Whether replacing the kernel's rules now would make a service refuse connections. */
@@ -188,14 +197,11 @@ public final class ServiceController implements Controller {
                     || (cluster.directory().host(id) != null && gossip.isWhole(id)));
   }
 
-  @Override
-  public void settle() {
+  private void replan() {
     if (servicesStale) {
       servicesStale = false;
       selections.update(cluster.replica().view());
       services = selections.all().stream().map(Selection::service).toList();
-    } else if (services.isEmpty() || (!stale && topologyRevision == plans.topologyRevision())) {
-      return;
     }
     selections.update(cluster.directory().endpoints().known().with(context.self, local.records()));
     health.select(selections.all(), topologyRevision < 0);
