@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import java.math.BigInteger;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -193,17 +195,11 @@ public final class AddressChecker implements Checker {
         return false;
       }
       String[] block = text(lease, "block").split("/", -1);
-      int shift = 32 - Integer.parseInt(block[1]);
-      return number(block[0]) >>> shift == number(text(endpoint, "ip")) >>> shift;
-    }
-
-    /** An IPv4 address as a number. */
-    private static long number(String address) {
-      long number = 0;
-      for (String part : address.split("\\.", -1)) {
-        number = number << 8 | Integer.parseInt(part);
-      }
-      return number;
+      byte[] base = InetAddress.ofLiteral(block[0]).getAddress();
+      byte[] ip = InetAddress.ofLiteral(text(endpoint, "ip")).getAddress();
+      int hostBits = Byte.SIZE * base.length - Integer.parseInt(block[1]);
+      return base.length == ip.length
+          && new BigInteger(1, base).xor(new BigInteger(1, ip)).bitLength() <= hostBits;
     }
   }
 }

@@ -13,41 +13,44 @@ import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.checker.SetFullChecker;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.HistoryRecorder;
-import io.weft.simulator.scenario.FaultKind;
-import io.weft.simulator.scenario.FaultSpec;
-import io.weft.simulator.scenario.Scenario;
-import io.weft.simulator.scenario.Work;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
- * What users were told of their endpoints, in the words of the chaos suite's histories, and judged
- * by its checkers: no address twice, and nothing lost that was acknowledged.
+ * The clients' history of attaches and detaches, for the chaos suite's checkers: no address is
+ * assigned twice, and no acknowledged endpoint is lost.
  */
 final class AddressHistory {
-  /** So many hosts are read in the end; that all others agree is {@link Convergence}'s to see. */
+  /** Hosts in the final read; {@link Convergence} checks that the others agree. */
   private static final int READERS = 5;
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final Fleet fleet;
   private final HistoryRecorder history;
+  private final InvariantMonitor monitor;
+
+  /** Acknowledged and not detached since, by ID. */
+  private final Map<String, Attached> live = new TreeMap<>();
+
   private int calls;
 
-  AddressHistory(Fleet fleet) {
+  private record Attached(FleetHost host, EndpointRecord endpoint) {}
+
+  AddressHistory(Fleet fleet, InvariantMonitor monitor) {
     this.fleet = fleet;
+    this.monitor = monitor;
     this.history = fleet.history();
   }
 
-  /** One call, of a user of its own. One that is never answered stays open. */
+  /** One request, from a client of its own. It stays open if no response comes. */
   record Call(HistoryRecorder history, String user, String f, ObjectNode asked) {
-    void attached(NodeId host, EndpointRecord endpoint) {
-      history.ok(user, f, json(host, endpoint));
-    }
-
     void done() {
       history.ok(user, f, asked);
     }
 
-    /** A refusal may come when some of it is done. */
+    /** A refusal may follow a partial effect. */
     void refused(String why) {
       history.info(user, f, why);
     }
@@ -57,7 +60,38 @@ final class AddressHistory {
     return call(AddressCalls.ATTACH, JSON.objectNode().put("host", host.identity().shortForm()));
   }
 
+  void attached(Call call, FleetHost host, EndpointRecord endpoint) {
+    if (!fleet.isLarge()) {
+      look(); // the address's former owner may have been destroyed since the last check
+    }
+    history.ok(call.user(), call.f(), json(host.identity(), endpoint));
+    live.put(endpoint.id(), new Attached(host, endpoint));
+  }
+
+  /** Records the endpoints that a fault has just destroyed. Any other loss fails the history. */
+  void look() {
+    for (FleetHost host : fleet.hosts()) {
+      if (monitor.ways().exemptions().mayLoseEndpoints(host)) {
+        excuse(each -> each.host() == host && !exists(each));
+      }
+    }
+  }
+
+  private boolean exists(Attached each) {
+    HostKernel.Port port = each.host().kernel().ports().get(each.endpoint().id());
+    return port != null && monitor.ways().isThere(each.host(), port);
+  }
+
+  /** To the checkers, this is a detach with an unknown outcome. */
+  private void excuse(Predicate<Attached> lost) {
+    for (Attached each : live.values().stream().filter(lost).toList()) {
+      fleet.findings().exempt(Exemption.ADDRESS_HISTORY);
+      detaching(each.endpoint().id()).refused("lost to a fault");
+    }
+  }
+
   Call detaching(String id) {
+    live.remove(id);
     return call(AddressCalls.DETACH, JSON.objectNode().put("id", id));
   }
 
@@ -75,16 +109,18 @@ final class AddressHistory {
         .put("host", host.shortForm());
   }
 
-  /** Reads and judges; at a moment at which all hosts agree. */
+  /** Does the final reads and checks the history. Call this after convergence. */
   void judge() {
     if (calls == 0 || fleet.world().halted()) {
       return;
     }
-    if (!canBeJudged(fleet.scenario())) {
-      fleet.findings().exempt(Exemption.ADDRESS_HISTORY);
-      return;
-    }
-    for (FleetHost host : fleet.running().stream().limit(READERS).toList()) {
+    excuse(
+        each ->
+            (fleet.disruptions().silenced().contains(each.host().identity())
+                    && !each.host().running())
+                || monitor.truth().view().networkById(each.endpoint().networkId()).isEmpty());
+    int readers = fleet.scenario().expect().judges("INV-MEM-5") ? READERS : 0;
+    for (FleetHost host : fleet.running().stream().limit(readers).toList()) {
       HostCore core = host.core();
       if (core != null) {
         read(host.spec.name(), core);
@@ -95,34 +131,14 @@ final class AddressHistory {
         .checkHistory(fleet.history().history(), new AddressChecker(), new SetFullChecker());
   }
 
-  /** Whether endpoints end only when their users say so, and have addresses of IPv4. */
-  private static boolean canBeJudged(Scenario scenario) {
-    return scenario.expect().judges("INV-MEM-5")
-        && scenario.faults().stream().noneMatch(AddressHistory::endsEndpoints)
-        && scenario.workload().stream()
-            .noneMatch(
-                work ->
-                    work instanceof Work.RemoveHost
-                        || work instanceof Work.RemoveNetwork
-                        || (work instanceof Work.CreateNetwork made
-                            && made.subnet().contains(":")));
-  }
-
-  private static boolean endsEndpoints(FaultSpec fault) {
-    return switch (fault) {
-      case FaultSpec.Crash crash ->
-          crash.forMillis() == 0 || crash.loseUnsynced() || crash.tornWrite();
-      case FaultSpec.DiskCopy f -> f.kind() == FaultKind.RESTORE || f.kind() == FaultKind.MIGRATE;
-      case FaultSpec.Wipe _, FaultSpec.Leave _, FaultSpec.CorruptFile _ -> true;
-      default -> false;
-    };
-  }
-
   private void read(String observer, HostCore core) {
     ObjectNode shown = JSON.objectNode().put("observer", observer);
     ArrayNode ids = shown.putArray("ids");
     core.endpoints().values().forEach(owned -> owned.forEach(endpoint -> ids.add(endpoint.id())));
     call(AddressCalls.SHOWN, shown).done();
+    if (monitor.quorumDestroyed()) {
+      return; // replicas may disagree on the leases
+    }
     core.registry()
         .networks()
         .forEach(network -> call(AddressCalls.READ, view(observer, core, network.id())).done());

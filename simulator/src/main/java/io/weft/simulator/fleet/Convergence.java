@@ -3,7 +3,6 @@ package io.weft.simulator.fleet;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
@@ -87,7 +86,7 @@ final class Convergence {
     }
     long needed = extent == Extent.ALL ? lastEntries.getLast() : lastEntries.getFirst();
     Unmet missing = new Unmet(explain ? MAX_FINDINGS : 1);
-    boolean quorum = quorumPossible();
+    boolean quorum = !monitor.quorumDestroyed();
     if (!quorum && !toldOfNoQuorum) {
       toldOfNoQuorum = true;
       fleet.findings().exempt(Exemption.QUORUM_LOST);
@@ -139,34 +138,6 @@ final class Convergence {
                 "host " + host.number + ": " + AddressText.canonical(detail)));
       }
     }
-  }
-
-  /**
-   * Whether a majority of the voters is there, or comes back: else nobody can write to the registry
-   * any more, and nobody who needs it can start.
-   */
-  private boolean quorumPossible() {
-    EngineStatus newest = null;
-    for (FleetHost host : fleet.running()) {
-      HostCore core = host.core();
-      if (core == null || core.engine().voters().isEmpty()) {
-        continue;
-      }
-      EngineStatus status = core.engine();
-      if (newest == null || status.commitIndex() > newest.commitIndex()) {
-        newest = status;
-      }
-    }
-    List<NodeId> voters =
-        newest == null ? List.copyOf(monitor.truth().view().wantedVoters()) : newest.voterIds();
-    int there = 0;
-    for (NodeId voter : voters) {
-      FleetHost host = fleet.byId(voter);
-      // One whose disk was wiped has another id; one whose log is damaged leaves no majority of
-      // two, as one that is gone would.
-      there += host != null && comesBack(host) && !host.disk().lostLog ? 1 : 0;
-    }
-    return there * 2 > voters.size();
   }
 
   private boolean comesBack(FleetHost host) {
@@ -376,27 +347,28 @@ final class Convergence {
   }
 
   /**
-   * Where those are that this host holds failed, and has not heard to be gone for good. Nobody can
-   * tell that their kernels carry nothing any more, so the way to them stays (INV-NET-4). An agent
-   * that started after such a one had failed has none of its records, or no word of it: there the
-   * way is what the former run left, and must go with that run's keys
-   * (docs/internals/data-plane.md).
+   * The VTEPs of hosts that a fault silenced and nobody removed. Their data planes may still
+   * forward, so their entries stay (INV-NET-4). An agent that restarted and lacks such a host's
+   * record must drop the entries together with its inherited keys.
    */
   private SortedSet<InetAddress> silent(FleetHost at, HostCore core) {
-    boolean takingOver = monitor.restartedWithin(at, FORMER_KEYS_NANOS);
     SortedSet<InetAddress> silent = new TreeSet<>(AddressOrder.BY_OCTETS);
-    for (Member member : core.members()) {
-      HostRecord host = core.host(member.id());
-      if (member.state() == MemberState.FAILED && host != null) {
-        silent.add(Objects.requireNonNullElse(core.tunnelHandle(member.id()), host.vtep()));
-      } else if (member.state() == MemberState.FAILED && takingOver) {
-        silent.add(member.address().ip());
+    // Without a quorum, a committed removal may never reach this host.
+    RegistryView registry = monitor.quorumDestroyed() ? core.registry() : monitor.truth().view();
+    for (NodeId id : fleet.disruptions().silenced()) {
+      if (registry.host(id).isPresent() && !registry.active(id)) {
+        continue;
       }
-    }
-    for (KnownPeer peer : takingOver ? at.untoldPeers() : List.<KnownPeer>of()) {
-      NodeId id = peer.id();
-      if (id != null && at.holdsActive(id)) {
-        silent.add(peer.address().ip());
+      HostRecord host = core.host(id);
+      if (host != null) {
+        silent.add(Objects.requireNonNullElse(core.tunnelHandle(id), host.vtep()));
+      } else if (monitor.restartedWithin(at, FORMER_KEYS_NANOS)) {
+        core.members().stream()
+            .filter(member -> member.id().equals(id))
+            .forEach(member -> silent.add(member.address().ip()));
+        at.disk().peersAtStart.stream()
+            .filter(peer -> id.equals(peer.id()))
+            .forEach(peer -> silent.add(peer.address().ip()));
       }
     }
     return silent;

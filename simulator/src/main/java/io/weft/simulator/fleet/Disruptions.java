@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.security.identity.NodeId;
 import io.weft.simulator.scenario.Cuts;
 import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultKind;
@@ -10,8 +11,11 @@ import io.weft.simulator.scenario.Work;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** The faults injected so far. Exemptions derive from these, and from nothing an agent did. */
 final class Disruptions {
@@ -56,6 +60,8 @@ final class Disruptions {
   private final World world;
   private final List<Disruption> all = new ArrayList<>();
 
+  private final Set<NodeId> silenced = new TreeSet<>();
+
   Disruptions(Scenario scenario, World world) {
     this.scenario = scenario;
     this.world = world;
@@ -67,6 +73,23 @@ final class Disruptions {
             ? NEVER
             : Math.min(scenario.endMillis(fault), scenario.endMillis()) * NANOS_PER_MILLI;
     all.add(new Disruption(fault, world.nowNanos(), untilNanos, Cuts.of(fault, scenario.hosts())));
+  }
+
+  /** The identities that a wipe or a permanent crash has stopped; the nemesis updates this. */
+  Set<NodeId> silenced() {
+    return silenced;
+  }
+
+  /** Whether the convergence bound has passed without a fault at any point since this time. */
+  boolean settledSince(long nanos) {
+    long quietFrom = nanos;
+    for (Disruption each : all) {
+      if (each.fromNanos() <= quietFrom + recoveryNanos()) {
+        quietFrom =
+            Math.max(quietFrom, each.untilNanos() == NEVER ? each.fromNanos() : each.untilNanos());
+      }
+    }
+    return world.nowNanos() > quietFrom + recoveryNanos();
   }
 
   /** Whether such a fault was in place at or after this time. */
@@ -90,12 +113,18 @@ final class Disruptions {
 
   /** Whether the workload has had an operator remove the host. */
   boolean removalRequested(int host) {
+    return removals(host).findAny().isPresent();
+  }
+
+  boolean removalUnderWay(int host) {
+    return removals(host).anyMatch(at -> !settledSince(at));
+  }
+
+  private LongStream removals(int host) {
     return scenario.workload().stream()
-        .anyMatch(
-            work ->
-                work instanceof Work.RemoveHost remove
-                    && remove.host() == host
-                    && remove.atMillis() * NANOS_PER_MILLI <= world.nowNanos());
+        .filter(work -> work instanceof Work.RemoveHost remove && remove.host() == host)
+        .mapToLong(work -> work.atMillis() * NANOS_PER_MILLI)
+        .filter(at -> at <= world.nowNanos());
   }
 
   /** Whether a fault or an operator has ever taken the host away. */

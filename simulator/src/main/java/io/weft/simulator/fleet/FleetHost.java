@@ -1,6 +1,5 @@
 package io.weft.simulator.fleet;
 
-import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
@@ -11,7 +10,6 @@ import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EraEngine;
-import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -354,23 +352,6 @@ final class FleetHost implements Machine {
           crash(false);
           supervise();
         });
-  }
-
-  /** The peers of its last life of which gossip has told this one nothing. */
-  List<KnownPeer> untoldPeers() {
-    HostCore running = core;
-    List<NodeId> told =
-        running == null ? List.of() : running.members().stream().map(Member::id).toList();
-    return disk.peersAtStart.stream()
-        .filter(p -> p.id() != null && !told.contains(p.id()))
-        .toList();
-  }
-
-  /** Whether its copy of the registry does not say that this host has left or was removed. */
-  boolean holdsActive(NodeId other) {
-    HostCore running = core;
-    return running != null
-        && running.registry().host(other).filter(h -> h.state() != HostState.ACTIVE).isEmpty();
   }
 
   /** The address that stands for another host in its forwarding entries. */

@@ -48,7 +48,7 @@ public final class FleetRun {
     this.monitor = new InvariantMonitor(fleet);
     fleet.monitor(monitor);
     this.rivals = new Rivals(fleet, monitor);
-    this.addresses = new AddressHistory(fleet);
+    this.addresses = new AddressHistory(fleet, monitor);
     this.nemesis = new Nemesis(fleet, monitor);
     this.traffic = new Traffic(fleet, monitor, nemesis);
     this.workload = new Workload(fleet, monitor, rivals, addresses, traffic);
@@ -129,6 +129,7 @@ public final class FleetRun {
       fleet.world().runUntil(Math.min(untilNanos, fleet.world().nowNanos() + LOOK_NANOS));
       monitor.look();
       workload.look();
+      addresses.look();
     }
   }
 

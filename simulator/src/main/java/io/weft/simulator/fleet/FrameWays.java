@@ -132,9 +132,7 @@ final class FrameWays {
             .noneMatch(network -> network.vni() == port.order().vni())) {
       return true;
     }
-    Disruptions faults = fleet.disruptions();
-    if (faults.everLost(host.number)
-        || faults.since(0, fault -> fault.is(FaultKind.CORRUPT_FILE) && fault.names(host.number))) {
+    if (exemptions.mayLoseEndpoints(host)) {
       fleet.findings().exempt(Exemption.ENDPOINT_LOST);
     } else {
       fleet

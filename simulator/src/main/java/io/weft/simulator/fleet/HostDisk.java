@@ -58,6 +58,9 @@ final class HostDisk {
   /** The file of the endpoints has changed since it was last read. */
   boolean rottenEndpoints;
 
+  /** When the operator last discarded a damaged endpoint file. */
+  long endpointsDiscardedNanos = Long.MIN_VALUE;
+
   /** What the consensus engine writes, by the registry's era. */
   private final TreeMap<Long, MemoryDisk> logs = new TreeMap<>();
 

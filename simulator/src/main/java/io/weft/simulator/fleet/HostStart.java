@@ -42,6 +42,7 @@ final class HostStart {
       return false;
     }
     disk.rottenEndpoints = false;
+    disk.endpointsDiscardedNanos = host.world().nowNanos();
     disk.local = LocalState.NONE;
     host.environment().monitor().endpointsChanged();
     return true;

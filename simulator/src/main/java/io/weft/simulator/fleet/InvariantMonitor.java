@@ -35,6 +35,7 @@ final class InvariantMonitor implements HostMonitor {
 
   private final Fleet fleet;
   private final RaftTruth truth;
+  private final QuorumLoss quorum;
   private final Findings findings;
   private final Measures measures;
   private final OutageMarks outages;
@@ -68,6 +69,7 @@ final class InvariantMonitor implements HostMonitor {
         new RaftTruth(
             fleet.configuration(Map.of()).registry().quarantineMillis(),
             (invariant, detail) -> findings.violated(invariant, speaking, detail));
+    this.quorum = new QuorumLoss(fleet.host(fleet.scenario().founder().orElseThrow()).identity());
     this.addresses = new AddressMonitor(fleet, truth);
     this.tunnels = new TunnelMonitor(fleet);
     this.members = new MemberMonitor(fleet);
@@ -82,6 +84,10 @@ final class InvariantMonitor implements HostMonitor {
 
   RaftTruth truth() {
     return truth;
+  }
+
+  boolean quorumDestroyed() {
+    return quorum.isExcused();
   }
 
   FrameWays ways() {
@@ -341,6 +347,7 @@ final class InvariantMonitor implements HostMonitor {
     speaking = host;
     fleet.world().trace().add(status.term());
     truth.engineChanged(host.identity(), status);
+    quorum.engineChanged(fleet.world().nowNanos(), host.identity(), status);
     event(
         "registry-role",
         host,
@@ -410,6 +417,9 @@ final class InvariantMonitor implements HostMonitor {
     if (fleet.isLarge() && looks++ % LARGE_FLEET_STRIDE != 0) {
       return;
     }
+    SortedSet<NodeId> destroyed = new TreeSet<>(fleet.disruptions().silenced());
+    fleet.hosts().stream().filter(h -> h.disk().lostLog).forEach(h -> destroyed.add(h.identity()));
+    quorum.destroyed(fleet.world().nowNanos(), destroyed);
     addresses.look();
     members.look();
     frames.look();

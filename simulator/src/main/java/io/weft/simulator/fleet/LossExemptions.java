@@ -14,6 +14,7 @@ import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.Disruptions.Disruption;
 import io.weft.simulator.fleet.UnderlayWalk.Leg;
 import io.weft.simulator.network.NatProfile;
+import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.Protocol;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,9 @@ final class LossExemptions {
   /** A link that a fault stalled times out within this time. */
   private static final long LINK_TIMEOUT_NANOS = 15 * SECOND;
 
+  /** A fault takes effect, and a check sees the endpoints that it destroyed, within this time. */
+  private static final long DESTRUCTION_NANOS = 5 * SECOND;
+
   private final Fleet fleet;
   private final Disruptions faults;
 
@@ -47,6 +51,22 @@ final class LossExemptions {
         .filter(host -> host.identity().shortForm().equals(shortId))
         .filter(host -> faults.removalRequested(host.number))
         .forEach(host -> removedNanos.put(host.number, fleet.world().nowNanos()));
+  }
+
+  /** Whether a fault or an operator may be destroying the host's endpoints now. */
+  boolean mayLoseEndpoints(FleetHost host) {
+    long justNow = fleet.world().nowNanos() - DESTRUCTION_NANOS;
+    return host.disk().endpointsDiscardedNanos >= justNow
+        || removedNanos.getOrDefault(host.number, Long.MIN_VALUE) >= justNow
+        || faults.removalUnderWay(host.number)
+        || faults.since(
+            0,
+            fault ->
+                fault.losesHost()
+                    && fault.names(host.number)
+                    && (fault.is(FaultKind.LEAVE)
+                        ? !faults.settledSince(fault.fromNanos())
+                        : fault.fromNanos() >= justNow));
   }
 
   /**

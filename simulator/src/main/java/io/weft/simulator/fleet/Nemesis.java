@@ -310,6 +310,7 @@ final class Nemesis {
             });
     if (f.forMillis() == 0) {
       gone.add(host.number);
+      fleet.disruptions().silenced().add(host.identity());
     } else {
       lift(f, () -> fleet.world().after(STRIKE_NANOS, () -> restart(host)));
     }
@@ -356,6 +357,7 @@ final class Nemesis {
       return;
     }
     gone.remove(host.number);
+    fleet.disruptions().silenced().remove(host.identity());
     if (host.hasLeft()) {
       host.wipe();
       host.join();
@@ -370,6 +372,7 @@ final class Nemesis {
       return;
     }
     gone.remove(host.number);
+    fleet.disruptions().silenced().add(host.identity());
     host.wipe();
     fleet.world().after(RESTART_NANOS, () -> restart(host));
   }

@@ -305,7 +305,7 @@ final class Workload {
             order,
             Fleet.reply(
                 endpoint -> {
-                  call.attached(host.identity(), endpoint.record());
+                  addresses.attached(call, host, endpoint.record());
                   served(number);
                   if (ip != null) {
                     moved(host, ip);

@@ -76,6 +76,15 @@ class AddressCheckerTest {
   }
 
   @Test
+  void anIpv6AddressMustLieInItsHostsBlock() {
+    String lease = "{'network':'n','block':'fd00::100/120','holder':'a','state':'held'}";
+    read("a", lease, endpoint("e1", "fd00::1ff", "a"));
+    assertThat(new AddressChecker().check(recorder.history()).violations()).isEmpty();
+    read("a", lease, endpoint("e2", "fd00::ff", "a"));
+    assertInvalid("INV-IPAM-2", "a shows e2 at fd00::ff, outside the blocks that a holds");
+  }
+
+  @Test
   void anEndpointThatComesLateIsStaleAndOneThatGoesAgainIsLost() {
     attach("e1", "10.0.0.1", "a");
     shows("a", "'e1'");

@@ -39,6 +39,32 @@ class LossExemptionsTest {
           """)
   void aLossNeedsAFaultOnItsRouteAndWithinTheBound(
       String fault, long lostAtSeconds, @Nullable Exemption expected) {
+    Fleet fleet = after(fault, lostAtSeconds);
+    List<Leg> worked = List.of(new Leg(5, 2, false), new Leg(2, 3, true));
+    assertThat(
+            new LossExemptions(fleet)
+                .of(worked, lostAtSeconds * SECOND, List.of(new Leg(5, 1, false))))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          wipe: {hosts: [2]}           | 15 | true
+          wipe: {hosts: [2]}           | 16 | false
+          wipe: {hosts: [3]}           | 10 | false
+          for: 9s, crash: {hosts: [2]} | 10 | false
+          leave: {hosts: [2]}          | 40 | true
+          leave: {hosts: [2]}          | 41 | false
+          """)
+  void anEndpointMayVanishOnlyJustAfterItsHostWasLost(String fault, long seconds, boolean exempt) {
+    Fleet fleet = after(fault, seconds);
+    assertThat(new LossExemptions(fleet).mayLoseEndpoints(fleet.host(2))).isEqualTo(exempt);
+  }
+
+  private static Fleet after(String fault, long lostAtSeconds) {
     String text =
         """
         name: exemptions
@@ -55,10 +81,6 @@ class LossExemptionsTest {
     fleet.disruptions().injected(scenario.faults().getFirst());
     fleet.world().runUntil(lostAtSeconds * SECOND);
 
-    List<Leg> worked = List.of(new Leg(5, 2, false), new Leg(2, 3, true));
-    assertThat(
-            new LossExemptions(fleet)
-                .of(worked, lostAtSeconds * SECOND, List.of(new Leg(5, 1, false))))
-        .isEqualTo(expected);
+    return fleet;
   }
 }
