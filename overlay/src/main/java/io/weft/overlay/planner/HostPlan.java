@@ -1,5 +1,6 @@
 package io.weft.overlay.planner;
 
+import io.weft.gossip.MemberState;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -39,7 +40,8 @@ record HostPlan(
     Map<NodeId, HostRoute> routes = new LinkedHashMap<>();
     routes.put(input.self(), new HostRoute(true, null, 0));
     for (PlannedPeer peer : peers) {
-      if (peer.carries()) {
+      // Policy and routes must keep the endpoints behind an inherited tunnel (INV-POL-2).
+      if (peer.carries() || (peer.inherited() && peer.state() == MemberState.FAILED)) {
         HostRecord host = tunnels.addresses().get(peer.id());
         routes.put(
             peer.id(),

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     keys} holds associations (see {@link PeerKeys}); null when none was ever seen
  * @param keys the security associations between it and this host
  * @param alias the tunnel's handle, if another host has the peer's address
+ * @param inherited whether the kernel may still have the previous agent's tunnel to it
  */
 public record PlannedPeer(
     NodeId id,
@@ -24,11 +25,12 @@ public record PlannedPeer(
     @Nullable HostRecord host,
     PeerKeys keys,
     @Nullable InetAddress alias,
-    TunnelPath path) {
+    TunnelPath path,
+    boolean inherited) {
   /** A peer that is reached at its own address. */
   public PlannedPeer(
       NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
-    this(id, state, generation, host, keys, null, TunnelPath.HOME);
+    this(id, state, generation, host, keys, null, TunnelPath.HOME, false);
   }
 
   /** The address that stands for the peer in the data plane. */

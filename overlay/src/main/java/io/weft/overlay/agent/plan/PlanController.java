@@ -149,7 +149,8 @@ public final class PlanController implements Controller {
               directory.host(member.id()),
               tunnels.keys(member.id()),
               directory.isAliased(member.id()) ? directory.tunnelHandle(member.id()) : null,
-              paths.path(member.id())));
+              paths.path(member.id()),
+              takeover.awaits(member.id())));
     }
     HostOptions options = context.options;
     return new PlannerInput(

@@ -87,6 +87,15 @@ public final class TakeoverController implements Controller {
     return formerKeys ? desired : desired.withoutFormerKeys();
   }
 
+  /** Whether the previous agent's tunnel to a peer, if it had one, is still left in place. */
+  public boolean awaits(NodeId id) {
+    if (!context.options.ranBefore() || settled.equals(Settled.ALL) || isGone(id)) {
+      return false;
+    }
+    InetAddress handle = directory.tunnelHandle(id);
+    return handle != null && !settled.contains(handle);
+  }
+
   /** Somebody may have been shut out, and is to get nothing more. */
   void registryChanged() {
     if (lookNanos != Long.MAX_VALUE) {
