@@ -1,20 +1,17 @@
 package io.weft.gossip;
 
 /**
- * Which parts of the failure detector work beside SWIM's probes, suspicions and refutations (Das,
- * Gupta and Motivala 2002). A host runs with all of them; experiments leave some out to see what
- * each is good for.
- *
- * @param localHealth a node that does badly probes less often and waits longer (Lifeguard, section
- *     IV-A)
- * @param decayingSuspicion a suspicion lasts long and gets shorter with each who finds the same
- *     (Lifeguard, section IV-B)
- * @param buddy a suspect is told so in whatever probes or answers it (Lifeguard, section IV-C)
- * @param witnesses several look for themselves when a member is suspected, what they agree on is
- *     believed soon, and nobody is failed by one other's word
- * @param measuredTimeouts an answer is waited for as long as the member's round trips need
- * @param restraint a node that is called failed again and again while it hears little does not
- *     refute it before it is well
+ * Selects the failure detector's extensions to SWIM (Das, Gupta and Motivala 2002). Production
+ * enables all of them; experiments disable some to measure their effect.
+ * @param localHealth an unhealthy node probes less often and waits longer (Lifeguard, section IV-A)
+ * @param decayingSuspicion the suspicion timeout shrinks with each independent confirmation
+ * (Lifeguard, section IV-B)
+ * @param buddy pings and acks to a suspect notify it of the suspicion (Lifeguard, section IV-C)
+ * @param witnesses several members probe a suspect, and their agreement shortens the timeout; a
+ * single peer's failure report counts only as a suspicion
+ * @param measuredTimeouts probe timeouts follow each member's measured round-trip time
+ * @param restraint flap damping: an unhealthy node that is repeatedly declared failed stops
+ * refuting until it recovers
  */
 public record Detector(
     boolean localHealth,
@@ -23,12 +20,18 @@ public record Detector(
     boolean witnesses,
     boolean measuredTimeouts,
     boolean restraint) {
-  /** SWIM alone. */
+  /**
+   * Plain SWIM.
+   */
   public static final Detector SWIM = new Detector(false, false, false, false, false, false);
 
-  /** Lifeguard whole. */
+  /**
+   * SWIM with all Lifeguard extensions.
+   */
   public static final Detector LIFEGUARD = new Detector(true, true, true, false, false, false);
 
-  /** All there is. */
+  /**
+   * All extensions; the default.
+   */
   public static final Detector WEFT = new Detector(true, true, true, true, true, true);
 }

@@ -3,44 +3,36 @@ package io.weft.gossip;
 import java.util.function.Consumer;
 
 /**
- * The knobs of the gossip and link cores. All times in milliseconds.
- *
- * @param probeIntervalMillis one member is probed each interval, and up to twenty more where one
- *     answered nobody; a probe that nobody answered within it (later where the round trip is long)
- *     makes a suspicion
- * @param probeTimeoutMillis after this time without a direct answer others are asked to probe, and
- *     the link is tried, as long as the member's round trip is not known; then after three round
- *     trips, at least 100 ms (or this, if it is less) and at most three probe intervals or 2 s,
- *     whichever is longer
- * @param indirectProbes how many others are asked
- * @param suspicionMultiplier a suspicion that too few share is at its shortest this times
- *     log10(members) (at least 1) times the probe interval. What three have found, of five members
- *     or more, is believed after 2.5 intervals, and not before one interval (from a hundred members
- *     on log10(members) / 2 of them) has passed since the third of them was heard of
- * @param suspicionMaxMultiplier an unconfirmed suspicion lasts this many times longer (Lifeguard,
- *     section IV-B)
- * @param localHealthMax how far this node's own bad health may stretch its probes: times (1 + this)
- *     at most
- * @param gossipIntervalMillis news are sent out each interval while there are any
- * @param gossipNodes to how many members each time; twice as many while records queue up
- * @param retransmitMultiplier each piece of news is sent this times log10(members + 1) times,
- *     rounded up
- * @param syncIntervalMillis a digest goes to one random member each interval
- * @param datagramBudgetBytes the largest plain datagram (INV-SYN-3)
- * @param deadRetentionMillis for how long a member that left is remembered; failed ones are never
- *     forgotten by time
- * @param tombstoneMillis for how long a deleted record's tombstone is kept
- * @param supersededMillis for how long the records of a member's last generation stay while the new
- *     ones are fetched, from the last that came
- * @param reconnectMinMillis a failed member, a seed or a link is tried again after a random part of
- *     this, doubling ...
- * @param reconnectMaxMillis ... up to this for links (full jitter)
- * @param deadProbeMaxMillis ... and up to this for probes of failed members and seeds
- * @param leaveLingerMillis for how long a leaving node goes on telling so
- * @param refutationHoldMillis who was called failed several times, or suspected many times, within
- *     minutes, while of its own probes about four in ten or more got no direct answer, refutes it
- *     only when that has not been so for this time; 0: always at once
- * @param detector which parts of the failure detector work; all, but in experiments
+ * Settings of the gossip and link cores. Times are in milliseconds.
+ * @param probeIntervalMillis time between probes. A probe still unacknowledged after one interval
+ * (longer on slow paths) raises a suspicion. A confirmed silence triggers up to 20 extra probes
+ * @param probeTimeoutMillis wait for a direct ack before probing indirectly and over the link. Once
+ * a member's round-trip time is known, the wait is three round trips: at least the smaller of 100
+ * ms and this value, at most the larger of three probe intervals and 2 s
+ * @param indirectProbes number of members that probe indirectly
+ * @param suspicionMultiplier the minimum timeout of an uncorroborated suspicion is this times
+ * max(1, log10(members)) probe intervals. With five or more members, three accusers cut it to 2.5
+ * intervals, but at least max(1, log10(members) / 2) intervals follow the third accusation
+ * @param suspicionMaxMultiplier ratio of the initial suspicion timeout to the minimum (Lifeguard,
+ * section IV-B)
+ * @param localHealthMax poor local health multiplies probe times by at most 1 + this
+ * @param gossipIntervalMillis time between gossip rounds while updates are queued
+ * @param gossipNodes fanout of a round; doubled while records are backlogged
+ * @param retransmitMultiplier each update is sent this times ceil(log10(members + 1)) times
+ * @param syncIntervalMillis time between anti-entropy exchanges with a random member
+ * @param datagramBudgetBytes maximum datagram size before encryption (INV-SYN-3)
+ * @param deadRetentionMillis how long a member that left is retained; failed members never expire
+ * @param tombstoneMillis how long a deleted record's tombstone is retained
+ * @param supersededMillis how long a previous generation's records stay visible after the last
+ * republished record arrived
+ * @param reconnectMinMillis initial reconnect backoff; doubles on each failure, with full jitter
+ * @param reconnectMaxMillis maximum backoff for links
+ * @param deadProbeMaxMillis maximum backoff for pings to failed members and seeds
+ * @param leaveLingerMillis how long a leaving node keeps announcing its departure
+ * @param refutationHoldMillis flap damping: how long a flapping node must stay healthy before it
+ * refutes again; 0 disables damping. A node is flapping if it is accused repeatedly within minutes
+ * while about 40% or more of its own probes get no direct ack
+ * @param detector the enabled failure detector extensions
  */
 public record GossipConfig(
     long probeIntervalMillis,
@@ -64,7 +56,9 @@ public record GossipConfig(
     long refutationHoldMillis,
     Detector detector) {
 
-  /** Below this a datagram cannot hold the largest ping with its two member items. */
+  /**
+   * The smallest budget that fits the largest ping and its two member items.
+   */
   public static final int MIN_DATAGRAM_BUDGET_BYTES = 600;
 
   public GossipConfig {
@@ -115,12 +109,16 @@ public record GossipConfig(
     }
   }
 
-  /** What suits a data centre or a campus. */
+  /**
+   * Returns settings for a data centre or campus network.
+   */
   public static GossipConfig defaults() {
     return new Knobs().config();
   }
 
-  /** The same with other probe times. */
+  /**
+   * Returns a copy with the given probe interval and timeout.
+   */
   public GossipConfig withProbe(long intervalMillis, long timeoutMillis) {
     return with(
         knobs -> {
@@ -129,12 +127,16 @@ public record GossipConfig(
         });
   }
 
-  /** The same with another budget for datagrams. */
+  /**
+   * Returns a copy with the given maximum datagram size.
+   */
   public GossipConfig withDatagramBudgetBytes(int bytes) {
     return with(knobs -> knobs.datagramBudgetBytes = bytes);
   }
 
-  /** The same with other lifetimes of what is gone. */
+  /**
+   * Returns a copy with the given retention of departed members and tombstones.
+   */
   public GossipConfig withRetention(long deadMillis, long tombstonesMillis) {
     return with(
         knobs -> {
@@ -143,7 +145,9 @@ public record GossipConfig(
         });
   }
 
-  /** The same with another patience with suspects. */
+  /**
+   * Returns a copy with the given suspicion settings.
+   */
   public GossipConfig withSuspicion(int multiplier, int maxMultiplier, int maxLocalHealth) {
     return with(
         knobs -> {
@@ -153,12 +157,16 @@ public record GossipConfig(
         });
   }
 
-  /** The same with another time for which who comes and goes has to be well. */
+  /**
+   * Returns a copy with the given hold time for flap damping.
+   */
   public GossipConfig withRefutationHoldMillis(long millis) {
     return with(knobs -> knobs.refutationHoldMillis = millis);
   }
 
-  /** The same with other parts of the failure detector at work. */
+  /**
+   * Returns a copy with the given failure detector extensions.
+   */
   public GossipConfig withDetector(Detector parts) {
     return with(knobs -> knobs.detector = parts);
   }
@@ -189,7 +197,9 @@ public record GossipConfig(
     return knobs.config();
   }
 
-  /** The knobs by name, at their defaults until they are turned. */
+  /**
+   * Mutable settings, initialized to the defaults.
+   */
   private static final class Knobs {
     private long probeIntervalMillis = 1_000;
     private long probeTimeoutMillis = 500;

@@ -6,20 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One member as this node sees it now.
- *
+ * A snapshot of this node's view of a member.
  * @param id the hash of its public key
- * @param name a label for people; not unique, may change
- * @param address where its datagrams and links are reached
- * @param state what is believed of its life
- * @param incarnation raised by the member alone, to refute what others say of its life
- * @param generation rises with each start of the member's process; a higher one supersedes all of a
- *     lower one
- * @param version the highest version of the member's own records that this node holds
- * @param rttMillis the lesser of the last two round trips of direct probes, in milliseconds; -1
- *     while unknown
- * @param labels the member's labels
- * @param degraded whether it is present, but answers this node's probes by TCP only
+ * @param name a display name; not unique, and may change
+ * @param address its address for datagrams and links
+ * @param state its liveness
+ * @param incarnation raised only by the member itself, to refute a suspicion or failure
+ * @param generation increases on each restart; a higher one supersedes all state of a lower one
+ * @param version the highest version of its records that this node holds
+ * @param rttMillis the smaller of the last two direct probes' round-trip times; -1 if unknown
+ * @param labels its labels
+ * @param degraded whether it is present but acknowledges probes only over TCP
  */
 public record Member(
     NodeId id,
@@ -33,7 +30,9 @@ public record Member(
     SortedMap<String, String> labels,
     boolean degraded) {
 
-  /** What it means that one is degraded, for people. */
+  /**
+   * The human-readable cause reported for a degraded member.
+   */
   public static final String DEGRADED_CAUSE = "answers over its link only: its UDP seems blocked";
 
   public Member {
@@ -43,7 +42,9 @@ public record Member(
             : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
-  /** Whether its records count: it is alive, or only suspected. */
+  /**
+   * Whether the member is alive or suspected. Only then are its records visible.
+   */
   public boolean present() {
     return state == MemberState.ALIVE || state == MemberState.SUSPECT;
   }

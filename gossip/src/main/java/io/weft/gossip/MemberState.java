@@ -1,19 +1,24 @@
 package io.weft.gossip;
 
 /**
- * What is believed of a member's life. The order is the order of precedence at one and the same
- * (generation, incarnation): a later state overrides an earlier one (SWIM, Das et al. 2002, section
- * 4.2).
+ * A member's liveness. For equal generation and incarnation, a later constant overrides an earlier
+ * one (SWIM, Das et al. 2002, section 4.2).
  */
 public enum MemberState {
-  /** It answers, or somebody vouches for it. */
+  /**
+   * Responding to probes, or reported alive by a peer.
+   */
   ALIVE,
-  /** It did not answer somebody; it has the suspicion's time to refute. */
+  /**
+   * Missed a probe, and can refute until the suspicion times out.
+   */
   SUSPECT,
-  /** Its suspicion ran out unrefuted. Its records are hidden, and it is probed on, for ever. */
+  /**
+   * The suspicion timed out. Its records are hidden, and reconnection is retried indefinitely.
+   */
   FAILED,
   /**
-   * It said goodbye, or was declared to have left. Only a higher life of its own brings it back.
+   * Left gracefully or was forced to leave. It can return only with a higher generation.
    */
   LEFT
 }

@@ -6,10 +6,9 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 
 /**
- * An IP address and a port, never a name: resolving names is left to whoever reads configuration.
- *
+ * An IP address and port. Callers resolve host names.
  * @param ip IPv4 or IPv6
- * @param port 0 to 65535; 0 only to ask a transport for any free one
+ * @param port 0 to 65535; 0 only to bind an ephemeral port
  */
 public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAddress> {
 
@@ -21,12 +20,13 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
     }
   }
 
-  /** The same as a socket address. */
   public static PeerAddress of(InetSocketAddress socket) {
     return new PeerAddress(socket.getAddress(), socket.getPort());
   }
 
-  /** From 4 or 16 raw bytes. */
+  /**
+   * Creates an address from 4 or 16 raw bytes.
+   */
   public static PeerAddress of(byte[] ip, int port) {
     try {
       return new PeerAddress(InetAddress.getByAddress(ip), port);
@@ -36,9 +36,8 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
   }
 
   /**
-   * Reads {@code 10.0.0.1:7940} or {@code [fd00::1]:7940}; no names are resolved.
-   *
-   * @throws IllegalArgumentException with one line that says what is wrong
+   * Parses {@code 10.0.0.1:7940} or {@code [fd00::1]:7940} without resolving names.
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static PeerAddress parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -74,12 +73,13 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
         "'" + text + "' is not an address (" + why + "): write 10.0.0.1:7940 or [fd00::1]:7940");
   }
 
-  /** Whether both are of IPv4, or both of IPv6. */
+  /**
+   * Whether both addresses are of the same IP version.
+   */
   public boolean hasFamilyOf(InetAddress other) {
     return ip.getClass().equals(other.getClass());
   }
 
-  /** For the socket APIs. */
   public InetSocketAddress socketAddress() {
     return new InetSocketAddress(ip, port);
   }

@@ -3,18 +3,17 @@ package io.weft.gossip;
 import io.weft.security.identity.NodeId;
 
 /**
- * A question that somebody asks of this member.
- *
- * @param from who asks
+ * A query received by this member.
+ * @param from the originating member
  * @param fromName that member's name
- * @param generation the asker's, and
- * @param number which of its questions it is: by these the answer finds its question
- * @param ltime Lamport time, as of a {@link UserEvent}
- * @param name what is asked
- * @param payload what goes with it
- * @param timeoutMillis how long the asker waits in all
+ * @param generation that member's generation
+ * @param number its sequence number; with the generation, matches a response to the query
+ * @param ltime Lamport time, as in {@link UserEvent}
+ * @param name the query's name
+ * @param payload application data
+ * @param timeoutMillis how long the originator waits for responses
  */
-@SuppressWarnings("ArrayRecordComponent") // in passing: never compared
+@SuppressWarnings("ArrayRecordComponent") // never compared
 public record Query(
     NodeId from,
     String fromName,

@@ -8,23 +8,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whom a query asks.
- *
- * @param nodes only these; empty: all
- * @param labels only those that have all of these labels
+ * Selects the members that a query targets.
+ * @param nodes the target IDs; empty matches all
+ * @param labels labels that a target must all have
  */
 public record QueryFilter(SortedSet<NodeId> nodes, SortedMap<String, String> labels) {
-  /** Everybody. */
+  /**
+   * Matches every member.
+   */
   public static final QueryFilter ALL = new QueryFilter(new TreeSet<>(), new TreeMap<>());
 
   /**
-   * Copies both.
-   *
-   * @throws IllegalArgumentException with one line when a label has no value
+   * Copies both collections.
+   * @throws IllegalArgumentException if a label has no value
    */
   public QueryFilter {
     for (var label : labels.entrySet()) {
-      // Neither is null by its type; but what reads requests knows no such types.
+      // Deserialized requests can contain nulls despite the declared types.
       if ((Object) label.getKey() == null || (Object) label.getValue() == null) {
         throw new IllegalArgumentException(
             "filter label '" + label.getKey() + "' has no value; set one or omit the label");

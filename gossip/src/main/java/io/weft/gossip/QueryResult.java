@@ -5,12 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a query.
- *
- * @param ltime Lamport time of the query
- * @param responses who said that it has come, in the order in which that came
- * @param missing members that were there and asked, and said nothing in time, by identity
- * @param leftOut answers that were not kept, because there were too many bytes of them already
+ * The outcome of a query.
+ * @param ltime the query's Lamport time
+ * @param responses acknowledgements and responses, in order of arrival
+ * @param missing targeted members that did not reply in time, sorted by ID
+ * @param leftOut number of responses dropped because of the total size limit
  */
 public record QueryResult(long ltime, List<Response> responses, List<Member> missing, int leftOut) {
   public QueryResult {
@@ -19,15 +18,16 @@ public record QueryResult(long ltime, List<Response> responses, List<Member> mis
   }
 
   /**
-   * What one member said.
-   *
-   * @param answer null when it has said only that the query has come
-   * @param millis from the question to this
+   * One member's reply.
+   * @param answer the response payload; null if the member only acknowledged the query
+   * @param millis time from sending the query to receiving this reply
    */
-  @SuppressWarnings("ArrayRecordComponent") // in passing: never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Response(NodeId id, String name, byte @Nullable [] answer, long millis) {}
 
-  /** How many have answered. */
+  /**
+   * Returns the number of replies with a payload.
+   */
   public long answers() {
     return responses.stream().filter(r -> r.answer() != null).count();
   }

@@ -3,15 +3,13 @@ package io.weft.gossip;
 import io.weft.security.identity.NodeId;
 
 /**
- * An event that a user fired at some member, as it has come here.
- *
- * @param from the member where it was fired
+ * A user event received by this member.
+ * @param from the originating member
  * @param fromName that member's name
- * @param ltime Lamport time: an event that was fired where this one had been seen has a higher one.
- *     Ordered by this, then by {@code from}, events stand in the same order at all members; they
- *     are told as they come, mostly in that order
- * @param name what kind of event it is; 1 to 128 bytes in UTF-8, no control characters
- * @param payload what goes with it; a copy for each listener is not made, so leave it as it is
+ * @param ltime Lamport time: higher than that of any event the originator had seen. Sorting by this
+ * and then {@code from} gives the same order on all members; delivery order may differ
+ * @param name 1 to 128 bytes of UTF-8, without control characters
+ * @param payload application data; shared between listeners, so do not modify it
  */
-@SuppressWarnings("ArrayRecordComponent") // in passing: never compared
+@SuppressWarnings("ArrayRecordComponent") // never compared
 public record UserEvent(NodeId from, String fromName, long ltime, String name, byte[] payload) {}

@@ -1,7 +1,7 @@
 /**
- * Membership by SWIM and versioned owner records by incremental sync. This package holds the words
- * that all others share; the deciding core is in {@code core}, links in {@code link}, bytes in
- * {@code wire}, the world in {@code transport}.
+ * SWIM membership and incrementally replicated, versioned records. This package has the shared
+ * value types. The protocol is in {@code core}, connection management in {@code link}, encoding in
+ * {@code wire} and I/O in {@code transport}.
  */
 @NullMarked
 @PublicApi

@@ -6,30 +6,38 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's place, and how far it may be trusted. In milliseconds: a few Euclidean axes for the way
- * through the network, and a height above them for the node's own access to it, which every round
- * trip to it takes (Dabek, Cox, Kaashoek and Morris: Vivaldi, SIGCOMM 2004, section 5.4).
- *
- * <p>On the wire it is {@value #BYTES} bytes: the axes, height, adjustment and error, each as an
- * IEEE 754 binary16, high byte first. That keeps 11 bits of each, 0.05 ms of 100.
+ * A network coordinate and its error estimate. Euclidean axes model the network core, and a height
+ * models the node's access link, all in milliseconds (Dabek, Cox, Kaashoek and Morris: Vivaldi,
+ * SIGCOMM 2004, section 5.4).
+ * <p>The encoding has {@value #BYTES} bytes: axes, height, adjustment and error, each a big-endian
+ * IEEE 754 binary16. Its 11 bits of precision resolve 0.05 ms at 100 ms.
  */
 public final class Coordinate {
-  /** Few are enough (Ledlie, Gardner and Seltzer, NSDI 2007, section 3.4). */
+  /**
+   * A few dimensions suffice (Ledlie, Gardner and Seltzer, NSDI 2007, section 3.4).
+   */
   public static final int AXES = 4;
 
-  /** How long it is on the wire. */
+  /**
+   * The encoded size.
+   */
   public static final int BYTES = (AXES + 3) * Short.BYTES;
 
-  /** No access is for nothing: keeps distances above 0. */
+  /**
+   * Keeps distances positive.
+   */
   static final double MIN_HEIGHT_MILLIS = 0.01;
 
-  /** The error of a place that was only guessed, and the greatest there is. */
+  /**
+   * Also the initial error.
+   */
   static final double MAX_ERROR = 1.5;
 
-  /** Nobody is as sure as that. */
   static final double MIN_ERROR = 0.01;
 
-  /** No axis, height or adjustment goes beyond: no round trip of use takes so long. */
+  /**
+   * Bounds the axes, height and adjustment; no usable path is slower.
+   */
   static final double MAX_MILLIS = 10_000;
 
   private static final Coordinate START =
@@ -40,7 +48,9 @@ public final class Coordinate {
   private final double adjustmentMillis;
   private final double error;
 
-  /** Takes over the array. */
+  /**
+   * Takes ownership of the array.
+   */
   Coordinate(double[] axes, double heightMillis, double adjustmentMillis, double error) {
     this.axes = axes;
     this.heightMillis = heightMillis;
@@ -48,17 +58,23 @@ public final class Coordinate {
     this.error = error;
   }
 
-  /** Where a node is that has measured nothing yet. */
+  /**
+   * Returns the coordinate of a node without samples.
+   */
   public static Coordinate start() {
     return START;
   }
 
-  /** Whether anything was measured to find it. */
+  /**
+   * Whether this coordinate is based on measurements.
+   */
   public boolean found() {
     return error < MAX_ERROR;
   }
 
-  /** How far estimates from here are off, as a share of the round trip: 0.01 to 1.5. */
+  /**
+   * Returns the relative error of estimates, from 0.01 to 1.5.
+   */
   public double error() {
     return error;
   }
@@ -71,19 +87,25 @@ public final class Coordinate {
     return axes[i];
   }
 
-  /** The estimated round trip between two places, in milliseconds; the same both ways. */
+  /**
+   * Estimates the round-trip time to another coordinate. The estimate is symmetric.
+   */
   public double roundTripMillis(Coordinate other) {
     double raw = rawMillis(other);
     double adjusted = raw + adjustmentMillis + other.adjustmentMillis;
     return adjusted > 0 ? adjusted : raw;
   }
 
-  /** The distance as the places say it. */
+  /**
+   * The distance without adjustments.
+   */
   double rawMillis(Coordinate other) {
     return axesMillis(other) + heightMillis + other.heightMillis;
   }
 
-  /** Through the network alone. */
+  /**
+   * The Euclidean distance, without heights.
+   */
   double axesMillis(Coordinate other) {
     double sum = 0;
     for (int i = 0; i < AXES; i++) {
@@ -93,12 +115,16 @@ public final class Coordinate {
     return Math.sqrt(sum);
   }
 
-  /** The axes as they go on the wire, the first in the highest bits. */
+  /**
+   * Returns the encoded axes, the first in the highest bits.
+   */
   public long axesBits() {
     return bits(bits(bits(bits(0, axes[0]), axes[1]), axes[2]), axes[3]);
   }
 
-  /** Height, adjustment and error as they go on the wire, in the lower six bytes; never 0. */
+  /**
+   * Returns the encoded height, adjustment and error in the low six bytes; never 0.
+   */
   public long restBits() {
     return bits(bits(bits(0, heightMillis), adjustmentMillis), error);
   }
@@ -107,7 +133,9 @@ public final class Coordinate {
     return before << Short.SIZE | Short.toUnsignedLong(Float.floatToFloat16((float) next));
   }
 
-  /** The coordinate of these bits; null when no place is like that. */
+  /**
+   * Decodes a coordinate; returns null if a component is out of range.
+   */
   public static @Nullable Coordinate ofBits(long axesBits, long restBits) {
     double[] axes = new double[AXES];
     boolean sane = true;
@@ -126,7 +154,9 @@ public final class Coordinate {
     return Float.float16ToFloat((short) (bits >>> (place * Short.SIZE)));
   }
 
-  /** As it goes on the wire. */
+  /**
+   * Returns the wire encoding.
+   */
   public ByteString bytes() {
     byte[] bytes = new byte[BYTES];
     write(axesBits(), bytes, 0, Long.BYTES);
@@ -140,7 +170,9 @@ public final class Coordinate {
     }
   }
 
-  /** What came from the wire; null when it has another length, or no place is like that. */
+  /**
+   * Decodes a coordinate; returns null if the length is wrong or a component is out of range.
+   */
   public static @Nullable Coordinate read(ByteString bytes) {
     if (bytes.size() != BYTES) {
       return null;
@@ -156,7 +188,9 @@ public final class Coordinate {
     return bits;
   }
 
-  /** False for what is no number, too. */
+  /**
+   * Also false for NaN.
+   */
   private static boolean within(double millis) {
     return Math.abs(millis) <= MAX_MILLIS;
   }

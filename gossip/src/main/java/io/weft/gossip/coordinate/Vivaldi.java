@@ -4,49 +4,54 @@ import com.google.protobuf.ByteString;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds a node its place: each measured round trip is a spring between two places, and moves this
- * end of it a little towards rest (Dabek et al., figure 3, and section 5.4 for heights). With
- * gravity, so that all places together do not drift away (Ledlie et al., 2007), and an adjustment,
- * which is what the last round trips were longer or shorter than the places say (Lee, Zhang, Sahu
- * and Saha: On Suitability of Euclidean Embedding for Host-Based Network Coordinate Systems,
- * IEEE/ACM Transactions on Networking 18(1), 2010). Its constants are those of Vivaldi, and what
- * serf ships for window, errors and height.
- *
- * <p>A peer may lie about its place and delay its answers. So no one round trip moves the place by
- * more than a quarter of a typical one of this node, which two of three are not longer than: a peer
- * that lies counts as one of all. No clock and no randomness of its own.
+ * Maintains this node's coordinate with the Vivaldi spring model (Dabek et al., figure 3, and
+ * section 5.4 for heights). Gravity prevents drift (Ledlie et al., 2007), and an adjustment term
+ * absorbs recent residuals (Lee, Zhang, Sahu and Saha: On Suitability of Euclidean Embedding for
+ * Host-Based Network Coordinate Systems, IEEE/ACM Transactions on Networking 18(1), 2010).
+ * Constants follow Vivaldi, and serf for the window, error and height.
+ * <p>A peer can lie about its coordinate or delay its acks, so one sample moves the coordinate by
+ * at most a quarter of this node's typical (67th percentile) round-trip time.
  */
 public final class Vivaldi {
-  /** How much one round trip may change the error. */
+  /**
+   * Maximum weight of one sample in the error estimate.
+   */
   private static final double ERROR_SHARE = 0.25;
 
-  /** How much of what is amiss one round trip may mend. */
+  /**
+   * Maximum fraction of the residual that one sample corrects.
+   */
   private static final double MEND_SHARE = 0.25;
 
-  /** The adjustment is taken from so many round trips. */
+  /**
+   * Number of samples averaged for the adjustment.
+   */
   private static final int WINDOW = 20;
 
-  /** What is pulled back in a step is the square of the distance from the middle by this. */
+  /**
+   * Each step pulls towards the origin by (distance / this) squared.
+   */
   private static final double GRAVITY_MILLIS = 500;
 
-  /** A shorter round trip is not told from this one. */
   private static final double MIN_ROUND_TRIP_MILLIS = 0.01;
 
-  /** However short round trips are, a step may be so long. */
+  /**
+   * Lower bound of the step limit.
+   */
   private static final double MIN_REACH_MILLIS = 0.1;
 
-  // By so much the typical round trip is raised by each that is longer, and lowered by each that is
-  // not: it comes to rest where two of three are not longer.
+  // Factors for samples above and below the typical RTT; it converges to the 67th percentile.
   private static final double TYPICAL_UP = 1.5625;
   private static final double TYPICAL_DOWN = 1.25;
 
-  /** Two places that are nearer than this are one: any direction leads apart. */
+  /**
+   * Closer coordinates coincide, and separate in a random direction.
+   */
   private static final double ONE_PLACE_MILLIS = 1e-6;
 
   private final RandomGenerator random;
 
-  // This node's place, as a Coordinate has it. Here, and changed in place, as it moves with each
-  // answer to a probe: one that is new each time would be two objects more to make and to wait for.
+  // The coordinate is updated in place, to avoid two allocations and cache misses per ack.
   private final double[] axes = new double[Coordinate.AXES];
   private double heightMillis = Coordinate.MIN_HEIGHT_MILLIS;
   private double adjustmentMillis;
@@ -58,28 +63,30 @@ public final class Vivaldi {
   private double typicalMillis;
 
   /**
-   * A node that has measured nothing.
-   *
-   * @param random for the way apart of two that are at one place
+   * Starts at the origin.
+   * @param random picks a direction when two coordinates coincide
    */
   public Vivaldi(RandomGenerator random) {
     this.random = random;
   }
 
-  /** Where this node is. */
+  /**
+   * Returns this node's coordinate.
+   */
   public Coordinate own() {
     return new Coordinate(axes.clone(), heightMillis, adjustmentMillis, error);
   }
 
-  /** That, as it goes on the wire. */
+  /**
+   * Returns this node's encoded coordinate.
+   */
   public ByteString bytes() {
     return own().bytes();
   }
 
   /**
-   * Moves, for a round trip to a peer at this place.
-   *
-   * @param roundTripMillis not a number, and what is longer than any place is far, change nothing
+   * Updates the coordinate with a sample.
+   * @param roundTripMillis ignored if NaN or above 10 s
    */
   public void measured(double roundTripMillis, Coordinate peer) {
     if (!(roundTripMillis <= Coordinate.MAX_MILLIS)) {
@@ -102,7 +109,6 @@ public final class Vivaldi {
     adjustmentMillis = adjustment(Math.clamp(left, -reach, reach));
   }
 
-  /** As {@link Coordinate#axesMillis}, from here. */
   private double axesMillis(Coordinate peer) {
     double sum = 0;
     for (int i = 0; i < axes.length; i++) {
@@ -112,12 +118,13 @@ public final class Vivaldi {
     return Math.sqrt(sum);
   }
 
-  /** As {@link Coordinate#rawMillis}, from here. */
   private double rawMillis(double between, Coordinate peer) {
     return between + heightMillis + peer.heightMillis();
   }
 
-  /** How far a step may go, after this round trip. */
+  /**
+   * Updates the typical RTT and returns the step limit.
+   */
   private double reach(double rtt) {
     double typical =
         typicalMillis == 0
@@ -128,10 +135,9 @@ public final class Vivaldi {
   }
 
   /**
-   * A step away from the peer's place, or towards it when it is below 0.
-   *
-   * @param between how far the places are apart along the axes
-   * @param raw and with both heights
+   * Moves away from the peer, or towards it if {@code step} is negative.
+   * @param between the Euclidean distance
+   * @param raw the distance including both heights
    */
   private void move(Coordinate peer, double between, double raw, double step) {
     double height = heightMillis;
@@ -148,7 +154,7 @@ public final class Vivaldi {
       height += scale * (height + peer.heightMillis());
     }
     double length = length(axes);
-    double pull = length / (GRAVITY_MILLIS * GRAVITY_MILLIS); // its square, by the length
+    double pull = length / (GRAVITY_MILLIS * GRAVITY_MILLIS); // (length / gravity)^2 / length
     for (int i = 0; i < axes.length; i++) {
       axes[i] = Math.clamp(axes[i] - pull * axes[i], -Coordinate.MAX_MILLIS, Coordinate.MAX_MILLIS);
     }
@@ -179,7 +185,9 @@ public final class Vivaldi {
     return Math.sqrt(sum);
   }
 
-  /** Half of what the last round trips were amiss on average: the other half is the peers'. */
+  /**
+   * Half the mean recent residual; the peer contributes the other half.
+   */
   private double adjustment(double amissMillis) {
     amissSum += (float) amissMillis - amiss[next];
     amiss[next] = (float) amissMillis;

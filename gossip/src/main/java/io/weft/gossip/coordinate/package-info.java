@@ -1,6 +1,6 @@
 /**
- * Network coordinates: each node finds itself a place in a small space, so that the distance of two
- * places tells the round trip between two nodes, also of two that never measured each other.
+ * Network coordinates, which estimate the round-trip time between any two nodes without a direct
+ * measurement.
  */
 @NullMarked
 package io.weft.gossip.coordinate;

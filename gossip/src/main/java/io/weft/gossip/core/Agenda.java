@@ -1,76 +1,103 @@
 package io.weft.gossip.core;
 
 /**
- * What is asked after every message, of all the parts of one core together: when each is next due,
- * and whether it has anything to tell. Each part writes its own line here when that changes, which
- * is seldom. Were it kept with the parts, each turn would read a dozen objects to learn that there
- * is nothing to do; and of a thousand simulated hosts, whose turns alternate, none lies in a cache.
- *
- * <p>Times are on the caller's clock, {@link Long#MAX_VALUE} for never.
+ * Deadlines and pending-work flags of all components of one core. Components update their fields on
+ * change, so an idle step reads one object instead of a dozen. That avoids cache misses when a
+ * thousand simulated hosts take turns.
+ * <p>Times are on the caller's clock; {@link Long#MAX_VALUE} means never.
  */
 final class Agenda {
-  /** When this turn is. */
   long nowNanos;
 
-  /** When the next probe is due; {@link Prober}'s, as is the next. */
+  /**
+   * Set by {@link Prober}.
+   */
   long nextProbeNanos;
 
-  /** When the first of the open probes is due for something. */
+  /**
+   * Earliest deadline in {@link OpenProbes}.
+   */
   long openProbesNanos = Long.MAX_VALUE;
 
-  /** When the first of the pings for others is due for something; {@link Relays}'. */
+  /**
+   * Earliest deadline in {@link Relays}.
+   */
   long relaysNanos = Long.MAX_VALUE;
 
-  /** When the first suspicion ends; {@link Roster}'s. */
+  /**
+   * Earliest suspicion timeout in {@link Roster}.
+   */
   long suspicionNanos = Long.MAX_VALUE;
 
-  /** When the first left-over of a former life is to be dropped; {@link RecordStore}'s. */
+  /**
+   * Earliest expiry of stale records in {@link RecordStore}.
+   */
   long leftoverNanos = Long.MAX_VALUE;
 
-  /** When the first open query ends; {@link Questions}'. */
+  /**
+   * Earliest deadline in {@link Questions}.
+   */
   long questionNanos = Long.MAX_VALUE;
 
-  /** When the next comparison that had to wait may begin; {@link Reunions}'. */
+  /**
+   * Next deferred exchange in {@link Reunions}.
+   */
   long reunionNanos = Long.MAX_VALUE;
 
-  /** How many accusations and suspects wait for the prober; {@link Tips}'. */
+  /**
+   * Number of entries in {@link Tips}.
+   */
   int tips;
 
-  /** Whether any member failed or left; {@link Roster}'s. */
+  /**
+   * Whether {@link Roster} has a member that failed or left.
+   */
   boolean gone;
 
-  /** Whether somebody holds more of any owner's records than this node; {@link RecordStore}'s. */
+  /**
+   * Whether {@link RecordStore} is known to be missing records.
+   */
   boolean behind;
 
-  /** Whether any records grow old: tombstones, left-overs; {@link RecordStore}'s. */
+  /**
+   * Whether {@link RecordStore} has tombstones or stale records to expire.
+   */
   boolean aging;
 
-  /** Whether anything of members or records is to be told; {@link News}'s. */
+  /**
+   * Whether {@link News} has member or record updates queued.
+   */
   boolean news;
 
-  /** Whether any event or query of users is to be told; {@link Broadcasts}'. */
+  /**
+   * Whether {@link Broadcasts} has events or queries queued.
+   */
   boolean untold;
 
-  /** Whether any event or query is kept; {@link Broadcasts}'. */
+  /**
+   * Whether {@link Broadcasts} retains any events or queries.
+   */
   boolean kept;
 
-  /** Whether anybody of the cluster was heard; {@link Broadcasts}'. */
+  /**
+   * Whether any message from the cluster has arrived; set by {@link Broadcasts}.
+   */
   boolean joined;
 
-  /** Whether there is anything to tell. */
   boolean tidings() {
     return news || untold;
   }
 
-  /** When the first part is due that works whether or not this node is leaving. */
+  /**
+   * The earliest deadline that also applies while leaving.
+   */
   long nextNanos() {
     return Math.min(Math.min(suspicionNanos, reunionNanos), Math.min(leftoverNanos, questionNanos));
   }
 
-  /** When the prober and its relays are due: at once while there are tips. */
   long nextProberNanos() {
     return tips > 0
-        ? Long.MIN_VALUE / 2 // far in the past, and far from overflow
+        ? Long.MIN_VALUE / 2 // overdue, but safe from overflow
         : Math.min(nextProbeNanos, Math.min(openProbesNanos, relaysNanos));
   }
 }

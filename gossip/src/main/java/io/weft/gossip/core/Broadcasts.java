@@ -14,55 +14,59 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events and queries on their way to all: which have come, which are still to be told on, and the
- * recent ones for those who were away. Lamport's clock stands here too.
- *
- * <p>Each is told a number of times that grows with the logarithm of the cluster, the least told
- * first, behind what is told of members; but one that finds no room for {@link #PATIENCE} messages
- * goes first once, so that nothing starves.
- *
- * <p>Bounds: {@link #MAX_KEPT} are kept, of one owner {@link #MAX_KEPT_OF_ONE}; when all places are
- * taken, the owner that has most gives up its oldest. So an owner that floods displaces nothing of
- * others that hold no more than their share, and of that no more than {@link #MAX_KEPT_OF_ONE}
- * places. Which have come is remembered by number ({@link FiredBy}), for each owner that ever fired
- * and is a member.
+ * Deduplicates and retransmits user events and queries, retains recent ones for catch-up, and keeps
+ * the Lamport clock.
+ * <p>Each item is sent O(log n) times, least transmitted first, after member updates. To prevent
+ * starvation, one item gets priority after {@link #PATIENCE} messages without room.
+ * <p>At most {@link #MAX_KEPT} items are retained, {@link #MAX_KEPT_OF_ONE} per owner. When the
+ * buffer is full, the owner with the most items loses its oldest, so a flood cannot evict owners
+ * within their fair share. Each member that has sent an item has a {@link FiredBy}.
  */
 final class Broadcasts {
-  /** The most events and queries that are kept. */
   static final int MAX_KEPT = 1_024;
 
-  /** Of one owner. */
   static final int MAX_KEPT_OF_ONE = 128;
 
-  /** So many own ones may wait to be told for the first time; then no more are taken. */
+  /**
+   * New local items are rejected while this many await their first transmission.
+   */
   static final int MAX_UNTOLD = 64;
 
-  /** For whom was away no longer than this, events are kept. */
+  /**
+   * How long events are retained for catch-up.
+   */
   static final long RECENT_MILLIS = 300_000;
 
   /**
-   * Here the clock stands still: what is fired from then on has this time, and those of one time go
-   * by their owners. Only somebody who winds the clocks comes so far; times beyond it no codec
-   * takes.
+   * The clock saturates at the codec's limit, after which items are ordered by owner. Only a
+   * malicious peer can drive it this far.
    */
   static final long MAX_LTIME = 1L << 60;
 
-  /** After so many messages without room, one goes first. */
   static final int PATIENCE = 8;
 
-  /** Of a datagram, what stands around an event or query, the sender's own item among it. */
+  /**
+   * Datagram overhead around an item, including the sender's member item.
+   */
   static final int FRAME_BYTES = 320;
 
-  /** Behind one that does not fit a shorter one may, but not behind many. */
+  /**
+   * Filling a message stops after this many items did not fit.
+   */
   private static final int MISFITS = 4;
 
-  /** What became of an item that came. */
   enum Verdict {
-    /** To be told here, and on. */
+    /**
+     * Deliver and forward.
+     */
     NEW,
-    /** It has come before, or may have: it is too old to know. */
+    /**
+     * A duplicate, or too old to tell.
+     */
     KNOWN,
-    /** Fired before this node was a member, or not in force any more. */
+    /**
+     * Sent before this node joined, or expired.
+     */
     PAST
   }
 
@@ -86,7 +90,7 @@ final class Broadcasts {
   private static final Comparator<Kept> LEAST_TOLD_FIRST =
       Comparator.<Kept>comparingInt(k -> k.timesTold).thenComparingLong(k -> k.order);
 
-  // By the marks of the owners' ids.
+  // Keyed by the owner's ID prefix.
   private final TreeMap<Long, FiredBy> come = new TreeMap<>();
   private final TreeMap<Long, Deque<Kept>> kept = new TreeMap<>();
 
@@ -98,14 +102,18 @@ final class Broadcasts {
   private int keptCount;
   private int passedOver;
 
-  /** When this node became a member; without meaning before. */
+  /**
+   * When this node joined; undefined until then.
+   */
   private long sinceNanos;
 
   Broadcasts(Agenda agenda) {
     this.agenda = agenda;
   }
 
-  /** Somebody of the cluster was heard: what is fired from here on is for this node. */
+  /**
+   * Records first contact with the cluster. Only items sent after it are delivered.
+   */
   void joined() {
     if (!agenda.joined) {
       agenda.joined = true;
@@ -113,13 +121,17 @@ final class Broadcasts {
     }
   }
 
-  /** This node is a member from its beginning. */
+  /**
+   * Treats this node as having always been a member.
+   */
   void joinedLongAgo() {
     agenda.joined = true;
     sinceNanos = Long.MIN_VALUE / 2;
   }
 
-  /** Whether too many own ones wait. */
+  /**
+   * Whether too many local items are unsent.
+   */
   boolean full(NodeId self) {
     long waiting =
         kept.getOrDefault(mark(self), new ArrayDeque<>()).stream()
@@ -129,9 +141,8 @@ final class Broadcasts {
   }
 
   /**
-   * This node's own.
-   *
-   * @param alone nobody is there to be told; whoever comes back is told at the sync
+   * Creates a local item.
+   * @param alone whether no peer is present; returning peers then get it through anti-entropy
    */
   UserItem fire(
       NodeId self,
@@ -149,7 +160,9 @@ final class Broadcasts {
     return item;
   }
 
-  /** One that came; whoever fired it is a member. */
+  /**
+   * Processes a received item whose owner is a member.
+   */
   Verdict take(UserItem item) {
     witness(item.ltime());
     FiredBy before = come.get(mark(item.owner()));
@@ -165,20 +178,18 @@ final class Broadcasts {
     return Verdict.NEW;
   }
 
-  /** What this node's Lamport clock says: the time of the last item that it knows. */
   long clock() {
     return clock;
   }
 
   /**
-   * Somebody's clock says this. None is too far ahead to be taken: a member that is new is behind
-   * by as much as the cluster is old.
+   * Advances the Lamport clock. Any jump is accepted, since a new member can be arbitrarily far
+   * behind.
    */
   void witness(long ltime) {
     clock = Math.max(clock, Math.min(ltime, MAX_LTIME));
   }
 
-  /** How long it is worth telling. */
   private static long lifeMillis(UserItem item) {
     UserItem.Asking asking = item.asking();
     return asking == null ? RECENT_MILLIS : Math.min(RECENT_MILLIS, asking.timeoutMillis());
@@ -218,7 +229,9 @@ final class Broadcasts {
     agenda.kept = keptCount > 0;
   }
 
-  /** The oldest of this owner. */
+  /**
+   * Evicts the owner's oldest item.
+   */
   private void drop(long owner) {
     Deque<Kept> items = kept.get(owner);
     Kept oldest = items == null ? null : items.pollFirst();
@@ -231,7 +244,6 @@ final class Broadcasts {
     }
   }
 
-  /** Those whose time is over are kept no longer. */
   void expire() {
     if (keptCount == 0) {
       return;
@@ -252,31 +264,30 @@ final class Broadcasts {
     return true;
   }
 
-  /** Owners that are members no more are forgotten. */
   void forget(NodeId owner) {
     come.remove(mark(owner));
   }
 
   /**
-   * Whether an item of this run of its owner is taken, when the owner is in that run now. Not of a
-   * run to come, or one forged item would silence the owner for ever; nor of a former one when
-   * nothing of the owner is remembered, as it may have been told before the owner left and was
-   * forgotten.
-   *
-   * @param owner the mark of its id
+   * Rejects future generations, or one forged item would silence the owner permanently. Rejects
+   * past ones if the owner has no deduplication state, since they may have been delivered before it
+   * was forgotten.
+   * @param owner the owner's ID prefix
    */
   boolean ofARunToTake(long generation, long ownersGeneration, long owner) {
     return generation == ownersGeneration
         || (generation < ownersGeneration && come.containsKey(owner));
   }
 
-  /** Whether one has been passed over so often that it goes first. */
+  /**
+   * Whether an item is starving and gets priority.
+   */
   boolean overdue() {
     return passedOver >= PATIENCE;
   }
 
   /**
-   * Adds what fits to a message, at most so many; one that was told {@code limit} times is done.
+   * Adds up to {@code atMost} items, and dequeues those sent {@code limit} times.
    */
   void fill(Draft draft, @Nullable NodeId receiver, int clusterSize, int limit, int atMost) {
     if (untold.isEmpty()) {
@@ -303,9 +314,9 @@ final class Broadcasts {
         tooLarge.add(item);
       }
     }
-    tooLarge.forEach(untold::remove); // only a link has room: whoever asks there may have them
+    tooLarge.forEach(untold::remove); // still available through catch-up over a link
     if (clusterSize <= 2) {
-      idle.forEach(untold::remove); // nobody is left to be told of them
+      idle.forEach(untold::remove); // no other peer to send them to
     }
     for (Kept item : told) {
       untold.remove(item);
@@ -325,7 +336,9 @@ final class Broadcasts {
     return item.item.aged(item.ageMillis(agenda.nowNanos));
   }
 
-  /** What is kept of these, each once however often it is named; of those that are not, nothing. */
+  /**
+   * Returns the requested items that are retained, without duplicates.
+   */
   List<UserItem> find(List<Body.Holdings.Held> wanted) {
     TreeMap<Long, TreeMap<Long, TreeSet<Long>>> numbers = new TreeMap<>(); // owner, generation
     for (Body.Holdings.Held held : wanted) {
@@ -347,7 +360,9 @@ final class Broadcasts {
     return found;
   }
 
-  /** All that are kept, by owner, the newest first. */
+  /**
+   * Lists the retained items by owner, newest first.
+   */
   List<Body.Holdings.Held> holdings() {
     List<Body.Holdings.Held> all = new ArrayList<>();
     kept.forEach(
@@ -364,7 +379,9 @@ final class Broadcasts {
     return all;
   }
 
-  /** Those of them that have not come. */
+  /**
+   * Returns those not yet received.
+   */
   List<Body.Holdings.Held> lacking(List<Body.Holdings.Held> others) {
     List<Body.Holdings.Held> lacking = new ArrayList<>();
     for (Body.Holdings.Held held : others) {

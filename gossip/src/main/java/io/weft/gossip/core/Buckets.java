@@ -10,16 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The whole table in a few numbers: members fall into buckets by their identity, and each bucket
- * has the sum of the hashes of all that is known of its members. Kept up with each change. Two
- * nodes whose sums are equal hold the same; it guards against nothing but chance. Members that left
- * do not count: nodes forget them at different times.
+ * Incremental hashes of the whole table, for anti-entropy. Members are bucketed by ID, and each
+ * bucket sums the hashes of its members' state. The hash is not cryptographic. Members that left
+ * are excluded, because nodes forget them at different times.
  */
 final class Buckets {
   private final long[] sums = new long[Body.Summary.BUCKETS];
   private long total;
 
-  /** The bucket of a member. */
   static int of(NodeId id) {
     return Math.floorMod(id.hashCode(), Body.Summary.BUCKETS);
   }
@@ -33,7 +31,6 @@ final class Buckets {
     total += hash;
   }
 
-  /** What is believed of a member; 0 for one that left. */
   static long hash(MemberItem item) {
     if (item.state() == MemberState.LEFT) {
       return 0;
@@ -46,12 +43,13 @@ final class Buckets {
     return mix(hash, item.name().hashCode());
   }
 
-  /** How far an owner's records are known, and what lives of them. */
   static long hash(OwnerDigest digest) {
     return mix(mix(mix(1, digest.generation()), digest.head()), digest.content());
   }
 
-  /** A record; 0 for a tombstone, which nodes drop at different times. */
+  /**
+   * Tombstones hash to 0, because nodes collect them at different times.
+   */
   static long hash(RecordItem item) {
     byte[] value = item.value();
     return value == null
@@ -59,7 +57,6 @@ final class Buckets {
         : mix(mix(item.version(), item.key().hashCode()), Arrays.hashCode(value));
   }
 
-  /** All in one number. */
   long total() {
     return total;
   }
@@ -68,7 +65,9 @@ final class Buckets {
     return Arrays.stream(sums).boxed().toList();
   }
 
-  /** A bit for each bucket that somebody else has otherwise. */
+  /**
+   * Returns a bit mask of the buckets that differ.
+   */
   long differing(List<Long> theirs) {
     long mask = 0;
     for (int i = 0; i < sums.length; i++) {
@@ -77,7 +76,9 @@ final class Buckets {
     return mask;
   }
 
-  /** After SplitMix64's finalizer (Steele, Lea and Flood, 2014). */
+  /**
+   * Based on SplitMix64's finalizer (Steele, Lea and Flood, 2014).
+   */
   private static long mix(long hash, long value) {
     long z = (hash ^ value) + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

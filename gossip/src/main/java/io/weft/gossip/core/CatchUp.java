@@ -10,11 +10,13 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets those that were away have the users' events and queries that they missed: members tell each
- * other which recent ones they hold, and fetch those that they lack.
+ * Anti-entropy for user events and queries: peers list their recent items and fetch those they
+ * missed.
  */
 final class CatchUp {
-  /** In so many messages at most goes what one peer lacks; what is more, at the next sync. */
+  /**
+   * Limit per response; the rest waits for the next exchange.
+   */
   private static final int MAX_MESSAGES = 8;
 
   private final GossipConfig config;
@@ -23,10 +25,14 @@ final class CatchUp {
   private final Broadcasts broadcasts;
   private final RandomGenerator random;
 
-  /** Who was told of the recent ones since the last periodic sync. */
+  /**
+   * Peers that received an offer since the last periodic exchange.
+   */
   private final TreeSet<NodeId> offered = new TreeSet<>();
 
-  /** When members were last sent what they wanted. */
+  /**
+   * When each peer's last request was served.
+   */
   private final TreeMap<NodeId, Long> servedNanos = new TreeMap<>();
 
   CatchUp(
@@ -42,7 +48,6 @@ final class CatchUp {
     this.random = random;
   }
 
-  /** Tells a member which recent ones there are, if any: at the periodic sync with it. */
   void periodic(Turn turn, MemberEntry peer) {
     offered.clear();
     servedNanos.values().removeIf(last -> !recent(turn, last));
@@ -52,8 +57,7 @@ final class CatchUp {
   }
 
   /**
-   * The same of somebody who has just joined or may have been away, and what time it is: not more
-   * than once between two syncs.
+   * Sends the list of recent items and the Lamport time, at most once per peer and sync interval.
    */
   void offer(Turn turn, NodeId to) {
     MemberEntry peer = members.get(to);
@@ -72,7 +76,6 @@ final class CatchUp {
     outbox.sendDraft(turn, peer.id(), peer.item.address(), draft, body);
   }
 
-  /** A member says what it holds, or what it wants. */
   void onHoldings(Turn turn, NodeId sender, Body.Holdings holdings) {
     MemberEntry peer = members.get(sender);
     if (peer == null) {
@@ -85,7 +88,7 @@ final class CatchUp {
         sendHoldings(turn, peer, lacking, true);
       }
       if (broadcasts.keptCount() > 0) {
-        offer(turn, sender); // so that one comparison brings both level
+        offer(turn, sender); // so that one exchange repairs both sides
       }
       return;
     }
@@ -97,7 +100,7 @@ final class CatchUp {
   }
 
   /**
-   * Within a gossip interval: who asks more often is not answered, as he may not be who he says.
+   * Limits responses to one per gossip interval, since the requester may be spoofed.
    */
   private boolean recent(Turn turn, long lastNanos) {
     return turn.nowNanos() - lastNanos < config.gossipIntervalMillis() * Turn.NANOS_PER_MILLI;
@@ -109,7 +112,7 @@ final class CatchUp {
       Body news = new Body.News();
       Draft draft = outbox.draft(peer.id(), news);
       while (next < items.size() && (draft.add(items.get(next)) || draft.isEmpty())) {
-        next++; // one that an empty message has no room for is left out
+        next++; // skips an item too large for an empty message
       }
       if (!draft.isEmpty()) {
         outbox.sendDraft(turn, peer.id(), peer.item.address(), draft, news);
@@ -117,7 +120,9 @@ final class CatchUp {
     }
   }
 
-  /** Without this node's own, and without those that {@link UserTraffic#take} would not take. */
+  /**
+   * Filters out local items and those that {@link UserTraffic#take} would reject.
+   */
   private List<Body.Holdings.Held> possible(List<Body.Holdings.Held> lacking) {
     if (lacking.isEmpty()) {
       return lacking;
@@ -130,7 +135,7 @@ final class CatchUp {
         .filter(
             h -> {
               Long generation = generations.get(h.owner());
-              // Of whom nothing is known yet may well be by the time the answer comes.
+              // An unknown owner may be known by the time the response arrives.
               return h.owner() != self
                   && (generation == null
                       || broadcasts.ofARunToTake(h.generation(), generation, h.owner()));

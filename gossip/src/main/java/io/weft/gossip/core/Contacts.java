@@ -14,28 +14,31 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries for ever to reach whom this node cannot reach now: failed members, and seeds where nobody
- * alive is known. So any partition heals unaided, however long it was (INV-MEM-5). A few each
- * interval, each with a backoff that ends at some seconds.
+ * Pings failed members and unreached seeds indefinitely, so that a partition of any length heals
+ * unaided (INV-MEM-5). Sends a few pings per interval, with backoff capped at a few seconds.
  */
 final class Contacts {
-  /** The most failed members, and the most seeds, that are greeted each probe interval. */
+  /**
+   * Applies separately to failed members and to seeds.
+   */
   static final int MAX_GREETINGS_PER_INTERVAL = 3;
 
-  /** The most seeds. */
   static final int MAX_SEEDS = 64;
 
-  /** The most greetings whose answer is waited for; the oldest are given up. */
+  /**
+   * The oldest unacknowledged pings are forgotten beyond this.
+   */
   static final int MAX_OPEN_GREETINGS = 1_024;
 
-  /** Doubling stops here. */
   private static final int MAX_EXPONENT = 16;
 
   private static final class Seed {
     int tries;
     long nextNanos;
 
-    /** Who was there when last looked. */
+    /**
+     * Cached member at this address.
+     */
     @Nullable MemberEntry member;
   }
 
@@ -46,7 +49,9 @@ final class Contacts {
   private final TreeMap<PeerAddress, Seed> seeds = new TreeMap<>();
   private final TreeSet<Long> greetings = new TreeSet<>();
 
-  /** The roster's count when nobody was gone and each seed was a member; -1: not so. */
+  /**
+   * The change count at which there was nothing to reconnect, or -1.
+   */
   private long settledAt = -1;
 
   Contacts(GossipConfig config, Members members, Prober prober, RandomGenerator random) {
@@ -102,7 +107,9 @@ final class Contacts {
     }
   }
 
-  /** Whether each is a member that is present. */
+  /**
+   * Returns whether every seed is a present member.
+   */
   private boolean greetSeeds(Turn turn) {
     boolean all = true;
     List<Map.Entry<PeerAddress, Seed>> due = new ArrayList<>();
@@ -118,7 +125,7 @@ final class Contacts {
         }
       }
     }
-    // Whoever waits longest: else dead seeds would keep the one that lives from its turn.
+    // Longest waiting first, so that dead seeds cannot starve a live one.
     due.sort(Comparator.comparingLong(e -> e.getValue().nextNanos));
     for (var e : due.subList(0, Math.min(due.size(), MAX_GREETINGS_PER_INTERVAL))) {
       greetSeed(turn, e.getKey(), e.getValue());
@@ -126,7 +133,6 @@ final class Contacts {
     return all;
   }
 
-  /** Whether a member that is present has the seed's address. */
   private boolean somebodyAt(PeerAddress address, Seed seed) {
     MemberEntry known = seed.member;
     if (known != null && known.present() && known.item.address().equals(address)) {
@@ -142,17 +148,20 @@ final class Contacts {
     return false;
   }
 
-  /** Whether this answers a greeting: then the two should tell each other all. */
+  /**
+   * Whether the ack matches a reconnect ping, which calls for a full exchange.
+   */
   boolean answered(long sequence) {
     return greetings.remove(sequence);
   }
 
-  /** Greets a member at once. */
   void greet(Turn turn, MemberEntry entry) {
     remember(prober.greet(turn, entry.item.address(), entry));
   }
 
-  /** Greets whoever is at the other end of a new link and is no member that is known here. */
+  /**
+   * Pings an unknown peer over its new link.
+   */
   void greetStranger(Turn turn, NodeId peer) {
     remember(prober.greetByLink(turn, peer));
   }

@@ -7,14 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The last lives of members that were forgotten, so that old hearsay does not bring them back. */
+/**
+ * The last generations of forgotten members, so that stale gossip cannot resurrect them.
+ */
 final class Departed {
-  /** The most that are kept; the oldest make room. */
   static final int MAX_DEPARTED = 4_096;
 
   private final SequencedMap<NodeId, MemberItem> ends = new LinkedHashMap<>();
 
-  /** This life is over, however it ended. */
   void add(MemberItem last) {
     if (ends.size() >= MAX_DEPARTED) {
       ends.pollFirstEntry();
@@ -22,17 +22,20 @@ final class Departed {
     ends.put(last.id(), last.with(MemberState.LEFT, null));
   }
 
-  /** It is back in a later life. */
   void remove(NodeId id) {
     ends.remove(id);
   }
 
-  /** The word that ended this member's last life; null if it was not forgotten. */
+  /**
+   * Returns the member's final LEFT item, or null if it was not forgotten.
+   */
   @Nullable MemberItem endOf(NodeId id) {
     return ends.get(id);
   }
 
-  /** Whether this life is over, and has no say any more. */
+  /**
+   * Whether the item belongs to a generation that has ended.
+   */
   boolean isOver(MemberItem life) {
     MemberItem end = endOf(life.id());
     return end != null && life.generation() <= end.generation();

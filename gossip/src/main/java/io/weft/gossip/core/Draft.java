@@ -12,9 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message in the making that stays within a budget of bytes (INV-SYN-3). */
+/**
+ * Builds a message within a byte budget (INV-SYN-3).
+ */
 final class Draft {
-  /** Above what the frame of a list of digests takes. */
+  /**
+   * Upper bound on the overhead of a digest list.
+   */
   private static final int LIST_BYTES = 12;
 
   private final GossipCodec codec;
@@ -22,13 +26,15 @@ final class Draft {
   private final Body frame;
   private final int budgetBytes;
 
-  /** Reckoned when first asked for: to most messages nothing is added. */
+  /**
+   * Computed lazily, since most messages carry no updates.
+   */
   private int bytes = -1;
 
   private @Nullable NodeId first;
   private @Nullable UserItem firstUser;
 
-  // Made with the first that is added: most messages carry none.
+  // Allocated lazily.
   private List<ByteString> members = List.of();
   private List<ByteString> deltas = List.of();
   private List<ByteString> users = List.of();
@@ -57,7 +63,9 @@ final class Draft {
     return true;
   }
 
-  /** Adds what goes before all news; no news of the same member are added then. */
+  /**
+   * Adds a priority item, which suppresses queued updates about the same member.
+   */
   void addFirst(MemberItem item) {
     if (add(item)) {
       first = item.id();
@@ -83,7 +91,9 @@ final class Draft {
     return true;
   }
 
-  /** Whether this is the first of its kind that went in: it may have gone before all news. */
+  /**
+   * Whether this was the first user item added, possibly ahead of the updates.
+   */
   boolean tells(UserItem item) {
     return firstUser != null
         && firstUser.number() == item.number()
@@ -100,7 +110,7 @@ final class Draft {
   }
 
   /**
-   * As many of these, and of their numbers, as there is room for; they are to be part of the body.
+   * Reserves space for as many entries as fit, and returns them for the body.
    */
   List<Body.Holdings.Held> fitting(List<Body.Holdings.Held> all) {
     List<Body.Holdings.Held> fitting = new ArrayList<>();
@@ -124,7 +134,9 @@ final class Draft {
         held.owner(), held.generation(), held.numbers().subList(0, count));
   }
 
-  /** Whether a message of this budget has room for it when nothing but its frame is in. */
+  /**
+   * Whether the item would fit an otherwise empty message.
+   */
   boolean mayFit(UserItem item, int frameBytes) {
     return GossipCodec.sizeOf(codec.encode(item)) <= budgetBytes - frameBytes;
   }
@@ -143,7 +155,9 @@ final class Draft {
     return true;
   }
 
-  /** Whether an item of this member went in before all news. */
+  /**
+   * Whether the priority item is about this member.
+   */
   boolean names(NodeId id) {
     return id.equals(first);
   }

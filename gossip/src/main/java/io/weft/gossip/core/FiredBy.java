@@ -1,18 +1,19 @@
 package io.weft.gossip.core;
 
 /**
- * Which of one owner's events and queries have come: the highest number, and a bit for each of the
- * {@link #WIDTH} up to it. Lower ones count as having come.
+ * A sliding window over the last {@link #WIDTH} sequence numbers of one owner's events and queries.
+ * Older numbers count as seen.
  */
 final class FiredBy {
-  /** More than are kept of one owner, so that what is still told is told apart. */
+  /**
+   * Exceeds the per-owner retention, so it covers every item still circulating.
+   */
   static final int WIDTH = 256;
 
   private final long[] seen = new long[WIDTH / Long.SIZE];
   private long generation = -1;
   private long highest;
 
-  /** Whether this one has not come yet, as far as one can tell. */
   boolean lacks(long itsGeneration, long number) {
     if (itsGeneration != generation) {
       return itsGeneration > generation;
@@ -20,7 +21,6 @@ final class FiredBy {
     return number > highest || (number > highest - WIDTH && (word(number) & bit(number)) == 0);
   }
 
-  /** It has come. */
   void add(long itsGeneration, long number) {
     if (itsGeneration > generation) {
       generation = itsGeneration;

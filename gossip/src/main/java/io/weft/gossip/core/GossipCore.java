@@ -24,17 +24,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Membership and owner records of one node: who is there, who answers, and what each has written.
- *
- * <p>Liveness is SWIM's: {@link Prober} finds who does not answer, {@link Members} holds suspicions
- * and the table, {@link News} spreads what changed on whatever is sent anyway, {@link Contacts}
- * tries for ever those who are lost. State is apart from it: {@link OwnerRecords} holds a prefix of
- * each owner's history, {@link Sync} brings two nodes level. {@link Outbox} keeps every datagram
- * within its budget.
- *
- * <p>No clock, socket, thread or randomness of its own; one caller at a time. Time may stand still
- * between steps, but not go back. A host that starts should put its records before it joins, so
- * that its peers see them as one.
+ * One node's membership and record replication, as a deterministic state machine.
+ * <p>Liveness follows SWIM: {@link Prober} probes, {@link Members} holds the table and suspicions,
+ * {@link News} piggybacks updates, and {@link Contacts} retries lost members. Records replicate
+ * separately: {@link OwnerRecords} holds a prefix of each owner's history, and {@link Sync} repairs
+ * differences. {@link Outbox} keeps datagrams within budget.
+ * <p>Not thread-safe. The caller supplies I/O, randomness and a time that never decreases. Write
+ * the initial records before joining, so that peers see them together.
  */
 public final class GossipCore {
   private final GossipConfig config;
@@ -56,7 +52,9 @@ public final class GossipCore {
   private final CatchUp catchUp;
   private final Receiver receiver;
 
-  /** What {@link #members()} returned since the last change. */
+  /**
+   * Cached result of {@link #members()}.
+   */
   private @Nullable List<Member> listed;
 
   private boolean stepping;
@@ -69,14 +67,13 @@ public final class GossipCore {
   private long leaveNanos = Long.MAX_VALUE;
 
   /**
-   * A node that knows only itself.
-   *
-   * @param self its identity
+   * Creates a node that knows only itself.
+   * @param self its ID
    * @param name at most {@link MemberItem#MAX_NAME_BYTES} bytes
-   * @param address where others reach it
-   * @param generation above that of every earlier start of this node
-   * @param signer with the key of this identity
-   * @param random every choice is drawn from here
+   * @param address its advertised address
+   * @param generation higher than at any earlier start of this node
+   * @param signer signs with this node's identity key
+   * @param random the only source of randomness
    */
   public GossipCore(
       GossipConfig config,
@@ -91,8 +88,7 @@ public final class GossipCore {
   }
 
   /**
-   * As above, with a codec that others use as well, in the same thread: simulated nodes by the
-   * thousand read the same again and again.
+   * Creates a node with a shared codec, so that simulated nodes on one thread share its caches.
    */
   public GossipCore(
       GossipConfig config,
@@ -151,8 +147,7 @@ public final class GossipCore {
   }
 
   /**
-   * Takes one input, then does all that is due at this time. Nothing that peers send makes it
-   * throw.
+   * Processes one input, then runs due timers. Input from peers never causes an exception.
    */
   public void step(long nowNanos, GossipInput input, GossipEffects out) {
     if (silent) {
@@ -197,9 +192,8 @@ public final class GossipCore {
   }
 
   /**
-   * Lets this node know others, and all that they hold of their own, as if it had heard of them
-   * long ago: nothing of it is news, and nobody is told. For simulated fleets that begin grown up;
-   * before the first step.
+   * Preloads members and their records without gossip or events, so that a simulated fleet starts
+   * converged. Call before the first step.
    */
   public void assume(List<Known> others) {
     others.forEach(members::assume);
@@ -207,21 +201,23 @@ public final class GossipCore {
     broadcasts.joinedLongAgo();
   }
 
-  /** This node as others may assume it. */
+  /**
+   * Returns a snapshot of this node for {@link #assume}.
+   */
   public Known known() {
     return new Known(members.self(), new OwnerRecords(own(), null));
   }
 
   /**
-   * When the next {@link GossipInput.Timer} is due, on the caller's clock: a time in the past for
-   * at once (so before the first step), {@link Long#MAX_VALUE} for never.
+   * Returns when the next {@link GossipInput.Timer} is due on the caller's clock: a past time for
+   * immediately (as before the first step), {@link Long#MAX_VALUE} for never.
    */
   public long nextDeadlineNanos() {
     if (silent) {
       return Long.MAX_VALUE;
     }
     if (!started) {
-      return Long.MIN_VALUE / 2; // far in the past, and far from overflow
+      return Long.MIN_VALUE / 2; // overdue, but safe from overflow
     }
     long next = Math.min(agenda.nextNanos(), Math.min(leaveNanos, nextSyncNanos));
     if (!leaving) {
@@ -230,12 +226,16 @@ public final class GossipCore {
     return hasNews() ? Math.min(next, nextGossipNanos) : next;
   }
 
-  /** This node itself. */
+  /**
+   * Returns the local member.
+   */
   public Member self() {
     return members.selfView();
   }
 
-  /** All members by identity, this node among them, the gone ones too. */
+  /**
+   * Returns all members sorted by ID, including this node and those that failed or left.
+   */
   public List<Member> members() {
     if (listed == null || stepping) {
       List<Member> all = new ArrayList<>();
@@ -247,7 +247,6 @@ public final class GossipCore {
     return listed;
   }
 
-  /** One member. */
   public Optional<Member> member(NodeId id) {
     if (id.equals(members.self().id())) {
       return Optional.of(members.selfView());
@@ -256,8 +255,7 @@ public final class GossipCore {
   }
 
   /**
-   * Owner to key to value of all records under a prefix whose owner is alive or suspected. The
-   * values are copies.
+   * Returns copies of the records under a prefix, by owner and key, for alive and suspected owners.
    */
   public SortedMap<NodeId, SortedMap<String, byte[]>> records(String keyPrefix) {
     TreeMap<NodeId, SortedMap<String, byte[]>> result = new TreeMap<>();
@@ -270,7 +268,9 @@ public final class GossipCore {
     return result;
   }
 
-  /** As {@link #records} of one owner, also of one that has failed; none of one that has left. */
+  /**
+   * Like {@link #records} for one owner, even a failed one. Empty if the owner left.
+   */
   public SortedMap<String, byte[]> lastRecords(NodeId owner, String keyPrefix) {
     OwnerRecords records = store.get(owner);
     SortedMap<String, byte[]> values =
@@ -280,14 +280,16 @@ public final class GossipCore {
   }
 
   /**
-   * Tells of each owner that has not left a number that stays the same only while its {@link
-   * #lastRecords} do: whoever has read them need not again.
+   * Reports a revision for each owner that has not left. It changes whenever the owner's {@link
+   * #lastRecords} do, so callers can cache them.
    */
   public void revisions(ObjLongConsumer<NodeId> each) {
     store.all().forEach(records -> each.accept(records.owner, records.revision));
   }
 
-  /** A copy of one record of {@link #records}; empty where there is none. */
+  /**
+   * Returns a copy of one value from {@link #records}.
+   */
   public Optional<byte[]> record(NodeId owner, String key) {
     OwnerRecords records = store.get(owner);
     return records != null && counts(owner) && key.charAt(0) != '@'
@@ -295,7 +297,9 @@ public final class GossipCore {
         : Optional.empty();
   }
 
-  /** Whether all has arrived here that a member is known to have written. */
+  /**
+   * Whether this node holds everything that the owner is known to have written.
+   */
   public boolean isWhole(NodeId owner) {
     OwnerRecords records = store.get(owner);
     return records != null && !records.behind();
@@ -307,26 +311,31 @@ public final class GossipCore {
   }
 
   /**
-   * How long a datagram takes from one member to another and back: measured where one of them is
-   * this node, else estimated by network coordinates. Empty while one of them is not known or has
-   * not answered this node's probes yet (each member is probed once in as many intervals as there
-   * are members), and for a member and itself.
+   * Returns the round-trip time between two members: measured if one is this node, otherwise
+   * estimated from coordinates. Empty if they are the same, or one is unknown or has not
+   * acknowledged a probe yet. Probing all members takes one interval per member.
    */
   public Optional<RoundTrip> roundTrip(NodeId a, NodeId b) {
     return locator.roundTrip(a, b);
   }
 
-  /** How many members' answers told of a network coordinate that cannot be, and was not taken. */
+  /**
+   * Returns the number of invalid coordinates received in acks.
+   */
   public long refusedCoordinates() {
     return locator.refused();
   }
 
-  /** How often this core met what is rare. */
+  /**
+   * Returns counters of rare conditions.
+   */
   public GossipCounts counts() {
     return new GossipCounts(sync.cutShort(), members.own().withheld());
   }
 
-  /** How many messages, or items of them, were dropped as malformed, by cause. */
+  /**
+   * Returns the number of malformed messages or items dropped, by cause.
+   */
   public Map<Decoded.Cause, Long> malformed() {
     return receiver.malformed();
   }
@@ -428,7 +437,6 @@ public final class GossipCore {
     }
   }
 
-  /** What is done each probe interval. */
   private void eachInterval(Turn turn) {
     contacts.tick(turn);
     if (agenda.gone) {
@@ -444,8 +452,8 @@ public final class GossipCore {
 
   private void gossip(Turn turn) {
     tellSome(turn);
-    // A datagram holds some four signed records. Under churn they would be overtaken before they
-    // were told often enough, and whom they missed would wait for their owner's next change.
+    // A datagram holds about four signed records. Without extra fanout, churn would replace them
+    // before they spread, and missed peers would wait for the owner's next change.
     if (news.recordsQueueUp()) {
       tellSome(turn);
     }

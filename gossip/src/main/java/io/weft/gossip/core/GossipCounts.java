@@ -1,15 +1,14 @@
 package io.weft.gossip.core;
 
 /**
- * How often a core met what is rare, since it began: a test that is about it asks whether it was
- * there at all.
- *
- * @param deltasCutShort deltas of others' records that were taken of which only the beginning
- *     fitted the message; the rest was asked for
- * @param refutationsWithheld accusations of this node that it left unanswered, as it comes and goes
+ * Counters of rare conditions, which let a test confirm that it reached them.
+ * @param deltasCutShort applied deltas that had been truncated to fit a message
+ * @param refutationsWithheld accusations left unrefuted because of flap damping
  */
 public record GossipCounts(long deltasCutShort, long refutationsWithheld) {
-  /** Of two lives together. */
+  /**
+   * Adds counters, for example across restarts.
+   */
   public GossipCounts plus(GossipCounts other) {
     return new GossipCounts(
         deltasCutShort + other.deltasCutShort, refutationsWithheld + other.refutationsWithheld);

@@ -5,17 +5,21 @@ import io.weft.security.identity.NodeId;
 import java.util.function.Supplier;
 
 /**
- * What a step of {@link GossipCore} wants done. The arrays are given away: the core does not touch
- * them again.
+ * The I/O that a {@link GossipCore} step requests. The implementation takes ownership of the
+ * arrays.
  */
 public interface GossipEffects {
   /** The source address to give for a datagram that reached this node through a link or relays. */
   PeerAddress RELAYED = PeerAddress.of(new byte[Integer.BYTES], 0);
 
-  /** Send a datagram of at most the configured budget; it may be lost. */
+  /**
+   * Sends a best-effort datagram, no larger than the configured budget.
+   */
   void sendDatagram(PeerAddress to, byte[] payload);
 
-  /** The same for a known receiver, which the host may reach by another path. */
+  /**
+   * Sends a datagram to a known receiver, which the host may reach by another path.
+   */
   default void sendDatagram(NodeId receiver, PeerAddress to, byte[] payload) {
     sendDatagram(to, payload);
   }
@@ -26,9 +30,13 @@ public interface GossipEffects {
   /** A member's first labels have arrived, for which there is no event. */
   default void labelsReceived(NodeId member) {}
 
-  /** Send over the peer's link, if there is one now; else drop it, the core will come again. */
+  /**
+   * Sends over the peer's link. Without one, drops the message; the core retries.
+   */
   void sendLink(NodeId to, byte[] payload);
 
-  /** Tell the host. Events come in order, inside the step that caused them. */
+  /**
+   * Delivers an event, in order and within the step that caused it.
+   */
   void emit(GossipEvent event);
 }

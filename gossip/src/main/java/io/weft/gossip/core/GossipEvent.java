@@ -7,75 +7,105 @@ import io.weft.gossip.UserEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What changed in a {@link GossipCore}'s view, with the cause in words. A member whose state
- * changes hides or shows its records as a whole; no {@link RecordChanged} is emitted for that.
+ * A change in a {@link GossipCore}'s view. A member's state change can hide or reveal all its
+ * records without a {@link RecordChanged}.
  */
-@SuppressWarnings("ArrayRecordComponent") // messages in passing: never compared, never changed
+@SuppressWarnings("ArrayRecordComponent") // never compared or modified
 public sealed interface GossipEvent {
 
   /** The member after the change. */
   Member member();
 
-  /** Why, for people. */
+  /**
+   * A human-readable reason.
+   */
   String cause();
 
-  /** Seen for the first time, or back after it had left. */
+  /**
+   * A member was first seen, or returned after leaving.
+   */
   record MemberJoined(Member member, String cause) implements GossipEvent {}
 
-  /** Alive before; somebody got no answer from it. */
+  /**
+   * An alive member missed a probe.
+   */
   record MemberSuspected(Member member, String cause) implements GossipEvent {}
 
-  /** Suspected before; alive after all. */
+  /**
+   * A suspected member proved to be alive.
+   */
   record MemberRefuted(Member member, String cause) implements GossipEvent {}
 
-  /** Its suspicion ran out, here or at somebody who told. */
+  /**
+   * A suspicion timed out, locally or on a reporting peer.
+   */
   record MemberFailed(Member member, String cause) implements GossipEvent {}
 
-  /** Failed before; alive again, with all its records. */
+  /**
+   * A failed member is alive again, and its records are visible.
+   */
   record MemberRejoined(Member member, String cause) implements GossipEvent {}
 
-  /** It said goodbye, or was declared to have left. */
+  /**
+   * A member left gracefully or was forced to leave.
+   */
   record MemberLeft(Member member, String cause) implements GossipEvent {}
 
-  /** Still there, with another address, name, labels or path; also said of this node itself. */
+  /**
+   * A member's address, name, labels or reachability changed. Also emitted for this node.
+   */
   record MemberUpdated(Member member, String cause) implements GossipEvent {}
 
   /**
-   * Still there, where and what it was, in a later life: with a higher generation (its process was
-   * started anew) or incarnation (it refuted what was said of it); also said of this node itself.
+   * Only a member's generation (restart) or incarnation (refutation) increased. Also emitted for
+   * this node.
    */
   record MemberRenewed(Member member, String cause) implements GossipEvent {}
 
-  /** Not remembered any more: it left long ago, or was gone longest when room was needed. */
+  /**
+   * A member was removed from the table, after the retention time or to make room.
+   */
   record MemberForgotten(Member member, String cause) implements GossipEvent {}
 
   /**
-   * A record of a member changed: {@code value} null when it was deleted. Own records are not told.
+   * Another member's record changed; {@code value} is null for a deletion.
    */
   record RecordChanged(Member member, String key, byte @Nullable [] value, String cause)
       implements GossipEvent {}
 
-  /** Of what users fire and ask; it changes nothing in the view. */
+  /**
+   * Concerns a user event or query, and does not change the view.
+   */
   sealed interface OfUser extends GossipEvent {}
 
-  /** A user's event has come, or was fired here. Each is told once. */
+  /**
+   * A user event was received or sent locally. Emitted once per event.
+   */
   record UserEventSeen(Member member, UserEvent event, String cause) implements OfUser {}
 
   /**
-   * A query asks this member; {@link GossipInput.Answer} is what it has to say. Each is told once.
+   * A query targets this member; reply with {@link GossipInput.Answer}. Emitted once per query.
    */
   record QuerySeen(Member member, Query query, String cause) implements OfUser {}
 
-  /** A query that was asked here is over. */
+  /**
+   * A local query completed or timed out.
+   */
   record QueryEnded(Member member, long ticket, QueryResult result, String cause)
       implements OfUser {}
 
-  /** An event is on its way. */
+  /**
+   * A local event was accepted for broadcast.
+   */
   record Fired(Member member, long ticket, long ltime, String cause) implements OfUser {}
 
-  /** An event or a query was not taken, and the cause says what to do. */
+  /**
+   * A local event or query was rejected; the cause names the remedy.
+   */
   record NotFired(Member member, long ticket, String cause) implements OfUser {}
 
-  /** Goodbye has been said often enough; the process may end. */
+  /**
+   * The departure has been announced, and the process may exit.
+   */
   record LeaveComplete(Member member, String cause) implements GossipEvent {}
 }

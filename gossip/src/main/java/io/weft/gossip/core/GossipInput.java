@@ -14,46 +14,65 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All that can happen to a {@link GossipCore}. */
-@SuppressWarnings("ArrayRecordComponent") // messages in passing: never compared, never changed
+/**
+ * An input to {@link GossipCore}.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared or modified
 public sealed interface GossipInput {
 
-  /** The longest key of a record, in UTF-8 bytes. */
+  /**
+   * Maximum size of a record key in UTF-8.
+   */
   int MAX_KEY_BYTES = 256;
 
-  /** The largest value of a record, in bytes. */
+  /**
+   * Maximum size of a record value.
+   */
   int MAX_VALUE_BYTES = 65_536;
 
-  /** The most labels of a member. */
+  /**
+   * Maximum number of labels per member.
+   */
   int MAX_LABELS = 64;
 
-  /** The longest key or value of a label, in UTF-8 bytes. */
+  /**
+   * Maximum size of a label's key or value in UTF-8.
+   */
   int MAX_LABEL_BYTES = 256;
 
-  /** The longest time that a query may wait, in milliseconds. */
+  /**
+   * Maximum query timeout.
+   */
   long MAX_QUERY_MILLIS = 60_000;
 
-  /** The deadline that the core named has come (coming early or twice does no harm). */
+  /**
+   * The core's deadline has passed. Early or duplicate timers are harmless.
+   */
   record Timer() implements GossipInput {}
 
   /**
-   * A datagram, already opened by the keyring. Malformed ones are counted and dropped.
-   *
-   * @param sender who sealed it; he may speak for himself only
+   * A decrypted datagram. Malformed ones are counted and dropped.
+   * @param sender the node that encrypted it; must match the sender named in the message
    */
   record DatagramReceived(PeerAddress from, NodeId sender, byte[] payload) implements GossipInput {}
 
-  /** There is a link to this peer now, authenticated as its own. */
+  /**
+   * An authenticated link to the peer opened.
+   */
   record LinkUp(NodeId peer) implements GossipInput {}
 
-  /** The link to this peer is gone. */
+  /**
+   * The link to the peer closed.
+   */
   record LinkDown(NodeId peer, String cause) implements GossipInput {}
 
-  /** A message of the gossip channel from the link's peer. */
+  /**
+   * A message on a link's gossip channel.
+   */
   record LinkMessage(NodeId peer, byte[] payload) implements GossipInput {}
 
   /**
-   * Find the cluster at these addresses; they are tried for ever while nobody alive is known there.
+   * Adds seeds. Each is retried indefinitely while no live member has its address.
    */
   record Join(List<PeerAddress> seeds) implements GossipInput {
     public Join {
@@ -61,19 +80,25 @@ public sealed interface GossipInput {
     }
   }
 
-  /** Say goodbye; {@link GossipEvent.LeaveComplete} follows, after which the core is silent. */
+  /**
+   * Leaves gracefully. After {@link GossipEvent.LeaveComplete}, the core ignores all input.
+   */
   record Leave() implements GossipInput {}
 
-  /** Declare a failed member to have left, for all; a member that is alive refutes it. */
+  /**
+   * Marks a failed member as left, cluster-wide. A live member refutes this.
+   */
   record ForceLeave(NodeId peer) implements GossipInput {}
 
   /**
-   * Begin a later life of this node, with all its records: the present one may be forgotten
-   * elsewhere as one that is over, and nobody listens to such a life.
+   * Starts a new generation and republishes all records. Needed if peers may have forgotten the
+   * current generation as departed, because they then ignore it.
    */
   record BeginAnew() implements GossipInput {}
 
-  /** Write one of this node's own records. Keys that begin with '@' are the core's own. */
+  /**
+   * Writes a local record. Keys that begin with '@' are reserved.
+   */
   record PutRecord(String key, byte[] value) implements GossipInput {
     public PutRecord {
       checkKey(key);
@@ -90,14 +115,18 @@ public sealed interface GossipInput {
     }
   }
 
-  /** Delete one of this node's own records; nothing happens if there is none. */
+  /**
+   * Deletes a local record if it exists.
+   */
   record RemoveRecord(String key) implements GossipInput {
     public RemoveRecord {
       checkKey(key);
     }
   }
 
-  /** Replace this node's labels. */
+  /**
+   * Replaces this node's labels.
+   */
   record SetLabels(SortedMap<String, String> labels) implements GossipInput {
     public SetLabels {
       if (labels.size() > MAX_LABELS) {
@@ -117,12 +146,11 @@ public sealed interface GossipInput {
   }
 
   /**
-   * Fire a user's event, for all who are members now; {@link GossipEvent.Fired} or {@link
-   * GossipEvent.NotFired} says what came of it.
-   *
-   * @param ticket by which the host knows it
-   * @param name 1 to 128 bytes in UTF-8, no control characters; together with the payload at most
-   *     512 bytes
+   * Broadcasts a user event to the current members. Results in {@link GossipEvent.Fired} or {@link
+   * GossipEvent.NotFired}.
+   * @param ticket the caller's correlation ID
+   * @param name 1 to 128 bytes of UTF-8 without control characters; at most 512 bytes together with
+   * the payload
    */
   record FireEvent(long ticket, String name, byte[] payload) implements GossipInput {
     public FireEvent {
@@ -132,14 +160,11 @@ public sealed interface GossipInput {
   }
 
   /**
-   * Ask all members, or some; {@link GossipEvent.QueryEnded} or {@link GossipEvent.NotFired} says
-   * what came of it.
-   *
-   * @param ticket by which the host knows it
-   * @param name as of an event; together with the payload and the filter at most 512 bytes (8 bytes
-   *     a node, and 8 more a label)
-   * @param timeoutMillis how long answers are waited for, at most {@link #MAX_QUERY_MILLIS}; 0: for
-   *     as long as the size of the cluster takes
+   * Sends a query. Results in {@link GossipEvent.QueryEnded} or {@link GossipEvent.NotFired}.
+   * @param ticket the caller's correlation ID
+   * @param name as for an event; at most 512 bytes together with the payload and filter (8 bytes
+   * per node, and 8 of overhead per label)
+   * @param timeoutMillis at most {@link #MAX_QUERY_MILLIS}; 0 for a default based on cluster size
    */
   record Ask(long ticket, String name, byte[] payload, QueryFilter whom, long timeoutMillis)
       implements GossipInput {
@@ -158,8 +183,8 @@ public sealed interface GossipInput {
   }
 
   /**
-   * What this member has to say to a query that it was told of by {@link GossipEvent.QuerySeen}: an
-   * acknowledgement at most once, and after it, or alone, an answer or that there is none.
+   * Replies to a {@link GossipEvent.QuerySeen}: at most one acknowledgement, then a final reply
+   * with or without a payload.
    */
   record Answer(Query query, Body.Reply.Kind kind, byte @Nullable [] answer)
       implements GossipInput {
@@ -175,12 +200,16 @@ public sealed interface GossipInput {
       }
     }
 
-    /** It has come, and may be answered. */
+    /**
+     * Acknowledges receipt; a response may follow.
+     */
     public static Answer acknowledges(Query query) {
       return new Answer(query, Body.Reply.Kind.ACK, null);
     }
 
-    /** The answer; null when there is none. */
+    /**
+     * Creates the final reply; a null payload means no response.
+     */
     public static Answer of(Query query, byte @Nullable [] answer) {
       return new Answer(
           query,
@@ -189,7 +218,9 @@ public sealed interface GossipInput {
     }
   }
 
-  /** This node is now reached at another address. */
+  /**
+   * This node's advertised address changed.
+   */
   record AddressChanged(PeerAddress address) implements GossipInput {}
 
   private static void checkUserItem(

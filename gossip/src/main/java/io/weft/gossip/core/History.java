@@ -9,19 +9,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one owner that still count, ascending by version, one a key. Most owners have few
- * of them, and every node has those of every owner: so an array, and an index only when there are
- * many.
+ * The latest change to each of an owner's keys, in version order. Every node has one per owner and
+ * most are small, so this is an array, indexed only when large.
  */
 final class History {
-  /** From so many on the keys are indexed. */
   private static final int INDEXED = 16;
 
   private static final Held[] NONE = {};
 
-  /** One change, and since when it is held: a tombstone anywhere, another one here. */
+  /**
+   * A change and its timestamp: the deletion time for a tombstone, otherwise the arrival time.
+   */
   record Held(RecordItem item, long sinceNanos) {
-    /** As it is told on: a tombstone with its age, so that its life does not begin anew. */
+    /**
+     * Adds a tombstone's age, so that forwarding does not extend its lifetime.
+     */
     RecordItem aged(long nowNanos) {
       int age = Math.clamp((nowNanos - sinceNanos) / Turn.NANOS_PER_SECOND, 0, Integer.MAX_VALUE);
       return item.value() != null
@@ -37,7 +39,6 @@ final class History {
 
   History() {}
 
-  /** The same changes. */
   History(History other) {
     held = other.held.clone();
     size = other.size;
@@ -49,7 +50,9 @@ final class History {
     return size;
   }
 
-  /** The bytes of all values, were this change added. */
+  /**
+   * The total size of the values after adding this change.
+   */
   int bytesWith(RecordItem item) {
     return bytes + bytes(item) - bytes(get(item.key()));
   }
@@ -59,17 +62,17 @@ final class History {
     return value == null ? 0 : value.length;
   }
 
-  /** The one with the highest version. */
   @Nullable RecordItem last() {
     return size == 0 ? null : held[size - 1].item();
   }
 
-  /** All of them; not to be kept beyond the next change, nor are the lists below. */
+  /**
+   * Like the other lists, a view that is valid until the next change.
+   */
   List<Held> all() {
     return from(0);
   }
 
-  /** Those above a version. */
   List<Held> above(long version) {
     return from(upTo(version));
   }
@@ -78,7 +81,6 @@ final class History {
     return Arrays.asList(held).subList(index, size);
   }
 
-  /** Those at and below a version. */
   List<Held> upToAndAt(long version) {
     return Arrays.asList(held).subList(0, upTo(version));
   }
@@ -100,7 +102,9 @@ final class History {
     return null;
   }
 
-  /** Adds a change above all versions; the key's earlier one goes, and is returned. */
+  /**
+   * Appends the highest version, and returns the change that it replaces.
+   */
   @Nullable RecordItem add(RecordItem item, long sinceNanos) {
     bytes = bytesWith(item);
     Held before = find(item.key());
@@ -124,7 +128,9 @@ final class History {
     return before == null ? null : before.item();
   }
 
-  /** Takes out the first so many up to a version that pass, and returns them. */
+  /**
+   * Removes and returns the first {@code atMost} matches at or below a version.
+   */
   List<RecordItem> removeUpTo(long version, int atMost, Predicate<Held> filter) {
     List<RecordItem> removed = new ArrayList<>();
     int end = upTo(version);
@@ -152,7 +158,9 @@ final class History {
     byKey = null;
   }
 
-  /** How many have this version or one below. */
+  /**
+   * Counts the changes at or below a version.
+   */
   private int upTo(long version) {
     int low = 0;
     int high = size;

@@ -8,11 +8,9 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something for each of many members: found by hashing, gone through in an order that depends on
- * nothing but what was put in and taken out. Open addressing with linear probing in arrays: twenty
- * to forty bytes a member and no object, so that ten thousand members of ten thousand simulated
- * hosts fit. An id and its value lie side by side where the id's hash says: whoever looks for one
- * of many waits for memory once, and has both.
+ * A compact map from node IDs, with deterministic iteration order. Linear probing takes 20 to 40
+ * bytes per entry and no entry objects, so 10,000 simulated hosts can each hold 10,000 members.
+ * Keys and values are adjacent, so a lookup costs one cache miss.
  */
 final class IdTable<V> {
   private static final int SMALLEST = 8;
@@ -20,22 +18,29 @@ final class IdTable<V> {
   private static final Object[] NO_PAIRS = new Object[2 * SMALLEST];
   private static final int[] NO_PLACES = {};
 
-  /** In slots, a power of 2, at most three of four taken: an id and its value, or null and null. */
+  /**
+   * Interleaved keys and values. The slot count is a power of two, at most 75% full.
+   */
   private Object[] pairs = NO_PAIRS;
 
   /**
-   * The number of slots less one. It stands here, and so does the next, because {@link #pairs}' own
-   * length lies elsewhere in memory than the slot that is looked for: nobody has to wait for both.
+   * Cached, like the shift, because reading the array's length would be a second cache miss.
    */
   private int mask = SMALLEST - 1;
 
-  /** How far to the right the highest bits of a hash are shifted to be a slot. */
+  /**
+   * Right shift that maps a hash to a slot.
+   */
   private int shift = shift(SMALLEST);
 
-  /** For each slot that is taken, its place in {@link #order}. */
+  /**
+   * Each occupied slot's index in {@link #order}.
+   */
   private int[] places = NO_PLACES;
 
-  /** The slots that are taken, in the order in which they are gone through. */
+  /**
+   * Occupied slots in iteration order.
+   */
   private int[] order = NO_PLACES;
 
   private int size;
@@ -48,7 +53,9 @@ final class IdTable<V> {
     return size == 0;
   }
 
-  /** All values; not to be changed, nor kept beyond the next change. */
+  /**
+   * A read-only view, valid until the next change.
+   */
   List<V> values() {
     return new Values();
   }
@@ -65,7 +72,9 @@ final class IdTable<V> {
     }
   }
 
-  /** Null for a slot that is free. */
+  /**
+   * Null for a free slot.
+   */
   private @Nullable NodeId id(int slot) {
     return (NodeId) pairs[2 * slot];
   }
@@ -80,7 +89,9 @@ final class IdTable<V> {
     return (V) pairs[2 * slot(id) + 1];
   }
 
-  /** What was there before is replaced; whether nothing was. */
+  /**
+   * Returns true if the key is new.
+   */
   boolean put(NodeId id, V value) {
     int slot = slot(id);
     if (id(slot) != null) {
@@ -111,7 +122,9 @@ final class IdTable<V> {
     }
   }
 
-  /** The last one takes the place of the one that is removed. */
+  /**
+   * Moves the last entry into the removed one's position in the iteration order.
+   */
   @Nullable V remove(NodeId id) {
     int slot = slot(id);
     if (id(slot) == null) {
@@ -126,7 +139,9 @@ final class IdTable<V> {
     return removed;
   }
 
-  /** Moves back what had to step aside for the slot that becomes free. */
+  /**
+   * Backward-shift deletion.
+   */
   private void close(int hole) {
     int free = hole;
     int next = (free + 1) & mask;
@@ -140,7 +155,9 @@ final class IdTable<V> {
     Arrays.fill(pairs, 2 * free, 2 * free + 2, null);
   }
 
-  /** Where the id is, or a free slot. */
+  /**
+   * Returns the ID's slot, or the free slot where it belongs.
+   */
   private int slot(NodeId id) {
     int slot = home(id);
     for (NodeId there = id(slot); there != null && !there.equals(id); there = id(slot)) {
@@ -156,7 +173,6 @@ final class IdTable<V> {
     order[place] = slot;
   }
 
-  /** The slot where it is, unless others are there. */
   private int home(NodeId id) {
     return (id.hashCode() * GOLDEN) >>> shift;
   }

@@ -3,8 +3,8 @@ package io.weft.gossip.core;
 import io.weft.gossip.wire.MemberItem;
 
 /**
- * What all others know of a node in a simulated fleet that begins grown up: its item and its
- * records. Thousands hold the same one.
+ * An immutable snapshot of a node and its records, shared by a simulated fleet that starts
+ * converged.
  */
 public final class Known {
   final MemberItem item;

@@ -39,7 +39,9 @@ final class Labels {
     out.write(bytes);
   }
 
-  /** What can be read of them: a peer's bad labels are cut, never an error. */
+  /**
+   * Truncates malformed input instead of throwing.
+   */
   static SortedMap<String, String> decode(byte[] value) {
     TreeMap<String, String> labels = new TreeMap<>();
     ByteBuffer in = ByteBuffer.wrap(value);
@@ -54,7 +56,9 @@ final class Labels {
     return labels;
   }
 
-  /** Sixteen bits; -1 where they are missing. */
+  /**
+   * Returns -1 at the end of input.
+   */
   private static int number(ByteBuffer in) {
     return in.remaining() < Short.BYTES ? -1 : Short.toUnsignedInt(in.getShort());
   }

@@ -9,18 +9,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an owner's last generation left, or a sweep: values that are shown until what the owner has
- * written since has come, so that a restart does not blink. Only for a time, as that may never
- * come.
+ * Values from an owner's previous generation, or removed by a sweep. They stay visible until
+ * replaced, so that records do not flicker on a restart, and expire if no replacement arrives.
  */
 final class Leftovers {
-  /** No owner has so much to verify that it takes longer. */
+  /**
+   * Time to verify the largest possible record set.
+   */
   private static final long VERIFYING_NANOS =
       OwnerRecords.MAX_RECORDS * 1_000_000_000L / Notary.PER_SECOND;
 
   private SortedMap<String, RecordItem> items = Collections.emptySortedMap();
   private long deadlineNanos = Long.MAX_VALUE;
-  // The deadline is put off no further, as the head that was heard of may never have been written.
+  // Caps extensions of the deadline, since the advertised head may be false.
   private long limitNanos = Long.MAX_VALUE;
   private boolean ofLastLife;
 
@@ -41,12 +42,16 @@ final class Leftovers {
     return items.get(key);
   }
 
-  /** When they are given up; {@link Long#MAX_VALUE} while there is nothing to wait for. */
+  /**
+   * {@link Long#MAX_VALUE} if no expiry is scheduled.
+   */
   long deadlineNanos() {
     return deadlineNanos;
   }
 
-  /** These do not count any more; a tombstone among them hides what was left before. */
+  /**
+   * Adds superseded changes; a tombstone removes the key's stale value.
+   */
   void add(Collection<RecordItem> old) {
     TreeMap<String, RecordItem> all = new TreeMap<>(items);
     for (RecordItem item : old) {
@@ -59,22 +64,23 @@ final class Leftovers {
     items = all;
   }
 
-  /** There is a newer value. */
   void replaced(String key) {
     if (!items.isEmpty()) {
       items.remove(key);
     }
   }
 
-  /** The owner has begun another life: they are given up then, unless that is put off. */
+  /**
+   * Sets the initial expiry after a generation change.
+   */
   void supersededUntil(long nanos) {
     showUntil(nanos);
     ofLastLife = !items.isEmpty();
   }
 
   /**
-   * Whether they stay though all that was heard of the owner is here: who begins another life
-   * writes all of it at once, and who tells of it may have the beginning only and know no better.
+   * Whether to keep the values even after reaching the known head. A new generation republishes all
+   * records, and the sender may unknowingly have only the first few.
    */
   boolean outlastTheHead() {
     return ofLastLife;
@@ -86,10 +92,9 @@ final class Leftovers {
   }
 
   /**
-   * Something of the owner was taken.
-   *
-   * @param patientNanos until when they are shown if nothing more comes
-   * @param advanced whether it made progress in replacing them
+   * Updates the expiry after a delta was applied.
+   * @param patientNanos the expiry if nothing more arrives
+   * @param advanced whether the delta made progress in replacing the values
    */
   void heard(long patientNanos, boolean advanced) {
     if (items.isEmpty()) {
@@ -102,7 +107,9 @@ final class Leftovers {
     }
   }
 
-  /** Gives them up, and names their keys. */
+  /**
+   * Returns the removed keys.
+   */
   List<String> clear() {
     List<String> keys = List.copyOf(items.keySet());
     items = Collections.emptySortedMap();

@@ -1,8 +1,8 @@
 package io.weft.gossip.core;
 
 /**
- * How well this node itself does, by what its own probes meet: a slow node gives others more time
- * before it blames them (Lifeguard, section IV-A, LHA-Probe).
+ * The local health multiplier: a node whose own probes fail gives others more time before it
+ * suspects them (Lifeguard, section IV-A, LHA-Probe).
  */
 final class LocalHealth {
   private final int max;
@@ -20,7 +20,9 @@ final class LocalHealth {
     score = Math.max(0, score - 1);
   }
 
-  /** By how much times are stretched now: 1 when all is well. */
+  /**
+   * The timeout multiplier; 1 when healthy.
+   */
   int factor() {
     return 1 + score;
   }

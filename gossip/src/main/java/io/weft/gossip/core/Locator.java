@@ -10,8 +10,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where this node is among the others, by network coordinates. Each answer to a probe tells where
- * its sender is; as each member is probed in turn, each comes to know where all are.
+ * Tracks network coordinates. Every ack carries its sender's, so one probe round collects them all.
  */
 final class Locator {
   private final Members members;
@@ -23,7 +22,9 @@ final class Locator {
     this.place = new Vivaldi(random);
   }
 
-  /** What an answer by this way should tell: over a link no round trips are measured. */
+  /**
+   * The coordinate to put in an ack. Empty over links, where RTT is not measured.
+   */
   ByteString told(Route route) {
     return switch (route) {
       case Route.Datagram d -> place.bytes();
@@ -32,9 +33,8 @@ final class Locator {
   }
 
   /**
-   * A member answered a probe of this node's, both by datagram.
-   *
-   * @param told where it said it is; empty if it did not
+   * Records the RTT of a direct UDP probe.
+   * @param told the member's encoded coordinate; may be empty
    */
   void measured(MemberEntry entry, double millis, ByteString told) {
     double filtered = entry.measured(millis);
@@ -50,12 +50,16 @@ final class Locator {
     place.measured(filtered, coordinate);
   }
 
-  /** How many answers told of a place that there is not. */
+  /**
+   * Number of invalid coordinates received.
+   */
   long refused() {
     return refused;
   }
 
-  /** As {@link GossipCore#roundTrip}. */
+  /**
+   * See {@link GossipCore#roundTrip}.
+   */
   Optional<RoundTrip> roundTrip(NodeId a, NodeId b) {
     NodeId self = members.self().id();
     if (a.equals(self) || b.equals(self)) {
@@ -71,7 +75,9 @@ final class Locator {
         : Optional.of(new RoundTrip(MemberViews.micros(one.roundTripMillis(two)), false));
   }
 
-  /** Where a member is; null while that is not known, to this node or to itself. */
+  /**
+   * Null until the member has reported a measured coordinate.
+   */
   private @Nullable Coordinate coordinate(NodeId id) {
     MemberEntry entry = members.get(id);
     Coordinate told = entry == null ? null : entry.coordinate();

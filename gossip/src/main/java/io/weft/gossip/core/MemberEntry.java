@@ -7,46 +7,49 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node keeps of one other member; small, as every node has one for every other: 64 bytes,
- * with no object besides but for one that is not well. So what was measured of the way to it stands
- * here too, and where it says it is as bits: objects of their own would take more, and with each
- * answer to a probe they would be waited for apart.
+ * Local state for one peer. Every node has one per member, so it is kept to 64 bytes: RTT samples
+ * and the coordinate are inlined to save memory and cache misses, and only unhealthy members have
+ * an extra object.
  */
 final class MemberEntry {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /** For a round trip that was not measured. */
   private static final float NONE = -1;
 
-  /** Weight of the newest round trip in the smoothed one. */
+  /**
+   * EWMA weight of a new RTT sample.
+   */
   private static final float WEIGHT = 0.2f;
 
   MemberItem item;
 
-  // Kept by the roster.
+  // Maintained by MemberIndex.
   @Nullable Plight plight;
   int place = -1;
 
   long heardNanos = NEVER;
 
-  // Round trips, in milliseconds: all, and the two before the newest.
+  // The RTT's moving average and last two samples.
   private float smoothedMillis = NONE;
   private float lastMillis = NONE;
   private float secondLastMillis = NONE;
 
-  // Where the member said it is, as Coordinate has it on the wire. The second is 0 while it said
-  // nothing that can be.
+  // The encoded coordinate; restBits is 0 until a valid one arrives.
   private long axesBits;
   private long restBits;
 
-  // Whether its datagrams seem lost, and how many answers in a row say the contrary.
+  // Whether UDP seems blocked, and how many consecutive acks contradict that.
   boolean linkOnly;
   byte contrary;
 
-  /** Whether it has answered to this node's own item, as it is now: it need not be told again. */
+  /**
+   * Whether it has acknowledged this node's current item, so messages can omit it.
+   */
   boolean introduced;
 
-  /** Whether it waits for its turn in the prober's round. */
+  /**
+   * Whether it is queued in the current probe round.
+   */
   boolean inRound;
 
   MemberEntry(MemberItem item) {
@@ -61,12 +64,10 @@ final class MemberEntry {
     return item.state() == MemberState.ALIVE || item.state() == MemberState.SUSPECT;
   }
 
-  /** The suspicion of a member that is suspected. */
   @Nullable Suspicion suspicion() {
     return plight instanceof Suspicion suspicion ? suspicion : null;
   }
 
-  /** What is kept of a member that is not present. */
   Gone gone() {
     if (plight instanceof Gone gone) {
       return gone;
@@ -74,24 +75,24 @@ final class MemberEntry {
     throw new IllegalStateException(id() + " is not gone but " + item.state());
   }
 
-  /** What a round trip takes as a rule, held up or not, in milliseconds; -1 while unknown. */
+  /**
+   * The smoothed RTT, including outliers; -1 if unknown.
+   */
   float rttMillis() {
     return smoothedMillis;
   }
 
   /**
-   * How long the way is, there and back, in milliseconds; -1 while unknown. It is the lesser of the
-   * last two round trips: the answers of a program that has just been started are held up.
+   * The smaller of the last two samples, since a new process responds slowly; -1 if unknown.
    */
   float wayMillis() {
     return secondLastMillis < 0 ? lastMillis : Math.min(lastMillis, secondLastMillis);
   }
 
   /**
-   * A round trip was measured.
-   *
-   * @return what of it counts for coordinates: the median of the last three, of two the lesser. One
-   *     that was held up somewhere says nothing of the way (Ledlie et al., 2007)
+   * Records an RTT sample.
+   * @return the value for coordinates: the median of the last three samples, or the smaller of two,
+   * which filters out delay spikes (Ledlie et al., 2007)
    */
   double measured(double millis) {
     float newest = (float) millis;
@@ -109,18 +110,18 @@ final class MemberEntry {
         : Math.max(Math.min(newest, a), Math.min(Math.max(newest, a), b));
   }
 
-  /** The member says where it is. */
   void told(Coordinate coordinate) {
     axesBits = coordinate.axesBits();
     restBits = coordinate.restBits();
   }
 
-  /** Where the member said it is; null while it did not. */
   @Nullable Coordinate coordinate() {
     return restBits == 0 ? null : Coordinate.ofBits(axesBits, restBits);
   }
 
-  /** It is somewhere else now, or was started anew. */
+  /**
+   * Discards measurements after a move or restart.
+   */
   void forgetWay() {
     smoothedMillis = NONE;
     lastMillis = NONE;

@@ -5,9 +5,10 @@ import io.weft.gossip.wire.MemberItem;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Members as users see them: with their labels, and how far their records have come. */
+/**
+ * Builds public {@link Member} snapshots, adding labels and record versions.
+ */
 final class MemberViews {
-  /** Microseconds in a millisecond: round trips are told as exactly as they are kept. */
   private static final double MICROS = 1_000;
 
   private final RecordStore store;
@@ -16,7 +17,9 @@ final class MemberViews {
     this.store = store;
   }
 
-  /** As exactly as it is told. */
+  /**
+   * Rounds to whole microseconds.
+   */
   static double micros(double millis) {
     return Math.round(millis * MICROS) / MICROS;
   }
@@ -26,9 +29,7 @@ final class MemberViews {
   }
 
   /**
-   * How users see a member.
-   *
-   * @param rttMillis -1 where there is none
+   * Pass -1 for an unknown RTT.
    */
   Member of(MemberItem item, double rttMillis, boolean degraded) {
     OwnerRecords records = store.get(item.id());

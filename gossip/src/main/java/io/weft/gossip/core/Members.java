@@ -11,27 +11,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of members: merges what is heard, runs suspicions, tells events and makes news.
- *
- * <p>Two rules go beyond plain merging. What a peer's whole table says of a failure is old hearsay
- * (after a healed partition each side's table calls the other side's members failed): a member that
- * is alive here is then not failed but suspected, and if it was heard of lately not even that, only
- * told, so that it can refute. And an item of this node itself is never merged but answered: see
- * {@link OwnMember}.
+ * The member table: merges updates, runs suspicions, emits events and queues gossip.
+ * <p>Merging has two exceptions. Failures learned through anti-entropy may be stale, since both
+ * sides of a healed partition list each other as failed. They only raise a suspicion, or just
+ * notify the member if it was heard from recently. And items about this node go to {@link
+ * OwnMember}.
  */
 final class Members {
-  /** Where an item comes from. */
   enum Source {
-    /** The member itself, or fresh news. */
+    /**
+     * The member itself, or a gossiped update.
+     */
     NEWS,
-    /** A peer's whole table. */
+    /**
+     * Anti-entropy.
+     */
     TABLE
   }
 
-  /** The most members, gone ones included. */
+  /**
+   * Includes members that failed or left.
+   */
   static final int MAX_MEMBERS = 16_384;
 
-  /** A member that was heard of within this many probe intervals is not suspected on hearsay. */
+  /**
+   * Anti-entropy cannot make a suspect of a member heard from within this many probe intervals.
+   */
   static final int EVIDENCE_INTERVALS = 4;
 
   private final GossipConfig config;
@@ -70,12 +75,10 @@ final class Members {
     this.own = new OwnMember(item, table, roster, store, buckets, news, health, restraint, views);
   }
 
-  /** This node itself. */
   OwnMember own() {
     return own;
   }
 
-  /** What is told of this node. */
   MemberItem self() {
     return own.item();
   }
@@ -84,37 +87,39 @@ final class Members {
     return table.get(id);
   }
 
-  /** All others, in no order that means anything. */
+  /**
+   * In unspecified order.
+   */
   List<MemberEntry> others() {
     return table.values();
   }
 
-  /** How long suspicions last. */
   SuspicionTimes times() {
     return times;
   }
 
-  /** The others by what they are to this node. */
   Roster roster() {
     return roster;
   }
 
-  /** Members that count for time bounds: those present, and this node. */
+  /**
+   * Present members including this node; scales the timeouts.
+   */
   int clusterSize() {
     return 1 + roster.presentCount();
   }
 
-  /** Which counters are believed. */
   Plausibility plausibility() {
     return plausibility;
   }
 
-  /** Those who were forgotten. */
   Departed departed() {
     return departed;
   }
 
-  /** How many items of unknown members found the table full. */
+  /**
+   * Number of items about new members dropped because the table was full.
+   */
   long turnedAway() {
     return turnedAway;
   }
@@ -131,7 +136,7 @@ final class Members {
     if (!plausibility.admits(item, entry == null ? null : entry.item, word)) {
       return;
     }
-    // Whom a table names as accuser may have found it long ago: nobody vouches for it now.
+    // An accusation learned through anti-entropy may be old, so its accuser does not count.
     MemberItem told = source == Source.TABLE ? item.with(item.state(), null) : item;
     if (entry == null) {
       if (!departed.isOver(item)) {
@@ -154,7 +159,9 @@ final class Members {
     }
   }
 
-  /** Who is said to have found it, if that is a member that can find anything. */
+  /**
+   * Returns the accuser if it is a present member other than the accused.
+   */
   private @Nullable NodeId witness(MemberItem item) {
     NodeId accuser = item.accuser();
     if (accuser == null || accuser.equals(item.id())) {
@@ -164,7 +171,9 @@ final class Members {
     return accuser.equals(self().id()) || (known != null && known.present()) ? accuser : null;
   }
 
-  /** Nobody is failed by one other's word, who may be the sick one: it accuses, as a probe does. */
+  /**
+   * Downgrades a peer's failure report to a suspicion, since that peer may be the faulty one.
+   */
   private MemberItem weighed(MemberEntry entry, MemberItem item) {
     return config.detector().witnesses()
             && item.state() == MemberState.FAILED
@@ -174,7 +183,9 @@ final class Members {
         : item;
   }
 
-  /** What of a table's item counts; null for nothing. */
+  /**
+   * Downgrades an accusation learned through anti-entropy; null means ignore it.
+   */
   private @Nullable MemberItem tempered(Turn turn, MemberEntry entry, MemberItem item) {
     boolean failure = item.state() == MemberState.FAILED || item.state() == MemberState.SUSPECT;
     if (!failure
@@ -219,7 +230,9 @@ final class Members {
         cause(item, teller));
   }
 
-  /** Knows a member as if it had been heard of long ago, unless it is known. */
+  /**
+   * Preloads an unknown member without gossip or events.
+   */
   void assume(Known known) {
     MemberItem item = known.item;
     if (item.id().equals(self().id()) || table.get(item.id()) != null) {
@@ -234,9 +247,9 @@ final class Members {
   private void replace(Turn turn, MemberEntry entry, MemberItem item, String cause) {
     MemberItem old = entry.item;
     entry.item = item;
-    entry.introduced &= item.generation() == old.generation(); // a new life has forgotten
+    entry.introduced &= item.generation() == old.generation(); // lost in a restart
     if (item.generation() != old.generation() || !item.address().equals(old.address())) {
-      entry.forgetWay(); // it may be another
+      entry.forgetWay(); // the path may have changed
     }
     roster.place(entry, old);
     if (item.generation() > old.generation()) {
@@ -265,7 +278,6 @@ final class Members {
     afterChange(turn, entry, old.state(), cause);
   }
 
-  /** How a member that was there and still is differs from before. */
   private GossipEvent updated(MemberEntry entry, MemberItem old, String cause) {
     MemberItem item = entry.item;
     if (!item.address().equals(old.address())) {
@@ -309,7 +321,9 @@ final class Members {
     }
   }
 
-  /** This node itself got no answer. Its accusation; null if that adds nothing to what is known. */
+  /**
+   * Handles a failed local probe. Returns the accusation, or null if it is redundant.
+   */
   @Nullable MemberItem suspect(Turn turn, MemberEntry entry, String cause) {
     MemberItem accusation = entry.item.with(MemberState.SUSPECT, self().id());
     if (entry.item.state() == MemberState.ALIVE) {
@@ -330,7 +344,9 @@ final class Members {
     }
   }
 
-  /** Those whose suspicion has ended have failed. */
+  /**
+   * Marks members whose suspicion timed out as failed.
+   */
   void runDue(Turn turn) {
     for (MemberEntry e = roster.convict(turn.nowNanos());
         e != null;
@@ -345,7 +361,9 @@ final class Members {
     }
   }
 
-  /** Forgets those who left long ago, but not that they did. */
+  /**
+   * Moves members that left to {@link Departed} after the retention time.
+   */
   void forgetDeparted(Turn turn) {
     long retention = config.deadRetentionMillis() * Turn.NANOS_PER_MILLI;
     for (MemberEntry e : List.copyOf(roster.gone())) {
@@ -356,7 +374,9 @@ final class Members {
     }
   }
 
-  /** In a full table, one that is alive takes the place of the one that has been gone longest. */
+  /**
+   * If the table is full, a live member evicts the one that failed or left longest ago.
+   */
   private boolean roomFor(Turn turn, MemberItem item) {
     if (table.size() >= MAX_MEMBERS && item.state() == MemberState.ALIVE) {
       roster.gone().stream()
@@ -387,12 +407,10 @@ final class Members {
         : told + ", detected by " + accuser.shortForm();
   }
 
-  /** How users see this node. */
   Member selfView() {
     return own.view();
   }
 
-  /** How users see a member. */
   Member view(MemberEntry entry) {
     return views.of(entry);
   }

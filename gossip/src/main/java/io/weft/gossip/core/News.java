@@ -7,18 +7,16 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be told on: the newest item of each member, and for each owner from where on its
- * records are new. Each piece goes out a number of times that grows with the logarithm of the
- * cluster, the least told first, then is forgotten; periodic sync covers what was lost (SWIM,
- * section 4.1). At most one piece a member and one an owner, so the queue is bounded by the member
- * table. This node's own records go first, then members, then others' records. Events and queries
- * of users come last, see {@link Broadcasts}.
+ * Piggybacks updates on outgoing messages (SWIM, section 4.1). Each is sent O(log n) times, least
+ * transmitted first; anti-entropy repairs losses. A member has at most one state update and one
+ * record update queued, which bounds the queues.
+ * <p>The priority order is local records, members, other records, then {@link Broadcasts}.
  */
 final class News {
   /**
-   * What an owner wrote before and was told so often spreads by others now. Were it told again with
-   * each later change, an owner that changes all the time would tell ever more, the newest last;
-   * whoever missed it finds a gap before what is newer, and asks.
+   * After this many transmissions, an update is no longer merged into the owner's next one.
+   * Otherwise a busy owner's delta would keep growing, with the newest change last. A peer that
+   * missed it sees the gap and pulls.
    */
   private static final int ON_ITS_WAY = 4;
 
@@ -35,10 +33,14 @@ final class News {
   private final Agenda agenda;
   private final NewsQueue<MemberItem> members = new NewsQueue<>();
 
-  /** Each with the version after which the owner's records are new. */
+  /**
+   * For each other owner, the version after which its records are new.
+   */
   private final NewsQueue<Long> relayed = new NewsQueue<>();
 
-  /** The same of this node. */
+  /**
+   * The same for this node.
+   */
   private final NewsQueue<Long> own = new NewsQueue<>();
 
   /** Whether the last message had no room for some owner's records. */
@@ -65,7 +67,9 @@ final class News {
     note();
   }
 
-  /** The owner's records after {@code base} are new. */
+  /**
+   * Queues the owner's records after version {@code base}.
+   */
   void records(NodeId owner, long base) {
     NewsQueue<Long> owners = recordsOf(owner);
     Long before = owners.get(owner);
@@ -80,26 +84,29 @@ final class News {
     note();
   }
 
-  /** It is a member no more, and what it fired is forgotten too. */
+  /**
+   * Also drops the deduplication state of the member's events.
+   */
   void forgetMember(NodeId id) {
     forget(id);
     broadcasts.forget(id);
   }
 
-  /** The owner's history begins anew. */
   void forgetRecords(NodeId owner) {
     recordsOf(owner).remove(owner);
     note();
   }
 
-  /** Whether records alone are more than a message holds. */
+  /**
+   * Whether the queued records alone overflow a message.
+   */
   boolean recordsQueueUp() {
     return recordsLeft && agenda.news && members.isEmpty();
   }
 
   /**
-   * Adds what fits to a message for this receiver (null: unknown).
-   *
+   * Adds the updates that fit.
+   * @param receiver null if unknown
    * @param linked whether this node has any link
    */
   void fill(Draft draft, @Nullable NodeId receiver, int clusterSize, boolean linked) {
@@ -107,7 +114,7 @@ final class News {
       return;
     }
     if (receiver != null && clusterSize <= 2) {
-      forget(receiver); // nobody is left to be told of the receiver
+      forget(receiver); // no other peer needs updates about the receiver
     }
     recordsLeft = false;
     int limit = transmissions(clusterSize);
@@ -115,7 +122,7 @@ final class News {
     if (broadcasts.overdue()) {
       broadcasts.fill(draft, receiver, clusterSize, limit, 1);
     }
-    // An owner that writes all the time leaves half of each message to what else there is.
+    // Reserve half the message, so that frequent local writes cannot starve other updates.
     int spared = members.isEmpty() && relayed.isEmpty() ? 0 : draft.leftBytes() / 2;
     own.offer(limit, (subject, base) -> tell(draft, receiver, subject, base, spared));
     members.offer(limit, (subject, item) -> tell(draft, receiver, subject, item));
@@ -146,7 +153,7 @@ final class News {
     if (sparedBytes > 0
         && (delta == null || delta.records().isEmpty())
         && own.timesTold(self) % 2 == 0) {
-      // A record that needs more than half has the whole of every second message instead.
+      // A record larger than half a message gets all of every second one.
       delta = records.delta(base, Long.MAX_VALUE, 0, draft.leftBytes());
     }
     boolean told = delta != null && draft.add(delta);

@@ -8,27 +8,34 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pieces of news, at most one a subject, handed out the least told first and among those the one
- * that waits longest. A queue for each number of times told; a piece that was replaced stays where
- * it is and is dropped when its turn comes.
+ * Holds at most one update per subject, ordered by transmit count and then age. There is one FIFO
+ * per count, and replaced entries are removed lazily.
  */
 final class NewsQueue<T> {
-  /** What became of a piece that was offered. */
   enum Answer {
-    /** It was told once more. */
     TOLD,
-    /** Not to this receiver. */
+    /**
+     * Not for this receiver.
+     */
     LATER,
-    /** It does not fit; after {@link #MISFITS} of them no other is tried. */
+    /**
+     * Does not fit.
+     */
     NO_ROOM,
-    /** It is news no more. */
+    /**
+     * No longer needs sending.
+     */
     OLD
   }
 
-  /** Behind a large piece a small one may fit, but not behind many. */
+  /**
+   * An offer stops after this many entries did not fit.
+   */
   private static final int MISFITS = 4;
 
-  /** Replaced pieces are swept out when there are so many more of them than of others. */
+  /**
+   * Compacts when replaced entries outnumber live ones by this much.
+   */
   private static final int MAX_REPLACED = 64;
 
   private static final class Piece<T> {
@@ -47,7 +54,9 @@ final class NewsQueue<T> {
   private final List<ArrayDeque<Piece<T>>> byTimesTold = new ArrayList<>();
   private int queued;
 
-  /** Kept, as it is asked with each message. */
+  /**
+   * Cached, because every message checks it.
+   */
   private boolean empty = true;
 
   boolean isEmpty() {
@@ -63,13 +72,14 @@ final class NewsQueue<T> {
     return piece == null ? null : piece.content;
   }
 
-  /** How often the newest piece of a subject was told. */
   int timesTold(NodeId subject) {
     Piece<T> piece = newest.get(subject);
     return piece == null ? 0 : piece.timesTold;
   }
 
-  /** A new piece, not told yet; what there was of the subject is dropped. */
+  /**
+   * Replaces the subject's update and resets its transmit count.
+   */
   void put(NodeId subject, T content) {
     remove(subject);
     Piece<T> piece = new Piece<>(subject, content);
@@ -94,7 +104,9 @@ final class NewsQueue<T> {
     }
   }
 
-  /** Offers pieces in turn until there is no more room; one told so many times is forgotten. */
+  /**
+   * Offers entries until the message is full, and drops those sent {@code limit} times.
+   */
   void offer(int limit, BiFunction<NodeId, T, Answer> receiver) {
     if (empty) {
       return;

@@ -8,18 +8,19 @@ import io.weft.gossip.wire.RecordItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the signatures of what others tell. Only what is not held yet is looked at, and what was
- * looked at is held then, so nothing is verified twice.
- *
- * <p>Each signature costs some two tenths of a millisecond, in the thread that also probes. So
- * there is an allowance, which fills up with time; what is beyond it is left out, as if the delta
- * had been cut short there, and asked for again.
+ * Verifies the signatures of received records, skipping those already held.
+ * <p>A signature takes about 0.2 ms on the thread that also probes, so a token bucket limits the
+ * rate. A delta that exceeds it is truncated, and the rest is pulled again later.
  */
 final class Notary {
-  /** So many signatures a second can be looked at for long: a quarter to half of a core. */
+  /**
+   * The sustained rate: a quarter to half of a CPU core.
+   */
   static final int PER_SECOND = 1_000;
 
-  /** So many at once, after a time of less: they take some tenth of a second at most. */
+  /**
+   * A full burst takes at most about 0.1 s.
+   */
   static final int AT_ONCE = 256;
 
   private static final long NANOS_EACH = 1_000_000_000L / PER_SECOND;
@@ -27,45 +28,55 @@ final class Notary {
   private final RecordSigner signer;
   private long forged;
 
-  /** When the allowance would be full if no more were looked at. */
+  /**
+   * When the token bucket will be full again.
+   */
   private long fullNanos = Long.MIN_VALUE / 2;
 
   Notary(RecordSigner signer) {
     this.signer = signer;
   }
 
-  /** What was found of a delta. */
   enum Verdict {
     GOOD,
-    /** The allowance ended before it did. */
+    /**
+     * Cut short by the rate limit.
+     */
     CUT,
-    /** There is something in it that its owner has not signed. */
+    /**
+     * Contains something that the owner did not sign.
+     */
     FORGED
   }
 
   /**
-   * What of a delta may be taken: of a forged one nothing, as nobody who means well passes it on.
-   *
-   * @param delta as it was, or cut short where the allowance ends
-   * @param key the owner's; null if it is not known and what was told is not it
+   * A forged delta must be dropped entirely, since no honest peer forwards one.
+   * @param delta the input, truncated if the rate limit was reached
+   * @param key the owner's key; null if it is unknown and the delta has no valid one
    */
   record Finding(Verdict verdict, OwnerDelta delta, @Nullable OwnerKey key) {}
 
-  /** How many deltas were refused because their owner has not signed what is in them. */
+  /**
+   * Number of deltas rejected as forged.
+   */
   long forged() {
     return forged;
   }
 
-  /** How many signatures could be looked at now. */
+  /**
+   * Number of signatures that may be verified now.
+   */
   int allowance(long nowNanos) {
     long debtNanos = Math.max(0, fullNanos - nowNanos);
     return (int) ((AT_ONCE * NANOS_EACH - debtNanos) / NANOS_EACH);
   }
 
-  /** Looks at what of a delta is new to somebody who holds this of the owner. */
+  /**
+   * Verifies the records that are newer than {@code held}.
+   */
   Finding look(long nowNanos, OwnerRecords held, OwnerDelta delta) {
     if (!held.continuedBy(delta)) {
-      return new Finding(Verdict.GOOD, delta, held.ownerKey()); // it will not be taken
+      return new Finding(Verdict.GOOD, delta, held.ownerKey()); // a gap: will not be applied
     }
     int allowance = allowance(nowNanos);
     if (allowance == 0) {

@@ -5,12 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes whose answer still says something, in the order of their numbers; two, mostly, and
- * more while many are suspected. They hang together by themselves: a list would be two more objects
- * to wait for with each answer.
+ * Outstanding probes in sequence order, usually about two. The list is intrusive to save two cache
+ * misses per ack.
  */
 final class OpenProbes {
-  /** Answers that come late still tell the round trip, for this many probe intervals. */
+  /**
+   * Late acks still give an RTT sample for this many probe intervals.
+   */
   private static final int LATE_INTERVALS = 4;
 
   /** A round trip this long is measured and awaited, however short the probe interval. */
@@ -26,7 +27,9 @@ final class OpenProbes {
     this.agenda = agenda;
   }
 
-  /** Takes in one whose number is above all others'. */
+  /**
+   * The sequence number must be the highest so far.
+   */
   void add(Probe probe) {
     Probe last = first;
     if (last == null) {
@@ -40,7 +43,6 @@ final class OpenProbes {
     agenda.openProbesNanos = Math.min(agenda.openProbesNanos, probe.directNanos);
   }
 
-  /** The one of that number, or null. */
   @Nullable Probe find(long sequence) {
     Probe probe = first;
     while (probe != null && probe.sequence != sequence) {
@@ -49,7 +51,6 @@ final class OpenProbes {
     return probe;
   }
 
-  /** Takes one out, which has been answered. */
   void remove(Probe probe) {
     if (first == probe) {
       first = probe.next;
@@ -65,7 +66,9 @@ final class OpenProbes {
     reckon();
   }
 
-  /** Whether any of them asks the suspect as it is now. */
+  /**
+   * Whether an active probe targets the suspect's current incarnation.
+   */
   boolean ask(MemberEntry suspect) {
     for (Probe p = first; p != null; p = p.next) {
       if (p.asks(suspect)) {
@@ -75,7 +78,9 @@ final class OpenProbes {
     return false;
   }
 
-  /** Those whose direct answer is missing by now, and whom nobody else was asked to ping. */
+  /**
+   * Returns the probes that are due for indirect probing.
+   */
   List<Probe> indirect(long nowNanos) {
     List<Probe> found = new ArrayList<>();
     for (Probe p = first; p != null; p = p.next) {
@@ -86,7 +91,9 @@ final class OpenProbes {
     return found;
   }
 
-  /** Those that nobody has answered in time: they are over. Of older ones no answer counts now. */
+  /**
+   * Marks and returns newly timed-out probes, and drops those too old even for a late ack.
+   */
   List<Probe> expire(long nowNanos) {
     List<Probe> found = new ArrayList<>();
     Probe kept = null;
@@ -107,7 +114,6 @@ final class OpenProbes {
     return found;
   }
 
-  /** When the first of them is due for something. */
   private void reckon() {
     long due = Long.MAX_VALUE;
     for (Probe p = first; p != null; p = p.next) {

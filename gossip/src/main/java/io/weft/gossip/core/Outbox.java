@@ -11,9 +11,13 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Makes messages, fills them up with news, and sends them by datagram or link. */
+/**
+ * Builds messages, piggybacks updates, and sends them by datagram or link.
+ */
 final class Outbox {
-  /** The largest message over a link; what is more is asked for again. */
+  /**
+   * Maximum message size over a link; the receiver requests any remainder.
+   */
   static final int LINK_BUDGET_BYTES = 1 << 20;
 
   private final GossipConfig config;
@@ -50,19 +54,22 @@ final class Outbox {
     return links.contains(peer);
   }
 
-  /** Sends a small message with news, by the given way. {@code first} goes before all news. */
+  /**
+   * Sends a datagram-sized message with piggybacked updates, {@code first} ahead of the others.
+   */
   void send(
       Turn turn, Route route, @Nullable NodeId receiver, Body body, @Nullable MemberItem first) {
     MemberEntry known = receiver == null ? null : members.get(receiver);
     send(turn, route, receiver, members.own().itemFor(known), body, first);
   }
 
-  /** As {@link #send}, to a member. */
   void send(Turn turn, Route route, MemberEntry to, Body body, @Nullable MemberItem first) {
     send(turn, route, to.id(), members.own().itemFor(to), body, first);
   }
 
-  /** As {@link #send}, saying whatever the receiver may know already who this node is. */
+  /**
+   * Like {@link #send}, but always includes this node's item.
+   */
   void introduce(
       Turn turn, Route route, @Nullable NodeId receiver, Body body, @Nullable MemberItem first) {
     send(turn, route, receiver, members.self(), body, first);
@@ -85,7 +92,9 @@ final class Outbox {
     transmit(turn, route, receiver, draft.encode(body));
   }
 
-  /** Sends this and nothing else, not a word of who this node is: it may fill a datagram. */
+  /**
+   * Sends the body without updates or this node's item, since it may fill a datagram.
+   */
   void sendAlone(Turn turn, MemberEntry to, Body body) {
     Draft draft = new Draft(codec, null, body, budgetBytes(to.id()));
     transmit(turn, routeTo(to), to.id(), draft.encode(body));
@@ -111,7 +120,9 @@ final class Outbox {
     return draft.encode(body);
   }
 
-  /** Tells members what fits one datagram of these items; it uses up no turns of the news. */
+  /**
+   * Sends the items that fit one datagram, without affecting transmit counts.
+   */
   void announce(Turn turn, List<MemberEntry> to, List<MemberItem> items) {
     Body body = new Body.News();
     Draft draft = new Draft(codec, null, body, config.datagramBudgetBytes());
@@ -120,7 +131,9 @@ final class Outbox {
     to.forEach(member -> turn.out().sendDatagram(member.id(), member.item.address(), message));
   }
 
-  /** The link if there is one: a path may lose all datagrams. */
+  /**
+   * Prefers the link, since a path may drop all datagrams.
+   */
   Route routeTo(MemberEntry peer) {
     return route(peer.id(), peer.item.address());
   }
@@ -134,12 +147,13 @@ final class Outbox {
     return new Draft(codec, members.self(), body, budgetBytes(receiver));
   }
 
-  /** How large a message to this receiver may be. */
   int budgetBytes(NodeId receiver) {
     return linked(receiver) ? LINK_BUDGET_BYTES : config.datagramBudgetBytes();
   }
 
-  /** Sends a finished message: over the link that {@link #draft} has seen, else by datagram. */
+  /**
+   * Sends a message built with {@link #draft}, over the link if there is one.
+   */
   void sendDraft(Turn turn, NodeId receiver, PeerAddress address, Draft draft, Body body) {
     transmit(turn, route(receiver, address), receiver, draft.encode(body));
   }

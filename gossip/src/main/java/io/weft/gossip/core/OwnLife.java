@@ -6,30 +6,35 @@ import io.weft.gossip.wire.MemberItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node answers when others speak of itself (INV-MEM-3). An accusation is refuted by a higher
- * incarnation; one that leaves no higher one that others would believe, word that this life is
- * over, and a later life that somebody knows of, by a later life.
- *
- * <p>A second process under the same identity, made by copying a data directory, would do just the
- * same, and the two would outbid each other for ever. Who is outbid from another address by exactly
- * the next life after the one it began for that address is dealing with one that lives; then the
- * process at the higher address gives way, until the other is held failed or has left.
+ * Decides how to respond to gossip about this node (INV-MEM-3). A higher incarnation refutes an
+ * accusation. A new generation is needed if no plausible incarnation remains, if the node is
+ * reported as left, or if a peer knows a later generation.
+ * <p>Two processes with a copied data directory would outbid each other forever. If another address
+ * counters a new generation with exactly the next one, it must be live. The process at the higher
+ * address then yields until the other fails or leaves.
  */
 final class OwnLife {
-  /** What to do. */
   enum Answer {
     LET_BE,
     REFUTE,
-    /** Begin a life above both. */
+    /**
+     * Start a generation above both the local and the reported one.
+     */
     LIVE_ANEW,
-    /** Leave the identity to the process at the item's address; said once. */
+    /**
+     * Yield the identity to the process at the item's address; returned once.
+     */
     GIVE_WAY
   }
 
-  /** Where this identity was last said to live, if not here. */
+  /**
+   * The last other address reported for this identity.
+   */
   private @Nullable PeerAddress elsewhere;
 
-  /** The life that was begun because of it. */
+  /**
+   * The generation started to outbid that address.
+   */
   private long begunFor = -1;
 
   private boolean gaveWay;
@@ -66,7 +71,9 @@ final class OwnLife {
         : Answer.REFUTE;
   }
 
-  /** To one that lives under this identity at another address, or did. */
+  /**
+   * Handles a claim that this identity is at another address.
+   */
   private Answer toOther(MemberItem said, MemberItem self) {
     boolean known = said.address().equals(elsewhere);
     if (known && gaveWay) {

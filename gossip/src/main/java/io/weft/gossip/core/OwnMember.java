@@ -9,8 +9,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node as a member: what others say of it is answered, by {@link OwnLife}'s judgement and
- * {@link Restraint}'s, and what it says itself is made known.
+ * This node's own membership: publishes its changes, and refutes accusations as {@link OwnLife} and
+ * {@link Restraint} decide.
  */
 final class OwnMember {
   private final IdTable<MemberEntry> table;
@@ -48,12 +48,13 @@ final class OwnMember {
     store.at(self.id(), self.generation(), Long.MAX_VALUE);
   }
 
-  /** What is told of this node. */
   MemberItem item() {
     return self;
   }
 
-  /** How many accusations were left unanswered. */
+  /**
+   * Number of refutations suppressed by flap damping.
+   */
   long withheld() {
     return withheld;
   }
@@ -62,12 +63,13 @@ final class OwnMember {
     return life.yieldedTo();
   }
 
-  /** How users see this node. */
   Member view() {
     return views.of(self, -1, false);
   }
 
-  /** Somebody speaks of this node. */
+  /**
+   * Handles gossip about this node.
+   */
   void answer(Turn turn, MemberItem item, NodeId teller) {
     switch (life.to(item, self)) {
       case LET_BE -> {}
@@ -93,7 +95,7 @@ final class OwnMember {
         item.incarnation() == self.incarnation()
             && restraint.silences(turn.nowNanos(), item.state(), roster.hereOrFailed());
     if (!silent || restraint.hearsLittle()) {
-      health.worse(); // again and again while it waits: one that hears little would accuse many
+      health.worse(); // also while damped, or a lossy node would accuse many peers
     }
     if (silent) {
       withheld++;
@@ -114,7 +116,9 @@ final class OwnMember {
     turn.out().emit(new GossipEvent.MemberUpdated(view(), cause));
   }
 
-  /** This node's records are told of otherwise than it wrote them: all of them anew. */
+  /**
+   * Republishes all records, because a peer holds a conflicting version.
+   */
   void disputed(Turn turn, NodeId teller) {
     if (self.state() != MemberState.LEFT) {
       reborn(
@@ -124,7 +128,9 @@ final class OwnMember {
     }
   }
 
-  /** The present life may be held to be over. */
+  /**
+   * Starts a new generation, because peers may consider this one departed.
+   */
   void beginAnew(Turn turn) {
     if (self.state() != MemberState.LEFT) {
       reborn(turn, self.generation() + 1, "this node was marked as left but is still running");
@@ -151,9 +157,8 @@ final class OwnMember {
   }
 
   /**
-   * This node's own item, for who has to be told; null for one that has it already.
-   *
-   * @param receiver null for an unknown one
+   * Returns this node's item, or null if the receiver already has it.
+   * @param receiver null if unknown
    */
   @Nullable MemberItem itemFor(@Nullable MemberEntry receiver) {
     return receiver != null && receiver.introduced && receiver.item.state() == MemberState.ALIVE
@@ -161,7 +166,6 @@ final class OwnMember {
         : self;
   }
 
-  /** This node says goodbye. */
   void leave() {
     raise(self.with(MemberState.LEFT, null));
   }

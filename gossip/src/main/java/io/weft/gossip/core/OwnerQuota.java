@@ -4,24 +4,32 @@ import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
 
 /**
- * How much one member may say of itself, as every other member keeps all of it. Whoever takes
- * records from users adds them up by these weights, and refuses what is too much.
+ * Limits a member's labels and records, which every other member stores. Code that accepts records
+ * from users must enforce it.
  */
 public final class OwnerQuota {
-  /** The most bytes of one member's labels and records together. */
+  /**
+   * Maximum combined size of one member's labels and records.
+   */
   public static final int MAX_BYTES = 65_536;
 
-  /** What a record counts beside its key and value, so that their number has a bound too. */
+  /**
+   * Overhead charged per record, which also bounds their number.
+   */
   public static final int RECORD_BYTES = 4;
 
   private OwnerQuota() {}
 
-  /** How many bytes a record counts. */
+  /**
+   * Returns the quota that a record uses.
+   */
   public static int bytes(String key, byte[] value) {
     return key.getBytes(StandardCharsets.UTF_8).length + value.length + RECORD_BYTES;
   }
 
-  /** How many bytes a member's labels count. */
+  /**
+   * Returns the quota that labels use.
+   */
   public static int bytes(SortedMap<String, String> labels) {
     return bytes(Labels.KEY, Labels.encode(labels));
   }

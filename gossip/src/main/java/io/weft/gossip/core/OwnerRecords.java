@@ -21,43 +21,56 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One owner's records as this node holds them: always a correct prefix of the owner's history, up
- * to {@link #head}. Each change has a version of its own; a key's older change is dropped when a
- * newer comes. Tombstones are dropped after a time, and {@link #gcVersion} says up to where;
- * whoever is behind that gets, with what is newer, the list of what still lives below, so that
- * nothing deleted stays or returns (INV-SYN-2) and no version goes back (INV-SYN-1).
- *
- * <p>The owner signs each change. The newest one stays even if it is a tombstone: so nobody's head
- * is higher than a version that the owner has signed.
- *
- * <p>They belong to one store, which is told of changes, or are a copy that many may read.
+ * A replica of one owner's records: always a prefix of its history, up to {@link #head}. Each
+ * change has its own version and replaces the key's previous one. Tombstones up to {@link
+ * #gcVersion} may have been collected, so a peer behind that point also receives the list of live
+ * versions. Thus deleted records never linger or return (INV-SYN-2), and versions never decrease
+ * (INV-SYN-1).
+ * <p>The owner signs every change. The newest is kept even if it is a tombstone, so the head is
+ * always a signed version.
+ * <p>An instance either belongs to a store, which it notifies of changes, or is a shared read-only
+ * snapshot.
  */
 final class OwnerRecords {
-  /** The most records and tombstones of one owner. */
+  /**
+   * Includes tombstones.
+   */
   static final int MAX_RECORDS = 16_384;
 
   /**
-   * The most bytes of values that are taken of one owner. Far above what it may have at a time
-   * ({@link OwnerQuota}), as who catches up holds old values beside those that came in their place.
+   * Far above {@link OwnerQuota}, because a replica that is catching up holds both old and new
+   * values.
    */
   static final int MAX_HELD_BYTES = 64 * OwnerQuota.MAX_BYTES;
 
-  /** About a minute of asking. */
+  /**
+   * About a minute of pulls.
+   */
   private static final int MAX_ASKED_IN_VAIN = 100;
 
-  /** So many tombstones go at once where there is no room, so that not each write looks for one. */
+  /**
+   * Tombstones evicted at once when full, to amortize the scan.
+   */
   private static final int ROOM = 1_024;
 
-  /** Above what a delta takes without its records and live versions. */
+  /**
+   * Upper bound on a delta's size without records and live versions.
+   */
   private static final int DELTA_BYTES = 110;
 
-  /** Above what tag and length of the owner's key take. */
+  /**
+   * Upper bound on the tag and length of the owner's key.
+   */
   private static final int KEY_FRAME_BYTES = 4;
 
-  /** Above what tags and lengths of the live versions take. */
+  /**
+   * Upper bound on the tags and lengths of the live versions.
+   */
   private static final int SWEEP_FRAME_BYTES = 8;
 
-  /** Told of each visible change: value null when the key is gone. */
+  /**
+   * Receives each visible change; the value is null for a deletion.
+   */
   interface Changes {
     void changed(String key, byte @Nullable [] value);
   }
@@ -73,20 +86,28 @@ final class OwnerRecords {
   private int askedInVain;
   private int tombstones;
 
-  /** The owner's, whatever its generation; null until something of it is held. */
+  /**
+   * The same for all generations; null until the first record arrives.
+   */
   private @Nullable OwnerKey ownerKey;
 
-  /** A sum of hashes over what lives of this generation: the same wherever the head is. */
+  /**
+   * Sum of the hashes of this generation's live records; equal on replicas with the same head.
+   */
   private long content;
 
   private final @Nullable RecordStore store;
 
-  /** What these records add to their bucket; kept by the store, as is where it keeps them. */
+  /**
+   * Contribution to the bucket hash. The store maintains this and the next two fields.
+   */
   long summed;
 
   int tracked;
 
-  /** Another after each change, and never one that these or former records had; by the store. */
+  /**
+   * Increases on each change, and is unique within the store.
+   */
   long revision;
 
   OwnerRecords(NodeId owner, long generation, RecordStore store) {
@@ -97,7 +118,9 @@ final class OwnerRecords {
     this.leftovers = new Leftovers();
   }
 
-  /** A copy for this store, or with null one that many may read and nobody changes. */
+  /**
+   * Copies into a store, or into a read-only snapshot if {@code store} is null.
+   */
   OwnerRecords(OwnerRecords other, @Nullable RecordStore store) {
     this.owner = other.owner;
     this.store = store;
@@ -140,12 +163,13 @@ final class OwnerRecords {
     return leftovers.deadlineNanos();
   }
 
-  /** The owner's public key; null while nothing of it is held. */
   @Nullable OwnerKey ownerKey() {
     return ownerKey;
   }
 
-  /** How many tombstones will be dropped when they are old enough. */
+  /**
+   * Excludes the newest change, which is never collected.
+   */
   int passingTombstones() {
     RecordItem last = history.last();
     return tombstones - (last != null && last.value() == null ? 1 : 0);
@@ -156,14 +180,15 @@ final class OwnerRecords {
   }
 
   /**
-   * Whether somebody was heard to hold more; everybody has at least one record, so none means not
-   * yet fetched.
+   * Whether records are missing. Every owner has at least one, so an empty replica is behind.
    */
   boolean behind() {
     return head == 0 || head < knownHead;
   }
 
-  /** Whether somebody holds as far as this, of the same life, and yet other values. */
+  /**
+   * Whether a peer has the same generation and head, but different content.
+   */
   boolean differs(OwnerDigest other) {
     return other.generation() == generation
         && other.head() == head
@@ -171,7 +196,9 @@ final class OwnerRecords {
         && other.content() != content;
   }
 
-  /** Whether somebody holds what the owner, whose these are, has not written. */
+  /**
+   * On the owner: whether a peer claims state that the owner did not write.
+   */
   boolean disputedBy(OwnerDigest other) {
     boolean ahead = other.head() > head || other.gcVersion() > head;
     return other.generation() == generation && (ahead || differs(other));
@@ -190,8 +217,7 @@ final class OwnerRecords {
   }
 
   /**
-   * What is missing is asked for once more. That somebody holds more is signed by nobody: where
-   * asking has brought nothing for long, it is believed no longer, until somebody says so again.
+   * Counts a pull. Advertised heads are unsigned, so one is discarded after many fruitless pulls.
    */
   void asked() {
     if (++askedInVain > MAX_ASKED_IN_VAIN) {
@@ -201,7 +227,6 @@ final class OwnerRecords {
     }
   }
 
-  /** The values that count now, by key. */
   NavigableMap<String, byte[]> visible(String keyPrefix) {
     TreeMap<String, byte[]> values = new TreeMap<>();
     leftovers.items().forEach(item -> collect(item, keyPrefix, values));
@@ -230,9 +255,8 @@ final class OwnerRecords {
   }
 
   /**
-   * The owner's own write. When there is no room, the oldest tombstones go before their time.
-   *
-   * @throws IllegalStateException when there are too many records that live
+   * Writes a local record, evicting the oldest tombstones early if necessary.
+   * @throws IllegalStateException if there are too many live records
    */
   void write(long nowNanos, String key, byte @Nullable [] value) {
     RecordSigner signer = store().signer();
@@ -249,8 +273,8 @@ final class OwnerRecords {
   }
 
   /**
-   * The owner begins a new generation with the same values. What it has just deleted it deletes
-   * again: who has not heard of that yet would show it as a leftover.
+   * Rewrites the local records in a new generation. Recent deletions are repeated, or a peer that
+   * missed one would keep showing the stale value.
    */
   void rebirth(long nowNanos, long newGeneration) {
     List<Held> before = List.copyOf(history.all());
@@ -264,13 +288,15 @@ final class OwnerRecords {
     }
     for (Held held : before) {
       if (held.item().value() == null && nowNanos - held.sinceNanos() < store().patienceNanos()) {
-        write(held.sinceNanos(), held.item().key(), null); // no younger for that
+        write(held.sinceNanos(), held.item().key(), null); // keeps the tombstone's age
       }
     }
     changed();
   }
 
-  /** The owner was started anew: nothing of the old generation counts against the new one. */
+  /**
+   * Moves to the owner's new generation; the current records become stale.
+   */
   void supersede(long newGeneration, long deadlineNanos) {
     if (newGeneration <= generation) {
       return;
@@ -302,9 +328,9 @@ final class OwnerRecords {
   }
 
   /**
-   * Whether a delta of this generation goes on where this ends. Else something is between: records,
-   * or tombstones that its sender has dropped. Those he makes up for by what still lives, and only
-   * along with a change that is new here, as nothing else is signed.
+   * Whether a delta of this generation applies without a gap. If the sender has collected
+   * tombstones that this replica missed, the delta must list the live versions and contain a new
+   * change, since only changes are signed.
    */
   boolean continuedBy(OwnerDelta delta) {
     return delta.base() <= head && (!sweptBy(delta) || (delta.upTo() > head && madeUp(delta)));
@@ -315,7 +341,7 @@ final class OwnerRecords {
   }
 
   /**
-   * Whether it is known what lives up to the delta's base: one from the beginning brings it all.
+   * Whether the live versions up to the delta's base are known.
    */
   private boolean madeUp(OwnerDelta delta) {
     Sweep sweep = delta.sweep();
@@ -323,8 +349,7 @@ final class OwnerRecords {
   }
 
   /**
-   * Takes a delta of this generation, whose new records the owner has signed with this key; false
-   * if there is a gap before it.
+   * Applies a verified delta of this generation. Returns false if a gap precedes it.
    */
   boolean apply(long nowNanos, OwnerDelta delta, @Nullable OwnerKey signedWith, Changes changes) {
     boolean taken = take(nowNanos, delta, signedWith, changes);
@@ -349,10 +374,10 @@ final class OwnerRecords {
     int leftBefore = leftovers.items().size();
     for (RecordItem item : delta.records()) {
       if (item.version() > head) {
-        // What the owner has dropped can go here too, and makes room.
+        // Tombstones that the owner has collected can be evicted to make room.
         if (!hasRoom(item.key(), Math.min(delta.gcVersion(), head))
             || history.bytesWith(item) > MAX_HELD_BYTES) {
-          break; // a correct prefix still; the owner broke its own bound
+          break; // the owner exceeded its limit; this is still a valid prefix
         }
         byte[] shown = value(item.key());
         hold(nowNanos, item);
@@ -361,7 +386,7 @@ final class OwnerRecords {
         }
       }
     }
-    // No further than this has come: of what is missing here tombstones may be met yet.
+    // Capped at the head, since later tombstones may still arrive.
     gcVersion = Math.max(gcVersion, Math.min(delta.gcVersion(), head));
     // An ordinary write after the catch-up must not keep obsolete records alive.
     boolean catchingUp = head > before && (behind() || leftovers.items().size() < leftBefore);
@@ -370,8 +395,8 @@ final class OwnerRecords {
   }
 
   /**
-   * All goes that is not said to live, also what came after the state that the delta is for. Its
-   * values are shown until the head is reached: the key may have a newer one there.
+   * Removes versions not listed as live, even those above the delta's base. Their values stay
+   * visible until the head is reached, since a newer version may follow.
    */
   private void sweep(OwnerDelta delta) {
     TreeSet<Long> keep = new TreeSet<>();
@@ -391,7 +416,6 @@ final class OwnerRecords {
     leftovers.add(swept.stream().filter(item -> item.value() != null).toList());
   }
 
-  /** What the last generation left, or a sweep, is given up. */
   void dropLeftovers(Changes changes) {
     if (leftovers.deadlineNanos() == Long.MAX_VALUE) {
       return;
@@ -405,7 +429,9 @@ final class OwnerRecords {
     }
   }
 
-  /** Whether the key can be held, if need be after the oldest tombstones up to a version went. */
+  /**
+   * If full, first evicts the oldest tombstones up to the given version.
+   */
   private boolean hasRoom(String key, long upToVersion) {
     if (history.size() < MAX_RECORDS || history.get(key) != null) {
       return true;
@@ -423,7 +449,6 @@ final class OwnerRecords {
     }
   }
 
-  /** Drops tombstones that are older than this. */
   void collectTombstones(long nowNanos, long ageNanos) {
     if (passingTombstones() == 0) {
       return;
@@ -433,13 +458,12 @@ final class OwnerRecords {
   }
 
   /**
-   * What somebody lacks who holds all up to {@code from}, cut to the budget and to what anybody
-   * verifies at once; null if the other holds more, or if its frame does not fit, or not with a
-   * change where something is to be swept.
-   *
-   * @param otherGc the other's own gc version; {@link Long#MAX_VALUE} if it is not known and
-   *     nothing is to be swept
-   * @param otherContent the other's sum over what lives there; 0 if it is not known
+   * Returns the changes after {@code from}, limited by the budget and the verification burst.
+   * Returns null if the peer is ahead, or the budget cannot fit the header (plus one change, for a
+   * sweep).
+   * @param otherGc the peer's GC version; {@link Long#MAX_VALUE} if unknown, which disables
+   * sweeping
+   * @param otherContent the peer's content hash; 0 if unknown
    */
   @Nullable OwnerDelta delta(long from, long otherGc, long otherContent, int budgetBytes) {
     if (from > head) {
@@ -470,7 +494,10 @@ final class OwnerRecords {
     return new OwnerDelta(owner, generation, from, head, gcVersion, sweep, items, told);
   }
 
-  /** For somebody who holds all up to a version, or what counted of it at some time. */
+  /**
+   * Lists the live versions up to {@code from}, unless the peer's content hash already matches
+   * them.
+   */
   private Sweep whatLivesUpTo(long from, long otherContent) {
     long sum = 0;
     List<Long> live = new ArrayList<>();

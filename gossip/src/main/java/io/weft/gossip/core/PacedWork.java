@@ -4,7 +4,9 @@ import io.weft.security.identity.NodeId;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** Work for peers at a bounded rate: some at once, the rest in random order, one piece a peer. */
+/**
+ * Rate-limits per-peer tasks. After a burst, tasks queue, one per peer, and run in random order.
+ */
 final class PacedWork {
   private record Piece(NodeId peer, Predicate<Turn> work) {}
 
@@ -13,30 +15,34 @@ final class PacedWork {
   private final RandomGenerator random;
   private final IdTable<Piece> waiting = new IdTable<>();
 
-  /** From when on the next may be done. */
+  /**
+   * The earliest time for the next task.
+   */
   private long freeNanos = Long.MIN_VALUE;
 
-  /** So many may be done together after a time without any, and then one in each such time. */
   PacedWork(int atOnce, long eachNanos, RandomGenerator random) {
     this.atOnce = atOnce;
     this.eachNanos = eachNanos;
     this.random = random;
   }
 
-  /** Whether one more may be done right now; then it counts as done. */
+  /**
+   * Takes a token if one is available and no task is queued.
+   */
   boolean admits(Turn turn) {
     return waiting.isEmpty() && take(turn);
   }
 
   /**
-   * To be done in its turn, in place of what waits for this peer; it says whether it was still
-   * needed.
+   * Replaces the peer's queued task. The task returns whether it did any work.
    */
   void later(NodeId peer, Predicate<Turn> work) {
     waiting.put(peer, new Piece(peer, work));
   }
 
-  /** {@link Long#MAX_VALUE} while nothing waits. */
+  /**
+   * {@link Long#MAX_VALUE} if the queue is empty.
+   */
   long nextDeadlineNanos() {
     return waiting.isEmpty() ? Long.MAX_VALUE : freeNanos;
   }

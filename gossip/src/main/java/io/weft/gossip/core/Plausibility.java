@@ -4,29 +4,31 @@ import io.weft.gossip.wire.MemberItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses counters that jump further than they can have gone. Each is held against what is known
- * here, never against the highest that was heard: that could be driven up step by step, to where
- * nobody who comes later believes it.
+ * Rejects implausible jumps in counters. Limits are relative to local state, never to the highest
+ * value received, which an attacker could ratchet up until new members reject it.
  */
 final class Plausibility {
   /**
-   * A generation is about the wall clock's milliseconds: one that is 139 years later than this
-   * node's start is nobody's.
+   * Generations approximate wall-clock milliseconds; this is 139 years after this node's start.
    */
   static final long MAX_GENERATION_LEAD = 1L << 42;
 
-  /** So many lives a member may have begun above the one that is known, however late that is. */
+  /**
+   * An increase this small over the known generation is always accepted.
+   */
   private static final long MAX_GENERATION_STEP = 1L << 10;
 
-  /** A refutation each second for eighteen hours, none of which was heard here. */
+  /**
+   * One missed refutation per second for 18 hours.
+   */
   static final long MAX_INCARNATION_STEP = 1L << 16;
 
   /** A thousand writes a second for 35 years. */
   static final long MAX_VERSION_STEP = 1L << 40;
 
   /**
-   * Whose word it is. Each is believed further than the one before, so that a member can outbid all
-   * that others believe of it, and is believed then.
+   * Each origin has a higher limit than the last, so a member can always outbid any claim about it
+   * that others accepted.
    */
   enum Word {
     HEARSAY(1),
@@ -47,12 +49,10 @@ final class Plausibility {
     this.startGeneration = startGeneration;
   }
 
-  /** How many were refused. */
   long refused() {
     return refused;
   }
 
-  /** Whether a member can be so, of which that is known, or nothing. */
   boolean admits(MemberItem item, @Nullable MemberItem known, Word word) {
     if (known != null && item.generation() == known.generation()) {
       return counted(word != Word.HEARSAY || !leaps(item, known));
@@ -62,12 +62,13 @@ final class Plausibility {
             || (known != null && item.generation() - known.generation() <= MAX_GENERATION_STEP));
   }
 
-  /** Whether an owner can have written so far, of which that much is held. */
   boolean admitsVersion(long head, long heldHead) {
     return counted(head - heldHead <= MAX_VERSION_STEP);
   }
 
-  /** Whether, within one life, the incarnation is too far above the known one for hearsay. */
+  /**
+   * Whether an incarnation jump within a generation is too large to accept second-hand.
+   */
   static boolean leaps(MemberItem item, MemberItem known) {
     return item.incarnation() - known.incarnation() > MAX_INCARNATION_STEP;
   }

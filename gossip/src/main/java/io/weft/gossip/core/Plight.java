@@ -1,4 +1,6 @@
 package io.weft.gossip.core;
 
-/** What is wrong with a member that is not simply alive. */
+/**
+ * Extra state of a member that is not alive.
+ */
 sealed interface Plight permits Suspicion, Gone {}

@@ -7,49 +7,67 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A probe of one member, from its ping until it is answered or long over. Times are the clock's.
+ * One probe, from its ping until it is acknowledged or discarded.
  */
 final class Probe {
-  /** Why it was begun. */
   enum Reason {
-    /** It was the target's turn: only such a one says anything of this node's own health. */
+    /**
+     * The target's turn in the round. Only these probes affect local health.
+     */
     TURN,
-    /** Another suspects the target, which may well have failed. */
+    /**
+     * Another member suspects the target.
+     */
     HEARSAY,
-    /** One has fallen, and the target may have fallen with it. */
+    /**
+     * Another member went silent, and the target may have failed with it.
+     */
     BESIDE
   }
 
-  /** The number of its pings, which the answer carries back. */
+  /**
+   * Echoed in the ack.
+   */
   final long sequence;
 
   final NodeId target;
   final long generation;
   final long incarnation;
 
-  /** What the target was told of this node itself; null for nothing, as it knows. */
+  /**
+   * This node's item as sent in the ping; null if the target already had it.
+   */
   final @Nullable MemberItem introduction;
 
   final long sentNanos;
 
-  /** Until then a direct answer is waited for. */
+  /**
+   * Deadline for a direct ack.
+   */
   final long directNanos;
 
-  /** Until then any answer is. */
+  /**
+   * Deadline for any ack.
+   */
   final long finalNanos;
 
   final Reason reason;
 
-  /** Whether others were asked to ping the target. */
   boolean asked;
 
-  /** Whether it was given up; an answer still tells the round trip. */
+  /**
+   * A late ack still gives an RTT sample.
+   */
   boolean over;
 
-  /** The one of the next number; kept by {@link OpenProbes}. */
+  /**
+   * Maintained by {@link OpenProbes}.
+   */
   @Nullable Probe next;
 
-  /** The others who were asked to ping the target, and have not said yet that it is silent. */
+  /**
+   * Indirect probers that have not sent a nack yet.
+   */
   private final List<NodeId> helpers = new ArrayList<>(0);
 
   private int helpersAsked;
@@ -78,32 +96,38 @@ final class Probe {
     helpersAsked++;
   }
 
-  /** How many others were asked to ping the target. */
   int helpersAsked() {
     return helpersAsked;
   }
 
-  /** Whether one who was asked says, for the first time, that the target was silent to it too. */
+  /**
+   * Returns true for a helper's first nack.
+   */
   boolean nack(NodeId helper) {
     return helpers.remove(helper);
   }
 
-  /** Whether any who was asked found the target silent too. */
   boolean anyNacked() {
     return helpers.size() < helpersAsked;
   }
 
-  /** Whether all who were asked were heard of again, so that this node hears what is said to it. */
+  /**
+   * Whether every helper sent a nack, which shows that this node can receive.
+   */
   boolean allNacked() {
     return helpersAsked > 0 && helpers.isEmpty();
   }
 
-  /** Whether it is open and asks the suspect as it is now: not a former life of it. */
+  /**
+   * Whether this probe is active and targets the suspect's current incarnation.
+   */
   boolean asks(MemberEntry suspect) {
     return !over && target.equals(suspect.id()) && of(suspect.item);
   }
 
-  /** Whether it asked the target as it is now: who started or refuted since was not asked. */
+  /**
+   * False if the target has restarted or refuted since the ping.
+   */
   boolean of(MemberItem now) {
     return generation == now.generation() && incarnation == now.incarnation();
   }

@@ -13,45 +13,58 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure detector's probes. Each interval the next member of a shuffled round is pinged;
- * without a direct answer others are asked to ping it, and it is pinged over its link; without any
- * answer it is suspected (SWIM, section 3). A member under suspicion is told so in the ping itself,
- * so that it can refute at once (Lifeguard's buddy system). Where one answers nobody, others are
- * pinged out of their turn.
+ * Sends the failure detector's probes (SWIM, section 3). Each interval pings the next member of a
+ * shuffled round. Without a direct ack, the member is probed indirectly and over its link; without
+ * any ack, it is suspected. Pings notify a suspect, so it can refute at once (Lifeguard's buddy
+ * system). A confirmed silence triggers extra probes for correlated failures.
  */
 final class Prober {
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /** A direct answer is waited for this many round trips ... */
+  /**
+   * The direct timeout as a multiple of the RTT.
+   */
   private static final int ROUND_TRIPS = 3;
 
-  /** ... but not shorter than this, which a busy host may well need ... */
+  /**
+   * Allows for a busy host.
+   */
   private static final long MIN_TIMEOUT_MILLIS = 100;
 
-  /** ... and not longer than so many probe intervals: a pause is no long way. */
+  /**
+   * Caps the timeout, so that a pause is not mistaken for a slow path.
+   */
   private static final int MAX_TIMEOUT_INTERVALS = 3;
 
   /**
-   * Bad health thins out the probes, but in a cluster of so many not at all, and in one of twice as
-   * many by half: else who is cut off would need very long to find that out.
+   * Poor local health may add one interval between probes per this many members. Otherwise an
+   * isolated node in a small cluster would be slow to notice.
    */
   private static final int UNTHINNED = 12;
 
-  /** After so many answers in a row that came the other way, a member's path has changed. */
+  /**
+   * Consecutive acks over the other transport before a member's degraded flag flips.
+   */
   static final int ANSWERS_OF_A_PATH = 3;
 
-  /** The most who are asked in a probe interval because they are suspected on hearsay. */
+  /**
+   * Limits probes of suspects without an accuser.
+   */
   static final int MAX_ASKED_PER_INTERVAL = 8;
 
-  /** About so many of all look for themselves when somebody is suspected. */
+  /**
+   * Expected number of members that probe a new suspect.
+   */
   private static final int OBSERVERS = 10;
 
-  /** Where one answers nobody, so many others are pinged at once, once an interval. */
+  /**
+   * Members probed after a confirmed silence, at most once per interval.
+   */
   static final int BESIDE = 20;
 
   /**
-   * Who finds one silent, as another did whom it asked, tells so many at once. As news alone, one
-   * witness's word takes the place of another's on the way, and three are long in coming together.
+   * Members notified directly of a confirmed silence. In gossip, accusations of one member replace
+   * each other, so three would be slow to accumulate.
    */
   static final int TOLD_AT_ONCE = 64;
 
@@ -101,12 +114,13 @@ final class Prober {
         turn.nowNanos() + random.nextLong(config.probeIntervalMillis() * Turn.NANOS_PER_MILLI);
   }
 
-  /** The next number of a ping; an answer carries it back. */
   long nextSequence() {
     return ++sequence;
   }
 
-  /** Whether a round has begun now; the caller then does what else is due each interval. */
+  /**
+   * Returns true at the start of a probe interval.
+   */
   boolean tick(Turn turn) {
     if (agenda.tips > 0) {
       for (MemberEntry e = tips.nextArrival(); e != null; e = tips.nextArrival()) {
@@ -148,7 +162,7 @@ final class Prober {
     long seq = nextSequence();
     long stretch = health.factor();
     long direct = timeoutMillis(target);
-    // The way through another takes two of the three round trips that a direct answer may take.
+    // An indirect probe takes two round trips, so the direct timeout of three covers it.
     long others = Math.max(direct, config.probeIntervalMillis() - config.probeTimeoutMillis());
     Probe probe =
         new Probe(
@@ -163,7 +177,6 @@ final class Prober {
     outbox.datagram(turn, target, Body.Ping.to(target.id(), seq), accusation(target));
   }
 
-  /** How long a direct answer is waited for: as the member's round trips need, once known. */
   private long timeoutMillis(MemberEntry entry) {
     float rttMillis = entry.rttMillis();
     return rttMillis < 0 || !config.detector().measuredTimeouts()
@@ -176,8 +189,8 @@ final class Prober {
   }
 
   /**
-   * Some of those who hear of a suspicion probe the suspect at once: one that has failed is found
-   * by several soon, and one that lives hears of it from all of them.
+   * A random subset of members probes each new suspect, so that a failure is confirmed quickly and
+   * a live suspect learns of the suspicion.
    */
   private void lookForOneself(Turn turn) {
     for (MemberEntry e = tips.nextSuspect(); e != null; e = tips.nextSuspect()) {
@@ -190,13 +203,11 @@ final class Prober {
   }
 
   /**
-   * A suspicion for which nobody vouches may have been refuted already, by word that missed this
-   * node only; then this node would call the suspect failed by the clock alone. So it asks, and the
-   * ping tells the suspect of the suspicion. Who hears little itself would only add a false
-   * accuser.
+   * Probes suspects without an accuser: this node may have missed the refutation, and would then
+   * declare a false failure. A lossy node skips this, since it would only add a false accusation.
    */
   private void askThoseOnHearsay(Turn turn) {
-    if (agenda.suspicionNanos == Long.MAX_VALUE // nobody is suspected
+    if (agenda.suspicionNanos == Long.MAX_VALUE // no suspects
         || !config.detector().witnesses()
         || restraint.hearsLittle()) {
       return;
@@ -210,7 +221,9 @@ final class Prober {
     }
   }
 
-  /** What the member should know about itself. */
+  /**
+   * The item that the member needs in order to refute, if any.
+   */
   private @Nullable MemberItem accusation(MemberEntry entry) {
     return switch (entry.item.state()) {
       case ALIVE -> null;
@@ -242,7 +255,7 @@ final class Prober {
         }
       }
       MemberEntry entry = members.get(p.target);
-      // Who started since was never asked, and who refuted since has shown that it lives.
+      // A restart or refutation since the ping makes the result obsolete.
       if (entry != null && entry.present() && p.of(entry.item)) {
         int others = p.helpersAsked();
         String asked =
@@ -258,7 +271,9 @@ final class Prober {
     }
   }
 
-  /** Who does not answer may have lost what it was told: the next word to it tells all again. */
+  /**
+   * A silent member may have lost its state, so the next message includes this node's item.
+   */
   private void forgetIntroduction(NodeId target) {
     MemberEntry entry = members.get(target);
     if (entry != null) {
@@ -298,10 +313,10 @@ final class Prober {
   }
 
   /**
-   * Answers.
-   *
-   * @param entry the sender, if it is known
-   * @param introduced whether the sender said who it is: then it may know as little of this node
+   * Acknowledges a ping.
+   * @param entry the sender, if known
+   * @param introduced whether the ping had the sender's item; if so, it may not know this node
+   * either
    */
   void onPing(
       Turn turn,
@@ -323,8 +338,8 @@ final class Prober {
   }
 
   /**
-   * Answers one that is no member here. It knows a former life of this node, and is told of this
-   * one; or its own life was forgotten here as one that is over, and it is told so and lives anew.
+   * Acknowledges a non-member. Either it knows an earlier generation of this node, or it was
+   * forgotten here as departed and must learn that to start a new generation.
    */
   void onStrangersPing(Turn turn, Route route, NodeId sender, Body.Ping ping) {
     if (isForThisNode(ping)) {
@@ -334,12 +349,16 @@ final class Prober {
     }
   }
 
-  /** Else it is meant for somebody who had this address before. */
+  /**
+   * False if the ping is for a previous user of this address.
+   */
   private boolean isForThisNode(Body.Ping ping) {
     return ping.target() == 0 || ping.target() == Body.Ping.mark(members.self().id());
   }
 
-  /** What it should know is believed of it: that it is suspected, or lives at another address. */
+  /**
+   * Returns the sender's item if it is accused or is listed at another address.
+   */
   private @Nullable MemberItem ofSender(Route route, MemberEntry entry) {
     return route instanceof Route.Datagram d
             && !route.relayed()
@@ -357,7 +376,7 @@ final class Prober {
   void onNack(Turn turn, NodeId sender, long seq) {
     Probe probe = probes.find(seq);
     if (probe == null || !probe.nack(sender)) {
-      return; // it was not asked, or has said so before
+      return; // unsolicited or duplicate
     }
     MemberEntry target = members.get(probe.target);
     if (probe.reason != Probe.Reason.HEARSAY
@@ -369,8 +388,8 @@ final class Prober {
   }
 
   /**
-   * Where one has fallen, as another found too, others may have, with the same rack or the same
-   * switch. Who hears nobody has no such word, and does not take its own deafness for that.
+   * Looks for members that failed with the same rack or switch. Only a nack triggers this, so an
+   * isolated node never runs it.
    */
   private void probeBeside(Turn turn) {
     if (turn.nowNanos() < nextBesideNanos) {
@@ -386,9 +405,8 @@ final class Prober {
   }
 
   /**
-   * Whether the answer was to a probe, this node's own or one for somebody else.
-   *
-   * @param entry the sender, if it is known
+   * Returns whether the ack matches a local or an indirect probe.
+   * @param entry the sender, if known
    */
   boolean onAck(Turn turn, Route route, NodeId sender, @Nullable MemberEntry entry, Body.Ack ack) {
     Probe probe = probes.find(ack.sequence());
@@ -398,7 +416,7 @@ final class Prober {
     probes.remove(probe);
     if (probe.reason == Probe.Reason.TURN && !probe.over) {
       health.better();
-      // In time, or by the link: blocked datagrams are another illness than hearing little.
+      // Acks over a link count as healthy: blocked UDP is not packet loss.
       if (!probe.asked
           || route instanceof Route.Link
           || (route.relayed() && probe.target.equals(sender))) {
@@ -415,7 +433,7 @@ final class Prober {
             && probe.introduction.equals(members.self())
             && entry.item.generation() == probe.generation;
     switch (route) {
-      case Route.Datagram _ when route.relayed() && probe.asked -> {} // may answer the retry
+      case Route.Datagram _ when route.relayed() && probe.asked -> {} // may be the retry's ack
       case Route.Datagram d -> {
         double millis = (turn.nowNanos() - probe.sentNanos) / NANOS_PER_MILLI;
         locator.measured(entry, millis, ack.coordinate());
@@ -427,8 +445,7 @@ final class Prober {
   }
 
   /**
-   * A member whose datagrams are lost while its link works is alive, but it is worth saying; not of
-   * a datagram or two, which may well be lost on any path.
+   * Reports a member as degraded while only its link works, ignoring occasional loss.
    */
   private void reachability(Turn turn, MemberEntry entry, boolean byLink) {
     if (byLink == entry.linkOnly) {
@@ -443,7 +460,9 @@ final class Prober {
     }
   }
 
-  /** A ping over the link to somebody of whom nothing is known. */
+  /**
+   * Pings an unknown peer over its link.
+   */
   long greetByLink(Turn turn, NodeId peer) {
     long seq = nextSequence();
     outbox.send(turn, new Route.Link(peer), peer, Body.Ping.to(peer, seq), null);
@@ -451,7 +470,7 @@ final class Prober {
   }
 
   /**
-   * A ping to somebody of whom nothing is expected: a failed member, or whoever is at an address.
+   * Pings a failed member or a seed, without a timeout.
    */
   long greet(Turn turn, PeerAddress to, @Nullable MemberEntry entry) {
     long seq = nextSequence();

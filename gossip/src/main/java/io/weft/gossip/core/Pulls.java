@@ -11,14 +11,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for what is known to be missing of an owner's records: first whoever told of it, and while
- * the answer does not bring it, somebody else each time.
+ * Requests missing records, first from the peer that advertised them and then from random members.
  */
 final class Pulls {
-  /** An owner that is behind is asked for again after this many gossip intervals. */
+  /**
+   * Gossip intervals between attempts.
+   */
   private static final int INTERVALS = 3;
 
-  /** Most owners have no more records. */
+  /**
+   * Upper estimate for a typical owner.
+   */
   private static final int RECORDS_EACH = 4;
 
   private record Pull(@Nullable NodeId informant, long nextNanos) {}
@@ -46,7 +49,9 @@ final class Pulls {
     this.random = random;
   }
 
-  /** Whether somebody is known to hold more of some owner than this node. */
+  /**
+   * Whether any present owner's records are missing.
+   */
   boolean any() {
     for (OwnerRecords records : store.behind()) {
       if (wanted(records)) {
@@ -64,19 +69,25 @@ final class Pulls {
     return entry != null && entry.present() && records.behind();
   }
 
-  /** Who told of an owner has the rest as well, and is asked for it from then on. */
+  /**
+   * Schedules a pull from the peer that advertised the records.
+   */
   void from(NodeId informant, NodeId owner, long nextNanos) {
     pulls.put(owner, new Pull(informant, nextNanos));
   }
 
-  /** Who was asked may not answer, or not with what can be taken: next time somebody else. */
+  /**
+   * Schedules a retry with a random member, in case no usable response arrives.
+   */
   void elsewhere(Turn turn, NodeId owner) {
     MemberEntry other = members.roster().any(random);
     long again = turn.in(INTERVALS * config.gossipIntervalMillis());
     pulls.put(owner, new Pull(other == null ? null : other.id(), again));
   }
 
-  /** Asks for what is missing, but of no more owners than there is time to verify. */
+  /**
+   * Sends due pulls, limited to what can be verified now.
+   */
   void send(Turn turn) {
     int most = Math.max(1, notary.allowance(turn.nowNanos()) / RECORDS_EACH);
     int asked = 0;
@@ -107,7 +118,9 @@ final class Pulls {
     byPeer.forEach((id, owners) -> ask(turn, id, owners));
   }
 
-  /** Asks a member for what it holds beyond this of some owners. */
+  /**
+   * Requests the changes beyond these digests.
+   */
   void ask(Turn turn, NodeId id, List<OwnerDigest> owners) {
     MemberEntry peer = members.get(id);
     if (peer == null) {

@@ -14,14 +14,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries that this node has asked and that are not over: each ends when everybody who was
- * there and asked has said all that he will, or with its time.
+ * Tracks local queries until every target has sent its final reply, or the timeout expires.
  */
 final class Questions {
-  /** The most that are open at a time. */
   static final int MAX_OPEN = 16;
 
-  /** Of one query's answers so many bytes are kept. */
+  /**
+   * Limit on the total size of one query's responses.
+   */
   static final int MAX_ANSWER_BYTES = 4 << 20;
 
   private static final class Open {
@@ -43,7 +43,9 @@ final class Questions {
     }
   }
 
-  /** By number. */
+  /**
+   * Keyed by sequence number.
+   */
   private final TreeMap<Long, Open> open = new TreeMap<>();
 
   private final Agenda agenda;
@@ -56,7 +58,6 @@ final class Questions {
     return open.size() >= MAX_OPEN;
   }
 
-  /** A query goes out to these. */
   void asked(Turn turn, UserItem item, long ticket, long timeoutMillis, List<Member> whom) {
     Open question = new Open(item, ticket, turn, timeoutMillis);
     for (Member member : whom) {
@@ -67,7 +68,6 @@ final class Questions {
     reckon();
   }
 
-  /** What a member says to one of them. */
   void replied(Turn turn, Member from, Body.Reply reply) {
     Open question = open.get(reply.number());
     if (question == null || question.item.generation() != reply.generation()) {
@@ -115,7 +115,6 @@ final class Questions {
     }
   }
 
-  /** Ends those that are over. */
   void runDue(Turn turn, Member self) {
     List<Open> over = new ArrayList<>();
     for (Open question : open.values()) {

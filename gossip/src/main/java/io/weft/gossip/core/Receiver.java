@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what peers send, counts what is not a message, and hands each part to whom it concerns. */
+/**
+ * Decodes and dispatches incoming messages, and counts malformed ones.
+ */
 final class Receiver {
   private final GossipCodec codec;
   private final Members members;
@@ -54,7 +56,6 @@ final class Receiver {
     this.agenda = agenda;
   }
 
-  /** How many messages, or items of them, were dropped as malformed, by cause. */
   Map<Decoded.Cause, Long> malformed() {
     EnumMap<Decoded.Cause, Long> all = new EnumMap<>(malformed);
     all.put(Decoded.Cause.IMPLAUSIBLE, members.plausibility().refused());
@@ -65,21 +66,19 @@ final class Receiver {
   }
 
   /**
-   * Takes a message.
-   *
-   * @param from who sealed it, or whose link it came over
-   * @param leaving then it is read, but not answered
+   * Processes a message.
+   * @param from the node that encrypted it, or the link's peer
+   * @param leaving if true, merges the updates but does not respond
    */
   void receive(Turn turn, Route route, byte[] payload, NodeId from, boolean leaving) {
-    // Looked for before the message is read: the processor waits for the one while it does the
-    // other.
+    // Look up first, so that the cache miss overlaps with decoding.
     MemberEntry known = members.get(from);
     switch (codec.decode(payload)) {
       case Decoded.Malformed m -> count(m.cause());
       case Decoded.Message m -> {
         MemberItem sender = m.envelope().sender();
         if (sender != null && !from.equals(sender.id())) {
-          // Who vouches for it and who speaks must be one: replays are counted by who sealed.
+          // The two must match, because replay protection is per encrypting node.
           count(Decoded.Cause.WRONG_SENDER);
         } else if (from.equals(members.self().id())) {
           return;
@@ -93,7 +92,7 @@ final class Receiver {
   }
 
   /**
-   * Of one that is no member here counts only what it says of this node: it may have forgotten it.
+   * From a non-member, accepts only items about this node, which it may have forgotten.
    */
   private void handleStranger(Turn turn, Route route, NodeId from, Envelope envelope) {
     for (MemberItem item : envelope.members()) {
@@ -159,7 +158,7 @@ final class Receiver {
         boolean awaited = prober.onAck(turn, route, sender, entry, a);
         if (!awaited && contacts.answered(a.sequence())) {
           if (members.roster().presentCount() == 0) {
-            restraint.answered(); // nobody is probed: else it could never find itself well
+            restraint.answered(); // without peers to probe, this is the only way to recover
           }
           if (entry != null && entry.present()) {
             reunions.met(turn, entry);
@@ -189,7 +188,9 @@ final class Receiver {
     }
   }
 
-  /** Whether it is what a peer holds, not what is new. */
+  /**
+   * Whether the message is anti-entropy state rather than fresh updates.
+   */
   private static boolean isTable(Body body) {
     return switch (body) {
       case Body.Digest d -> true;

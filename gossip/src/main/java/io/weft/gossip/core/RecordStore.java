@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of all owners; there is an entry for each known member that has not left. Knows which
- * of them need anything done, so that nobody has to look through all.
+ * Holds the records of every member that has not left, and indexes those needing work to avoid full
+ * scans.
  */
 final class RecordStore {
   private static final int BEHIND = 1;
@@ -29,11 +29,9 @@ final class RecordStore {
   private long revisions;
 
   /**
-   * Without any.
-   *
-   * @param signer signs what this node writes
-   * @param patienceNanos how long a value is shown after it was last known to count, while what its
-   *     owner wrote since is not here yet
+   * Creates an empty store.
+   * @param signer signs local writes
+   * @param patienceNanos how long a stale value stays visible while its replacement is missing
    */
   RecordStore(RecordSigner signer, long patienceNanos, Buckets buckets, Agenda agenda) {
     this.signer = signer;
@@ -54,27 +52,37 @@ final class RecordStore {
     return patienceNanos;
   }
 
-  /** An owner's records, to be read: see {@link #change}. */
+  /**
+   * For reading only; see {@link #change}.
+   */
   @Nullable OwnerRecords get(NodeId owner) {
     return owners.get(owner);
   }
 
-  /** In no order that means anything. */
+  /**
+   * In unspecified order.
+   */
   List<OwnerRecords> all() {
     return owners.values();
   }
 
-  /** Those of which somebody was heard to hold more. */
+  /**
+   * Owners with missing records.
+   */
   Collection<OwnerRecords> behind() {
     return behind.values();
   }
 
-  /** Those with tombstones, or with something left of a last generation. */
+  /**
+   * Owners with tombstones or stale records.
+   */
   Collection<OwnerRecords> aging() {
     return aging.values();
   }
 
-  /** The owner is known to be at this generation. */
+  /**
+   * Creates the owner's entry, or advances it to this generation.
+   */
   void at(NodeId owner, long generation, long nowNanos) {
     OwnerRecords records = owners.get(owner);
     if (records == null) {
@@ -86,7 +94,6 @@ final class RecordStore {
     }
   }
 
-  /** Somebody holds so much. */
   void heardOf(OwnerDigest digest) {
     OwnerRecords records = owners.get(digest.owner());
     if (records != null) {
@@ -94,7 +101,9 @@ final class RecordStore {
     }
   }
 
-  /** The same records, to be changed. */
+  /**
+   * Returns a mutable instance, copying a shared snapshot first.
+   */
   OwnerRecords change(OwnerRecords records) {
     if (records.belongsTo(this)) {
       return records;
@@ -105,7 +114,9 @@ final class RecordStore {
     return own;
   }
 
-  /** Holds a copy that others hold too, of an owner that is not known yet. */
+  /**
+   * Adds a shared snapshot for a new owner.
+   */
   void adopt(OwnerRecords shared) {
     owners.put(shared.owner, shared);
     buckets.add(shared.owner, shared.summed);
@@ -127,7 +138,9 @@ final class RecordStore {
     }
   }
 
-  /** Told by the records themselves after each change. */
+  /**
+   * Called by {@link OwnerRecords} after each change.
+   */
   void changed(OwnerRecords records) {
     records.revision = ++revisions;
     boolean leftovers = records.leftoverDeadlineNanos() != Long.MAX_VALUE;

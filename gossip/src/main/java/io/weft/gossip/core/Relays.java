@@ -7,18 +7,20 @@ import java.util.Iterator;
 import java.util.TreeMap;
 
 /**
- * Pings for others: a member that gets no answer from another asks some to try (SWIM, section 3.1).
- * Who was asked passes the answer on, and says so while it has none itself (Lifeguard, section
- * IV-A).
+ * Probes on behalf of other members (SWIM, section 3.1). Forwards the ack, and sends a nack if it
+ * is late (Lifeguard, section IV-A).
  */
 final class Relays {
-  /** The most pings for others that wait for an answer. */
   static final int MAX_RELAYS = 1_024;
 
-  /** A node asked to ping says that it has no answer yet after this share of the timeout. */
+  /**
+   * Fraction of the probe timeout after which a nack is sent.
+   */
   private static final double NACK_SHARE = 0.8;
 
-  /** Answers to a ping for somebody else are passed on for this many probe intervals. */
+  /**
+   * Acks are forwarded for this many probe intervals.
+   */
   private static final int RELAY_INTERVALS = 4;
 
   private static final class Relay {
@@ -50,7 +52,9 @@ final class Relays {
   private final Outbox outbox;
   private final Agenda agenda;
 
-  /** By the numbers of this node's own pings. */
+  /**
+   * Keyed by the local ping's sequence number.
+   */
   private final TreeMap<Long, Relay> relays = new TreeMap<>();
 
   Relays(GossipConfig config, Outbox outbox, Agenda agenda) {
@@ -59,7 +63,6 @@ final class Relays {
     this.agenda = agenda;
   }
 
-  /** How long whoever pings for another waits before it says that there is no answer yet. */
   long patienceMillis() {
     return (long) (config.probeTimeoutMillis() * NACK_SHARE);
   }
@@ -69,9 +72,7 @@ final class Relays {
   }
 
   /**
-   * Pings somebody for another member.
-   *
-   * @param seq the number of this node's ping
+   * Pings the request's target, with the local sequence number {@code seq}.
    */
   void ping(Turn turn, Route route, NodeId sender, Body.PingRequest request, long seq) {
     long nackMillis = patienceMillis();
@@ -89,7 +90,9 @@ final class Relays {
         turn, request.address(), request.target(), Body.Ping.to(request.target(), seq), null);
   }
 
-  /** Whether an answer was to one of them: then it is passed on. */
+  /**
+   * Forwards the ack and returns true if it matches an indirect probe.
+   */
   boolean passOn(Turn turn, NodeId sender, long seq) {
     Relay relay = relays.get(seq);
     if (relay == null || !relay.target.equals(sender)) {
@@ -101,7 +104,9 @@ final class Relays {
     return true;
   }
 
-  /** Says of those that are not answered that they are not, and forgets the oldest. */
+  /**
+   * Sends due nacks and drops expired probes.
+   */
   void runDue(Turn turn) {
     for (Iterator<Relay> it = relays.values().iterator(); it.hasNext(); ) {
       Relay r = it.next();

@@ -3,41 +3,45 @@ package io.weft.gossip.core;
 import io.weft.gossip.MemberState;
 
 /**
- * When this node leaves it unrefuted that it is called failed. A member that comes and goes, or
- * that a fifth of all reaches, could refute for ever, and would be in and out of everybody's view.
- * It can know: of its own probes too many get no direct answer, and it is accused far more often
- * than others are. So it refutes a few times, and then waits until it has been well for the hold
- * time: as damping does with routes that flap (RFC 2439), but by the flapping one itself. As a
- * member comes back by no other's word than its own (INV-MEM-3), it is out of all views until then,
- * and back in all at once, and nobody keeps anything of it.
- *
- * <p>Who finds itself well refutes at once: it started anew, stood still for a while, or it is the
- * accuser who is sick. While others are accused as well, it is the network, and nobody begins to
- * wait; and among a dozen nobody can tell. And as its own signs may deceive it, nobody waits for
- * longer than {@value #MOST_HOLDS} hold times; then it refutes once more.
+ * Flap damping, as for routes (RFC 2439), but applied by the flapping node itself. A node with
+ * intermittent or partial connectivity could refute forever, churning every view. It can detect
+ * this: too many of its probes get no direct ack, and it is accused far more often than others.
+ * After a few refutations it stops until it has been healthy for the hold time. Only a member can
+ * revive itself (INV-MEM-3), so all views agree without any state on peers.
+ * <p>A healthy node always refutes: it restarted or paused, or the accuser is at fault. Damping
+ * does not start in small clusters, or when widespread accusations point to the network. Since the
+ * signals can be wrong, the node refutes once more after {@value #MOST_HOLDS} hold times.
  */
 final class Restraint {
-  /** In clusters of so many and less a path or two are most of what a node sees. */
+  /**
+   * Up to this size, one or two bad paths dominate a node's statistics.
+   */
   static final int SMALL_CLUSTER = 12;
 
-  /** Weight of the newest probe in the share of those that got a direct answer. */
+  /**
+   * EWMA weight of a probe in the ack rate.
+   */
   private static final double WEIGHT = 1 / 4.0;
 
-  /** Below this share a node does badly. */
   private static final double ENOUGH = 0.6;
 
-  /** So many failures are refuted; each is forgiven after so many hold times ... */
+  /**
+   * Failures refuted before damping starts. Each decays over {@link #FORGIVEN_HOLDS} hold times.
+   */
   private static final int FAILURES = 2;
 
   private static final int FORGIVEN_HOLDS = 10;
 
-  /** ... and so many suspicions weigh as much as one. */
   private static final int SUSPICIONS = 4;
 
-  /** Nobody waits for longer than so many hold times: an hour, by default. */
+  /**
+   * One hour with the default hold time.
+   */
   private static final int MOST_HOLDS = 120;
 
-  /** Who is accused not even so many times as often as others on average is not restrained. */
+  /**
+   * Damping requires this many times the average accusation rate.
+   */
   private static final int TIMES_OTHERS = 10;
 
   private final long holdNanos;
@@ -45,16 +49,20 @@ final class Restraint {
   private double answered = 1;
   private long badNanos = Long.MIN_VALUE / 2;
 
-  /** When all that was refuted is forgiven. */
+  /**
+   * When the accumulated penalty will have decayed to zero.
+   */
   private long forgivenNanos = Long.MIN_VALUE / 2;
 
   private boolean waiting;
 
-  /** When it has waited for long enough, well or not. */
+  /**
+   * When damping ends regardless of health.
+   */
   private long waitedNanos;
 
   /**
-   * @param holdMillis 0 for no restraint
+   * A hold time of 0 disables damping.
    */
   Restraint(long holdMillis) {
     holdNanos = holdMillis * Turn.NANOS_PER_MILLI;
@@ -62,14 +70,12 @@ final class Restraint {
   }
 
   /**
-   * A probe of this node got a direct answer in time, or one over the link; or, where there is
-   * nobody to probe, a greeting got one.
+   * Counts a timely direct ack, an ack over a link, or a reconnect ack when no peer is present.
    */
   void answered() {
     answered += WEIGHT * (1 - answered);
   }
 
-  /** One did not. */
   void unanswered(long nowNanos) {
     answered -= WEIGHT * answered;
     if (hearsLittle()) {
@@ -77,16 +83,17 @@ final class Restraint {
     }
   }
 
-  /** Somebody else suspects another. */
+  /**
+   * Reduces the penalty when one peer accuses another.
+   */
   void anotherAccused(long nowNanos, int members) {
     long share = TIMES_OTHERS * failureNanos / SUSPICIONS / members;
     forgivenNanos = Math.max(nowNanos, forgivenNanos - share);
   }
 
   /**
-   * Whether this node leaves unrefuted what is said of its life as it is now.
-   *
-   * @param members how many are known, itself and those that failed among them
+   * Counts an accusation, and returns whether to withhold the refutation.
+   * @param members the cluster size, including this node and failed members
    */
   boolean silences(long nowNanos, MemberState said, int members) {
     if (members <= SMALL_CLUSTER || isWell(nowNanos)) {
@@ -96,7 +103,7 @@ final class Restraint {
     if (waiting && nowNanos < waitedNanos) {
       return true;
     }
-    if (waiting) { // once more, and then the next accusation finds it at the limit
+    if (waiting) { // refute once, leaving the penalty at its limit
       waiting = false;
       forgivenNanos = nowNanos + FAILURES * failureNanos;
       return false;
@@ -112,7 +119,9 @@ final class Restraint {
     return waiting;
   }
 
-  /** What is told of this node is new to all, whatever was said of it before. */
+  /**
+   * Ends damping, because a new local item supersedes all accusations.
+   */
   void overtaken() {
     waiting = false;
   }
@@ -121,12 +130,10 @@ final class Restraint {
     return !hearsLittle() && nowNanos - badNanos >= holdNanos;
   }
 
-  /** Whether too few of this node's probes got a direct answer lately. */
   boolean hearsLittle() {
     return answered < ENOUGH;
   }
 
-  /** Whether something that is said of it is left unrefuted. */
   boolean waits() {
     return waiting;
   }

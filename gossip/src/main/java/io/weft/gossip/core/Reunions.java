@@ -5,16 +5,15 @@ import io.weft.gossip.wire.Body;
 import java.util.random.RandomGenerator;
 
 /**
- * Paces the comparisons of whole tables with members that are met again, so that a heal is no storm
- * (INV-SYN-4). A few begin at once. The others wait and follow in random order, one each gossip
- * interval, and begin with one number: by then the two mostly know the same.
+ * Rate-limits anti-entropy with reconnected members, so that a heal causes no storm (INV-SYN-4).
+ * After a burst, one exchange starts per gossip interval, in random order. These begin with a
+ * single hash, since the tables usually match by then.
  */
 final class Reunions {
-  /** So many comparisons may begin together, after a time without any. */
   static final int AT_ONCE = 8;
 
   /**
-   * So many times as many are answered as are begun: a seed, or one that is back, is met by all.
+   * Responses get a higher limit, since every peer contacts a seed or a returning member.
    */
   static final int ANSWERS_EACH = 4;
 
@@ -31,7 +30,9 @@ final class Reunions {
     answers = new PacedWork(ANSWERS_EACH * AT_ONCE, interval / ANSWERS_EACH, random);
   }
 
-  /** A link to it has come up, or it has answered a greeting. */
+  /**
+   * Called when a link opens or a reconnect ping is acknowledged.
+   */
   void met(Turn turn, MemberEntry peer) {
     if (questions.admits(turn)) {
       sync.digest(turn, peer);
@@ -48,7 +49,9 @@ final class Reunions {
     return peer.present();
   }
 
-  /** A member compares. Over a link the answer may be a whole table, else one datagram. */
+  /**
+   * Only responses over links are limited, since they can hold the whole table.
+   */
   void onSummary(Turn turn, Route route, MemberEntry peer, Body.Summary summary) {
     if (route instanceof Route.Datagram || answers.admits(turn)) {
       sync.onSummary(turn, peer, summary);

@@ -15,15 +15,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other members sorted by what they are now: present, gone, under suspicion. Kept up with each
- * change, so that what is done all the time (drawing a few peers, asking what is due) costs the
- * same with ten members and with ten thousand.
+ * Indexes the other members by state, so that sampling peers and finding the next deadline do not
+ * scan the table.
  */
 final class Roster {
   private static final Comparator<MemberEntry> SOONEST =
       Comparator.<MemberEntry>comparingLong(Roster::deadlineNanos).thenComparing(MemberEntry::id);
 
-  /** In no order that means anything; each entry knows its place. */
+  /**
+   * Unordered; each entry stores its index.
+   */
   private final List<MemberEntry> present = new ArrayList<>();
 
   private final TreeMap<NodeId, MemberEntry> gone = new TreeMap<>();
@@ -38,27 +39,34 @@ final class Roster {
     this.agenda = agenda;
   }
 
-  /** Those alive or suspected; not to be kept beyond the next change. */
+  /**
+   * Alive and suspected members; valid until the next change.
+   */
   List<MemberEntry> present() {
     return Collections.unmodifiableList(present);
   }
 
-  /** Counts up whenever a member comes, goes, or becomes another: who looked need not again. */
+  /**
+   * A modification count, for caching.
+   */
   long changes() {
     return changes;
   }
 
-  /** How many are alive or suspected. */
   int presentCount() {
     return present.size();
   }
 
-  /** Those failed or left. */
+  /**
+   * Members that failed or left.
+   */
   Collection<MemberEntry> gone() {
     return gone.values();
   }
 
-  /** Members that belong here: those present, those failed, and this node; who left does not. */
+  /**
+   * Includes this node.
+   */
   int hereOrFailed() {
     return 1 + present.size() + failed;
   }
@@ -68,9 +76,8 @@ final class Roster {
   }
 
   /**
-   * The entry's item is new; a suspicion of it has ended.
-   *
-   * @param before the item in its place before; null if the member was not known
+   * Reindexes an entry whose item changed, and cancels its suspicion timer.
+   * @param before the previous item; null for a new member
    */
   void place(MemberEntry entry, @Nullable MemberItem before) {
     changes++;
@@ -134,20 +141,24 @@ final class Roster {
     return suspicion == null ? Long.MAX_VALUE : suspicion.deadlineNanos();
   }
 
-  /** Whether the member is suspected and this accuser is a new one that still counts. */
+  /**
+   * Returns true if the member is suspected and this accuser adds a confirmation.
+   */
   boolean confirm(MemberEntry entry, NodeId accuser, long nowNanos) {
     Suspicion suspicion = entry.suspicion();
     if (suspicion == null || !suspicion.counts(accuser)) {
       return false;
     }
-    suspected.remove(entry); // it stands there by its deadline, which may change
+    suspected.remove(entry); // the deadline is the sort key
     suspicion.confirm(accuser, nowNanos);
     suspected.add(entry);
     reckon();
     return true;
   }
 
-  /** Those suspected on hearsay who should be asked by now; the first to be failed first. */
+  /**
+   * Returns suspects without an accuser that are due for a probe, earliest timeout first.
+   */
   List<MemberEntry> toBeAsked(long nowNanos, int atMost) {
     List<MemberEntry> found = new ArrayList<>();
     for (MemberEntry e : suspected) {
@@ -162,17 +173,23 @@ final class Roster {
     return found;
   }
 
-  /** A member whose suspicion has ended by now, if there is one. It stays until it is replaced. */
+  /**
+   * Returns a member whose suspicion timed out, without removing it.
+   */
   @Nullable MemberEntry convict(long nowNanos) {
     return agenda.suspicionNanos <= nowNanos ? suspected.first() : null;
   }
 
-  /** One of those present, or null. */
+  /**
+   * Returns a random present member, or null.
+   */
   @Nullable MemberEntry any(RandomGenerator random) {
     return present.isEmpty() ? null : present.get(random.nextInt(present.size()));
   }
 
-  /** At most so many different ones of those present that pass, each as likely as any other. */
+  /**
+   * Samples up to {@code count} matching present members, uniformly and without replacement.
+   */
   List<MemberEntry> sample(int count, RandomGenerator random, Predicate<MemberEntry> filter) {
     List<MemberEntry> drawn = new ArrayList<>(count);
     for (int i = 0; i < present.size() && drawn.size() < count; i++) {

@@ -8,22 +8,25 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to probe next: all who are present once in random order, and then again (SWIM, section 4.3).
+ * Selects probe targets in shuffled round-robin order (SWIM, section 4.3).
  */
 final class Round {
   /**
-   * Up to here the order stays: shuffling could nearly double the time until a member is probed
-   * again.
+   * Smaller rounds keep a fixed order, since shuffling can nearly double the gap between probes.
    */
   private static final int SMALL = 3;
 
-  /** Who is to be probed again soon has no more than so many before it. */
+  /**
+   * Queue position of a member that must be probed again soon.
+   */
   private static final int SOON = 8;
 
   private final Roster roster;
   private final RandomGenerator random;
 
-  /** Those who are still to be probed, the next one last. */
+  /**
+   * The next target is last.
+   */
   private final List<MemberEntry> left = new ArrayList<>();
 
   Round(Roster roster, RandomGenerator random) {
@@ -31,7 +34,9 @@ final class Round {
     this.random = random;
   }
 
-  /** Takes the next one; null when there is nobody. */
+  /**
+   * Returns null if no member is present.
+   */
   @Nullable MemberEntry next() {
     for (int refills = 0; refills < 2; ) {
       if (left.isEmpty()) {
@@ -43,7 +48,7 @@ final class Round {
       }
       MemberEntry entry = left.removeLast();
       entry.inRound = false;
-      if (entry.present()) { // who is forgotten was gone before
+      if (entry.present()) { // also excludes forgotten members
         return entry;
       }
     }
@@ -61,8 +66,7 @@ final class Round {
   }
 
   /**
-   * Who has come gets a random place among those who are left: else it would not be probed by
-   * anybody whose round began before, for as long as that round lasts.
+   * Inserts a new member at a random position, so that it need not wait for the next round.
    */
   void takeIn(MemberEntry entry) {
     if (!entry.inRound && roster.presentCount() > SMALL) {
@@ -72,7 +76,9 @@ final class Round {
     }
   }
 
-  /** One that has had its turn gets another: in a large cluster the next round is minutes away. */
+  /**
+   * Requeues a probed member, since a large cluster's next round is minutes away.
+   */
   void soonAgain(MemberEntry entry) {
     if (!entry.inRound && roster.presentCount() > SOON) {
       entry.inRound = true;

@@ -6,18 +6,24 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Other orders, on the randomness that the core was given. */
+/**
+ * Reorders lists with the core's random generator.
+ */
 final class Shuffle {
   private Shuffle() {}
 
-  /** Any order (Fisher and Yates). */
+  /**
+   * Fisher-Yates shuffle.
+   */
   static void shuffle(List<?> list, RandomGenerator random) {
     for (int i = list.size() - 1; i > 0; i--) {
       Collections.swap(list, i, random.nextInt(i + 1));
     }
   }
 
-  /** A copy that begins somewhere else each time: where not all may fit, nothing starves. */
+  /**
+   * Returns a randomly rotated copy, so that truncating it starves no element.
+   */
   static <T> List<T> rotated(Collection<T> items, RandomGenerator random) {
     List<T> list = new ArrayList<>(items);
     if (!list.isEmpty()) {

@@ -6,11 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One suspicion's remaining life. It starts at the longest time, and each further member that finds
- * the same by itself shortens it, logarithmically, down to the shortest (Lifeguard, Dadgar et al.
- * 2017, section IV-B). Where there are too few others to confirm, it is the shortest from the
- * start. With enough accusers it is corroborated: then only as much is left as the accused needs to
- * refute the last of them.
+ * A suspicion timer. Independent confirmations shrink the timeout logarithmically from its maximum
+ * to its minimum (Lifeguard, Dadgar et al. 2017, section IV-B); in a cluster too small to confirm,
+ * it starts at the minimum. Once enough accusers corroborate it, only the time to refute the last
+ * one remains.
  */
 final class Suspicion implements Plight {
   private final long startNanos;
@@ -26,12 +25,13 @@ final class Suspicion implements Plight {
   private long askNanos;
 
   /**
-   * @param accuser null if it is hearsay, for which nobody vouches
-   * @param expected how many confirmations bring the time down to the shortest
-   * @param witnesses how many accusers corroborate it; 0 if none can
-   * @param floorNanos how long it lasts then at least
-   * @param refutationNanos how long it lasts at least from the last witness on
-   * @param hearsayNanos after so long who stands on hearsay is asked, or after half its time
+   * @param accuser null if no live member backs the suspicion
+   * @param expected confirmations needed to reach the minimum timeout
+   * @param witnesses accusers needed to corroborate; 0 disables corroboration
+   * @param floorNanos minimum duration once corroborated
+   * @param refutationNanos minimum time after the last witness
+   * @param hearsayNanos delay before probing a suspect without an accuser; capped at half the
+   * timeout
    */
   Suspicion(
       long startNanos,
@@ -57,13 +57,17 @@ final class Suspicion implements Plight {
     askNanos = startNanos + Math.min(hearsayNanos, (deadlineNanos - startNanos) / 2);
   }
 
-  /** Whether this accuser is a new one that still counts: then it is worth telling on. */
+  /**
+   * Whether the accuser is new and still needed, and so worth gossiping.
+   */
   boolean counts(NodeId accuser) {
     return accusers.size() < (witnesses > 0 ? witnesses : expected + 1)
         && !accusers.contains(accuser);
   }
 
-  /** One more that {@link #counts} has found the same. */
+  /**
+   * Adds an accuser that {@link #counts}.
+   */
   void confirm(NodeId accuser, long nowNanos) {
     accusers.add(accuser);
     long next =
@@ -73,12 +77,13 @@ final class Suspicion implements Plight {
     deadlineNanos = Math.min(deadlineNanos, next);
   }
 
-  /** Whether it stands on hearsay, and this node should ask the suspect itself by now. */
+  /**
+   * Whether there is no accuser and a local probe is due.
+   */
   boolean toBeAsked(long nowNanos) {
     return accusers.isEmpty() && askNanos <= nowNanos;
   }
 
-  /** The suspect was asked; again after so long, if that brings nothing. */
   void asked(long againNanos) {
     askNanos = againNanos;
   }

@@ -4,24 +4,33 @@ import io.weft.gossip.GossipConfig;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** How long a suspicion lasts, by the configuration and the size of the cluster. */
+/**
+ * Derives suspicion timeouts from the configuration and cluster size.
+ */
 final class SuspicionTimes {
   /**
-   * Independent confirmations that bring a suspicion to its shortest time: this less than the
-   * multiplier.
+   * The multiplier minus this is the number of confirmations that give the minimum timeout.
    */
   private static final int CONFIRMATIONS_BELOW_MULTIPLIER = 2;
 
-  /** So many accusers are believed soon; the accused and one more have to be there besides. */
+  /**
+   * Accusers needed to corroborate. The cluster must also have the suspect and one more member.
+   */
   private static final int WITNESSES = 3;
 
-  /** What several have found is not believed before so long: a pause is no death. */
+  /**
+   * Minimum timeout even when corroborated, to tolerate short pauses.
+   */
   private static final double FLOOR_INTERVALS = 2.5;
 
-  /** Who holds a suspicion on mere hearsay for so long looks for itself. */
+  /**
+   * Time between probes of a suspect without an accuser.
+   */
   private static final double HEARSAY_INTERVALS = 3;
 
-  /** As the suspicion multiplier, for what is left to refute the last of several. */
+  /**
+   * Like the suspicion multiplier, for the time to refute the last witness.
+   */
   private static final double REFUTATION_MULTIPLIER = 0.5;
 
   private final GossipConfig config;
@@ -31,10 +40,9 @@ final class SuspicionTimes {
   }
 
   /**
-   * A suspicion that begins now.
-   *
-   * @param accuser null for hearsay, for which nobody vouches
-   * @param clusterSize members that are present, this node among them
+   * Starts a suspicion.
+   * @param accuser null if no live member backs it
+   * @param clusterSize present members, including this node
    */
   Suspicion suspicion(Turn turn, @Nullable NodeId accuser, int clusterSize) {
     int expected =
@@ -42,8 +50,7 @@ final class SuspicionTimes {
             ? config.suspicionMultiplier() - CONFIRMATIONS_BELOW_MULTIPLIER
             : 0;
     long min = scaled(config.suspicionMultiplier(), clusterSize);
-    // The accused and the first accuser do not confirm; where too few are left, nobody is waited
-    // for.
+    // The suspect and first accuser cannot confirm. Expect none if too few others remain.
     int confirming = clusterSize - 2 < expected ? 0 : Math.max(0, expected);
     boolean corroborable = config.detector().witnesses() && clusterSize >= WITNESSES + 2;
     return new Suspicion(
@@ -58,7 +65,6 @@ final class SuspicionTimes {
         hearsayNanos());
   }
 
-  /** For how long hearsay is heard before the suspect is asked, and asked again. */
   long hearsayNanos() {
     return intervals(HEARSAY_INTERVALS);
   }
@@ -68,7 +74,7 @@ final class SuspicionTimes {
   }
 
   /**
-   * So many probe intervals in a small cluster, and more in a large one, where news take longer.
+   * Scales with log10 of the cluster size, as dissemination time does.
    */
   private long scaled(double multiplier, int clusterSize) {
     return intervals(multiplier * Math.max(1.0, Math.log10(clusterSize)));

@@ -14,18 +14,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings two nodes level: digest, delta, acknowledgement. A digest says how far its sender is with
- * each owner; the answer brings what the sender lacks, and says of which owners the answerer wants
- * more; a delta that was cut short is answered by a digest of what is held now, which is its
- * acknowledgement, until both are level. Two nodes that agree spend one packet. It goes over the
- * link, as a path may lose all large datagrams and no small one; without a link it goes in pieces,
- * from another place each time, so that nothing starves (INV-SYN-3).
+ * Anti-entropy between two nodes. A digest lists the sender's version of each owner. The response
+ * carries missing deltas and requests those that the responder lacks. A truncated delta is
+ * acknowledged with a new digest, until both sides match. Nodes that already agree exchange one
+ * packet.
+ * <p>Links are preferred, since a path may drop only large datagrams. Without one, each message
+ * starts at a random offset so that nothing starves (INV-SYN-3).
  */
 final class Sync {
-  /** From so many other members on, sums by bucket go before the whole table. */
+  /**
+   * With this many peers or more, bucket hashes precede the full digest.
+   */
   static final int MIN_SUMMARIZED = 128;
 
-  /** Of so many owners a message may lead to a question. */
+  /**
+   * Limit on conflict reports triggered by one message.
+   */
   private static final int MAX_DISPUTES = 8;
 
   private final GossipConfig config;
@@ -61,7 +65,9 @@ final class Sync {
     this.random = random;
   }
 
-  /** Finds out with a member whether both know the same: all in digest, or sums if that is much. */
+  /**
+   * Starts an exchange with a full digest, or with bucket hashes in a large cluster.
+   */
   void digest(Turn turn, MemberEntry peer) {
     if (members.others().size() < MIN_SUMMARIZED) {
       digest(turn, peer, Body.Digest.ALL);
@@ -71,7 +77,9 @@ final class Sync {
     outbox.sendDraft(turn, peer.id(), peer.item.address(), outbox.draft(peer.id(), sums), sums);
   }
 
-  /** Answers sums that are others than here; whether they are. */
+  /**
+   * Responds and returns true if the hashes differ.
+   */
   boolean onSummary(Turn turn, MemberEntry peer, Body.Summary summary) {
     if (summary.sums().size() == 1) {
       boolean differs = summary.sums().getFirst() != buckets.total();
@@ -87,11 +95,13 @@ final class Sync {
     return differing != 0;
   }
 
-  /** Tells a member all that is known here in these buckets, in digest. */
+  /**
+   * Sends a digest of the buckets in {@code mask}.
+   */
   private void digest(Turn turn, MemberEntry peer, long mask) {
     Draft draft = outbox.draft(peer.id(), new Body.Digest(List.of(), true, mask));
     boolean complete = true;
-    // A whole digest may not fit: begin somewhere else each time, and look at no more than does.
+    // The digest may not fit, so start at a random offset and stop when full.
     List<MemberEntry> others = members.others();
     int count = others.size() + 1;
     int begin = count - random.nextInt(count);
@@ -115,7 +125,9 @@ final class Sync {
         new Body.Digest(draft.digests(), complete, mask));
   }
 
-  /** Answers a digest; the members in it have been merged already. */
+  /**
+   * Responds to a digest whose members are already merged.
+   */
   void onDigest(
       Turn turn, Route route, MemberItem sender, List<MemberItem> told, Body.Digest digest) {
     NodeId peer = sender.id();
@@ -155,9 +167,9 @@ final class Sync {
   }
 
   /**
-   * Two that hold an owner's records as far, and not the same, cannot tell who is right: the owner
-   * is told of both, and writes all anew where it finds another word than its own. Not again and
-   * again: it signs all that it writes, all others verify it, and the word may be a lie.
+   * Replicas with the same head but different content cannot tell which is right. Both digests go
+   * to the owner, which republishes on a mismatch. That is rate-limited, since signing and
+   * verifying are expensive and the report may be false.
    */
   private void settle(Turn turn, NodeId peer, List<OwnerDigest> told) {
     int asked = 0;
@@ -179,7 +191,9 @@ final class Sync {
     }
   }
 
-  /** Whether the sender of a digest that does not name an owner does not know of it. */
+  /**
+   * Whether omitting this owner from the digest would mean that the sender does not know it.
+   */
   private static boolean unknown(Body.Digest digest, NodeId owner) {
     return digest.complete() && Buckets.in(owner, digest.buckets());
   }
@@ -188,7 +202,7 @@ final class Sync {
       Draft draft, MemberItem sender, List<MemberItem> items, Body.Digest digest) {
     MemberEntry asker = members.get(sender.id());
     if (asker != null && asker.item.precedence(sender) > 0) {
-      draft.add(asker.item); // what is said of the sender itself goes first: it may refute
+      draft.add(asker.item); // first, so that the sender can refute it
     }
     IdTable<MemberItem> told = new IdTable<>();
     told.put(sender.id(), sender);
@@ -222,7 +236,7 @@ final class Sync {
                 ? mine.delta(from, other.gcVersion(), other.content(), draft.leftBytes())
                 : mine.delta(from, Long.MAX_VALUE, 0, draft.leftBytes());
         if (delta != null) {
-          // The receiver verifies no more at once. The head alone makes it ask for the rest.
+          // Beyond the receiver's verification burst, send only the head; it pulls the rest.
           draft.add(records >= Notary.AT_ONCE && delta.sweep() == null ? delta.first(0) : delta);
           records += delta.records().size();
         }
@@ -230,7 +244,9 @@ final class Sync {
     }
   }
 
-  /** Answers what a delta asks for; its members and records have been taken already. */
+  /**
+   * Responds to the requests in a delta whose members and records are already applied.
+   */
   void onDelta(Turn turn, Route route, MemberItem sender, Body.Delta body, List<NodeId> advanced) {
     NodeId peer = sender.id();
     settle(turn, peer, body.wants());
@@ -255,15 +271,16 @@ final class Sync {
     };
   }
 
-  /** How many deltas were taken of which only the beginning fitted the message. */
+  /**
+   * Number of applied deltas that had been truncated to fit a message.
+   */
   long cutShort() {
     return cutShort;
   }
 
   /**
-   * Takes the records of a message; names the owners of which something new was learned and the
-   * rest can come at once. Of a delta that its owner has not signed nothing is taken, nor of what
-   * comes behind it: who hands that on does not look at what he tells.
+   * Applies deltas, and returns the owners that advanced and can accept more immediately. Stops at
+   * the first forged delta, since its sender evidently does not verify.
    */
   List<NodeId> take(Turn turn, NodeId sender, List<OwnerDelta> deltas) {
     if (deltas.isEmpty()) {
@@ -277,7 +294,7 @@ final class Sync {
         continue;
       }
       if (delta.generation() != records.generation()) {
-        continue; // an old life's; or a new one's, of which the member's own item must tell first
+        continue; // obsolete, or the new generation's member item must arrive first
       }
       if (!records.newsIn(delta)
           || !members.plausibility().admitsVersion(delta.head(), records.head())) {
@@ -295,7 +312,7 @@ final class Sync {
       boolean labelsChanged = apply(turn, entry, records, sender, finding);
       boolean full = continued && records.head() < finding.delta().upTo();
       if (records.head() > before) {
-        if (!cut && !full) { // else the rest would come at once, and there is no time or room
+        if (!cut && !full) { // otherwise the rest could not be verified or stored yet
           advanced.add(delta.owner());
         }
         news.records(delta.owner(), before);
@@ -342,8 +359,7 @@ final class Sync {
   }
 
   /**
-   * The periodic comparison with one random member, who is returned: one number, as mostly both are
-   * level.
+   * Sends a random member one hash, since tables usually match, and returns that member.
    */
   @Nullable MemberEntry periodic(Turn turn) {
     MemberEntry peer = members.roster().any(random);
@@ -358,12 +374,16 @@ final class Sync {
     return peer;
   }
 
-  /** Tells a member all that is known here in one number; it answers only if it has another. */
+  /**
+   * Sends the hash of the whole table. The peer responds only on a mismatch.
+   */
   void total(Turn turn, MemberEntry peer) {
     outbox.send(turn, outbox.routeTo(peer), peer, new Body.Summary(List.of(buckets.total())), null);
   }
 
-  /** Drops tombstones that are old enough, and what restarted members did not bring again. */
+  /**
+   * Drops expired tombstones and stale records.
+   */
   void collect(Turn turn) {
     for (OwnerRecords records : List.copyOf(store.aging())) {
       records.collectTombstones(turn.nowNanos(), config.tombstoneMillis() * Turn.NANOS_PER_MILLI);

@@ -5,12 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** What the table of members has for the prober to do at once. */
+/**
+ * Urgent work that the member table queues for the prober.
+ */
 final class Tips {
-  /** The most suspects that wait for this node to look for itself. */
   static final int MAX_SUSPECTS = 256;
 
-  /** The most accusations that wait to be passed on. */
   static final int MAX_ACCUSATIONS = 256;
 
   private final Agenda agenda;
@@ -22,7 +22,9 @@ final class Tips {
     this.agenda = agenda;
   }
 
-  /** Its subject, which seems to live, should hear of an item of its failure. */
+  /**
+   * Forwards an accusation to its apparently live subject, so that it can refute.
+   */
   void accuse(MemberItem item) {
     if (accusations.size() < MAX_ACCUSATIONS) {
       accusations.addLast(item);
@@ -30,7 +32,9 @@ final class Tips {
     }
   }
 
-  /** Another has begun a suspicion of this one: the prober should look for itself. */
+  /**
+   * Requests a probe of a member that a peer suspects.
+   */
   void suspect(MemberEntry entry) {
     if (suspects.size() < MAX_SUSPECTS) {
       suspects.addLast(entry);
@@ -38,27 +42,26 @@ final class Tips {
     }
   }
 
-  /** It was not there, and is: the prober's round began without it. */
+  /**
+   * Adds a new or returning member to the current probe round.
+   */
   void arrived(MemberEntry entry) {
     arrivals.addLast(entry);
     agenda.tips++;
   }
 
-  /** Takes one that arrived; null when there is none. */
   @Nullable MemberEntry nextArrival() {
     MemberEntry next = arrivals.pollFirst();
     agenda.tips -= next == null ? 0 : 1;
     return next;
   }
 
-  /** Takes an accusation; null when there is none. */
   @Nullable MemberItem nextAccusation() {
     MemberItem next = accusations.pollFirst();
     agenda.tips -= next == null ? 0 : 1;
     return next;
   }
 
-  /** Takes a suspect; null when there is none. */
   @Nullable MemberEntry nextSuspect() {
     MemberEntry next = suspects.pollFirst();
     agenda.tips -= next == null ? 0 : 1;

@@ -15,15 +15,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What users fire and ask, as the members hand it on: {@link Broadcasts} spreads it with the news,
- * {@link Questions} gathers what comes of a query, and {@link CatchUp} lets those that were away
- * fetch what they lack.
+ * Handles user events and queries. {@link Broadcasts} disseminates them, {@link Questions} collects
+ * responses, and {@link CatchUp} recovers missed ones.
  */
 final class UserTraffic {
-  /** Of a message, what stands around an answer. */
+  /**
+   * Message overhead around a response.
+   */
   private static final int ANSWER_FRAME_BYTES = 128;
 
-  /** A query waits so many gossip intervals by itself, times log10(members + 1) rounded up. */
+  /**
+   * The default timeout is this times ceil(log10(members + 1)) gossip intervals.
+   */
   private static final int TIMEOUT_INTERVALS = 16;
 
   private final GossipConfig config;
@@ -87,7 +90,7 @@ final class UserTraffic {
     List<Member> all = new ArrayList<>();
     all.add(members.selfView());
     members.roster().present().forEach(e -> all.add(members.view(e)));
-    if (!asking.nodes().isEmpty()) { // who is named is missed, though he has failed already
+    if (!asking.nodes().isEmpty()) { // a named target that has failed is reported as missing
       members.roster().gone().stream()
           .filter(e -> e.item.state() != MemberState.LEFT)
           .forEach(e -> all.add(members.view(e)));
@@ -98,7 +101,9 @@ final class UserTraffic {
         .toList();
   }
 
-  /** Why no more can be fired; empty if it can. */
+  /**
+   * Returns an empty string if the item can be sent.
+   */
   private String whyNot(int bytes) {
     int most = Math.min(UserItem.MAX_BYTES, config.datagramBudgetBytes() - Broadcasts.FRAME_BYTES);
     if (bytes > most) {
@@ -122,13 +127,15 @@ final class UserTraffic {
         members.self().id(), members.self().generation(), name, payload, asking, alone);
   }
 
-  /** Takes what came with a message, the older first. */
+  /**
+   * Processes received items in Lamport order.
+   */
   void take(Turn turn, NodeId teller, List<UserItem> items) {
     List<UserItem> ordered = new ArrayList<>(items);
     ordered.sort(Comparator.comparingLong(UserItem::ltime));
     for (UserItem item : ordered) {
       MemberEntry owner = members.get(item.owner());
-      // Of one of whom, or of whose run, nobody has told yet: not remembered, as it comes again.
+      // Unknown owner or generation: do not mark it as seen, so a retransmission is accepted.
       if (owner == null
           || !broadcasts.ofARunToTake(
               item.generation(), owner.item.generation(), Body.Ping.mark(owner.id()))) {
@@ -162,7 +169,9 @@ final class UserTraffic {
     }
   }
 
-  /** This member's part in somebody's query. */
+  /**
+   * Sends this member's reply to a query.
+   */
   void answer(Turn turn, GossipInput.Answer answer) {
     Query query = answer.query();
     byte[] bytes = answer.answer();
@@ -193,7 +202,6 @@ final class UserTraffic {
     }
   }
 
-  /** Ends the queries whose time it is. */
   void runDue(Turn turn) {
     questions.runDue(turn, members.selfView());
   }

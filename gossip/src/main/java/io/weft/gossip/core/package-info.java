@@ -1,6 +1,6 @@
 /**
- * The membership core: failure detector, dissemination, owner records and their sync. It sees no
- * clock, no socket and no thread.
+ * The membership core: failure detection, dissemination, records and anti-entropy. It has no clock,
+ * socket or thread.
  */
 @NullMarked
 package io.weft.gossip.core;

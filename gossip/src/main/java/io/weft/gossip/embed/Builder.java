@@ -28,9 +28,13 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Membership} needs to know before it starts; from {@link Membership#builder}. */
+/**
+ * Configures and starts a {@link Membership}. Obtain one from {@link Membership#builder}.
+ */
 public final class Builder {
-  /** UDP and TCP, where nothing else is said. */
+  /**
+   * The default port for both UDP and TCP.
+   */
   public static final int DEFAULT_PORT = 7940;
 
   private final String name;
@@ -46,15 +50,17 @@ public final class Builder {
     this.secret = secret;
   }
 
-  /** Where to listen; all addresses of this host on port {@value #DEFAULT_PORT} if not said. */
+  /**
+   * Sets the listen address. Defaults to all interfaces on port {@value #DEFAULT_PORT}.
+   */
   public Builder bind(PeerAddress address) {
     bind = address;
     return this;
   }
 
   /**
-   * Where the others reach this member, if that is not where it listens. If neither is said, it is
-   * this host's address on the route to the seeds.
+   * Sets the address that peers use. Defaults to the bind address or, if that is a wildcard, to the
+   * source address of the route to the seeds.
    */
   public Builder advertise(PeerAddress address) {
     advertised = address;
@@ -62,34 +68,36 @@ public final class Builder {
   }
 
   /**
-   * Members to begin with: "host" or "host:port", all the addresses that a name has when {@link
-   * #start} looks it up. They are tried for ever while nobody alive is known there; one's own
-   * address among them does no harm. None for the first member.
+   * Adds seeds as "host" or "host:port"; {@link #start} resolves each to all its addresses. A seed
+   * is retried indefinitely while no live member has its address. The list may include this member,
+   * and the first member needs none.
    */
   public Builder seeds(String... hosts) {
     seeds.addAll(List.of(hosts));
     return this;
   }
 
-  /** A label that all see with each view of this member. */
+  /**
+   * Adds a label, visible to all members.
+   */
   public Builder label(String key, String value) {
     labels.put(key, value);
     return this;
   }
 
-  /** Other times and bounds than {@link GossipConfig#defaults}: the same in the whole cluster. */
+  /**
+   * Overrides {@link GossipConfig#defaults}. Use the same settings on every member.
+   */
   public Builder config(GossipConfig newConfig) {
     config = newConfig;
     return this;
   }
 
   /**
-   * Opens the port and begins to look for the seeds.
-   *
-   * @throws PortTakenException with one line, when the port is taken or the address is not this
-   *     host's
-   * @throws UnknownHostException with one line, when a seed's name has no address
-   * @throws IllegalArgumentException with one line, when something said is wrong
+   * Binds the port and starts contacting the seeds in the background.
+   * @throws PortTakenException if the port is in use or the address is not local
+   * @throws UnknownHostException if a seed does not resolve
+   * @throws IllegalArgumentException if a setting is invalid
    */
   public Membership start() throws UnknownHostException {
     List<PeerAddress> resolved = resolve(seeds);
@@ -135,10 +143,10 @@ public final class Builder {
       List<PeerAddress> peers,
       SortedMap<String, String> checkedLabels) {
     RandomGenerator random = RandomGeneratorFactory.of("Xoshiro256PlusPlus").create();
-    // A start's number among those of this name: nothing is kept on a disk, so it is the clock's. A
-    // clock that went back is mended by the cluster, which tells the higher number that it knows.
+    // Nothing is persisted, so the generation comes from the clock. If the clock went backwards,
+    // peers report the higher generation and this node advances past it.
     long generation = System.currentTimeMillis();
-    // INV-SEC-2: the sealing key must be of this start alone, whatever the clock says.
+    // INV-SEC-2: the encryption key must be unique to this start, regardless of the clock.
     long sealGeneration = new SecureRandom().nextLong() & Long.MAX_VALUE;
     GossipKeyring keyring =
         new GossipKeyring(secret.cluster(), identity.id(), sealGeneration, secret.gossipKeys());

@@ -11,11 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands events to an application's listeners, each in a virtual thread of its own: one that is slow
- * holds up neither the membership nor another.
+ * Delivers events on one virtual thread per listener, so that a slow listener blocks nothing else.
  */
 final class Listeners {
-  /** How many events may wait for one listener; what comes on top is lost to it, and counted. */
+  /**
+   * Queue capacity per listener; further events are dropped and counted.
+   */
   static final int MAX_WAITING = 65_536;
 
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
@@ -40,7 +41,9 @@ final class Listeners {
       }
     }
 
-    /** What waits is still told; then the thread ends. */
+    /**
+     * Stops the thread after the queued events.
+     */
     void end() {
       if (!waiting.offer(() -> ended = true)) {
         thread.interrupt();
@@ -61,12 +64,14 @@ final class Listeners {
           waiting.take().run();
         }
       } catch (InterruptedException e) {
-        // The queue was full at the end: whoever is so slow does not hear the rest.
+        // The queue was full at close, so the remaining events are dropped.
       }
     }
   }
 
-  /** Begins with what is there already. */
+  /**
+   * Registers a listener, replaying {@code known} first.
+   */
   void add(Consumer<GossipEvent> listener, List<GossipEvent> known) {
     Mailbox mailbox = new Mailbox(listener);
     known.forEach(mailbox::put);
@@ -78,7 +83,9 @@ final class Listeners {
     mailboxes.forEach(m -> m.put(event));
   }
 
-  /** Events that slow listeners have not got. */
+  /**
+   * Number of events dropped for slow listeners.
+   */
   long lost() {
     return lost.get();
   }

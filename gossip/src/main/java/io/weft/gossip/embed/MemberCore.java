@@ -29,21 +29,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gossip core, the link core and the keyring put together, without a thread or a clock: one
- * caller at a time. What a core tells leads to further inputs for it or the other one; all wait
- * their turn in one queue, so that no core is stepped from within a step.
- *
- * <p>Datagrams carry everything that fits one. A member that joins also opens a link to its seeds,
- * for a moment, which brings it the whole view at once. Else only a member with a record that fits
- * no datagram, or with so many that their list does not, keeps links, to everybody, for as long as
- * that is so: a cluster of small records is silent on TCP, and one large record costs its owner a
- * connection a member.
+ * Combines the gossip core, link core and keyring. Not thread-safe. Inputs caused by effects are
+ * queued, so that no core is stepped reentrantly.
+ * <p>Datagrams carry whatever fits. A joining member briefly links to its seeds to fetch the full
+ * state. Otherwise a member keeps links, one to every peer, only while a record or its version list
+ * exceeds a datagram. A cluster with small records therefore uses no TCP.
  */
 final class MemberCore {
-  /** Of a datagram, what names, numbers, key and signature around a record may take. */
+  /**
+   * Datagram overhead around a record, including the public key and signature.
+   */
   static final int FRAME_BYTES = 500;
 
-  /** How long a link to a seed stays; what it is for takes a round trip or two. */
+  /**
+   * Lifetime of a link to a seed; the initial sync needs one or two round trips.
+   */
   static final long SEED_LINK_MILLIS = 10_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -60,7 +60,9 @@ final class MemberCore {
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
   private final TreeMap<String, Long> dropped = new TreeMap<>();
 
-  /** When the links to seeds end. */
+  /**
+   * When to close each seed link.
+   */
   private final TreeMap<NodeId, Long> seedLinks = new TreeMap<>();
 
   private final UserDesk users = new UserDesk(this::gossipLater);
@@ -103,7 +105,7 @@ final class MemberCore {
         public void linkUp(NodeId peer, long linkId) {
           if (linkOf.put(peer, linkId) == null) {
             gossipLater(new GossipInput.LinkUp(peer));
-            if (!own.needLinks() && linkId % 2 == 0) { // dialled from here, so to a seed
+            if (!own.needLinks() && linkId % 2 == 0) { // outbound, so to a seed
               seedLinks.put(peer, now + SEED_LINK_MILLIS * NANOS_PER_MILLI);
             }
           }
@@ -137,7 +139,9 @@ final class MemberCore {
     return gossip;
   }
 
-  /** What was dropped, by cause. */
+  /**
+   * Drop counts by cause.
+   */
   SortedMap<String, Long> dropped() {
     TreeMap<String, Long> all = new TreeMap<>(dropped);
     gossip.malformed().forEach((cause, count) -> all.put("MALFORMED_" + cause, count));
@@ -159,7 +163,6 @@ final class MemberCore {
     return next;
   }
 
-  /** Does what is due. */
   void runDue(long nowNanos) {
     if (gossip.nextDeadlineNanos() <= nowNanos) {
       take(nowNanos, new GossipInput.Timer());
@@ -212,7 +215,9 @@ final class MemberCore {
     take(nowNanos, labels);
   }
 
-  /** Fires or asks; the event that ends it goes to answer. */
+  /**
+   * Submits an event or query, and completes the future with its outcome.
+   */
   void send(
       long nowNanos,
       LongFunction<GossipInput> input,
@@ -221,12 +226,13 @@ final class MemberCore {
     drain(nowNanos);
   }
 
-  /** Who answers queries of this name. */
   void handle(String query, Predicate<Query> handler) {
     users.handle(query, handler);
   }
 
-  /** A link leads to this peer: one that was dialled from here, or one that was accepted. */
+  /**
+   * Registers an inbound or outbound link.
+   */
   void linked(long nowNanos, long linkId, NodeId peer, LinkInput input) {
     peerOf.put(linkId, peer);
     take(nowNanos, input);
@@ -237,7 +243,6 @@ final class MemberCore {
     take(nowNanos, link);
   }
 
-  /** A message of a link: of the channel that this one speaks, or dropped. */
   void message(long nowNanos, long linkId, Channel channel, byte[] payload) {
     NodeId peer = peerOf.get(linkId);
     if (peer == null || channel != Channel.GOSSIP) {
@@ -247,7 +252,6 @@ final class MemberCore {
     }
   }
 
-  /** A datagram as it came from the network. */
   void datagram(long nowNanos, PeerAddress from, byte[] sealed) {
     switch (keyring.open(sealed)) {
       case Opened.Rejected r -> countDropped(r.cause().name());
@@ -298,7 +302,9 @@ final class MemberCore {
     }
   }
 
-  /** Links are kept while the own records need them. */
+  /**
+   * Updates the quota, and opens or closes links as the record sizes require.
+   */
   private void weigh(String key, int bytes) {
     boolean before = own.needLinks();
     own.weigh(key, bytes);

@@ -23,11 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that steps a {@link MemberCore}, and the queue that leads to it. Datagrams beyond
- * the {@link DatagramBacklog} are dropped (gossip expects loss); everything else waits.
+ * The thread and input queue of a {@link MemberCore}. Datagrams beyond the {@link DatagramBacklog}
+ * are dropped, which gossip tolerates; other producers block.
  */
 final class MemberLoop implements TransportListener {
-  /** How much may wait for the core. */
   static final int MAX_QUEUED = 16_384;
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberLoop.class);
@@ -35,7 +34,6 @@ final class MemberLoop implements TransportListener {
   private static final long CLOSE_WAIT_MILLIS = 5_000;
   private static final long LOOK_WAIT_MILLIS = 100;
 
-  /** One thing to do with the core at a time on the clock. */
   interface Task {
     void run(MemberCore core, long nowNanos);
   }
@@ -48,7 +46,9 @@ final class MemberLoop implements TransportListener {
 
   private final AtomicLong numbers = new AtomicLong();
 
-  /** What was begun and is not over, by number; the core bounds it. */
+  /**
+   * Pending asynchronous operations; the core bounds their number.
+   */
   private final Map<Long, CompletableFuture<?>> begun = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -65,7 +65,9 @@ final class MemberLoop implements TransportListener {
     transport.start(this);
   }
 
-  /** Has the core do this, some time soon. */
+  /**
+   * Queues a task, blocking while the queue is full.
+   */
   void put(Task task) {
     try {
       while (!closed && !queue.offer(task, 1, TimeUnit.SECONDS)) {
@@ -76,7 +78,9 @@ final class MemberLoop implements TransportListener {
     }
   }
 
-  /** Does something with the core between two steps, and waits for the answer. */
+  /**
+   * Runs a function on the loop thread and waits for its result.
+   */
   <T> T ask(Function<MemberCore, T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     put(
@@ -91,9 +95,8 @@ final class MemberLoop implements TransportListener {
   }
 
   /**
-   * Has the core do this, and waits until it has.
-   *
-   * @throws IllegalArgumentException when the core refuses it so, before it has changed anything
+   * Runs a task on the loop thread and waits for it.
+   * @throws IllegalArgumentException if the core rejects it, leaving its state unchanged
    */
   void perform(Task task) {
     checkOpen();
@@ -114,14 +117,16 @@ final class MemberLoop implements TransportListener {
             });
   }
 
-  /** Has the core do something that is over some time later, or fails when this loop ends. */
+  /**
+   * Starts an asynchronous operation, which fails if the loop stops.
+   */
   <T> CompletableFuture<T> begin(Function<CompletableFuture<T>, Task> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     long number = numbers.incrementAndGet();
     begun.put(number, answer);
     put(task.apply(answer));
     if (closed) {
-      failBegun(); // nobody may look at the queue any more
+      failBegun(); // the queue may never be polled again
     }
     return answer.whenComplete((value, error) -> begun.remove(number));
   }
@@ -130,7 +135,9 @@ final class MemberLoop implements TransportListener {
     begun.values().forEach(answer -> answer.completeExceptionally(ended()));
   }
 
-  /** Waits for what the core will say, for as long as it runs. */
+  /**
+   * Waits for the result, or throws if the loop stops.
+   */
   <T> T await(CompletableFuture<T> answer) {
     while (true) {
       try {
@@ -148,9 +155,7 @@ final class MemberLoop implements TransportListener {
   }
 
   /**
-   * Throws when this is not running.
-   *
-   * @throws IllegalStateException with one line that says why
+   * Throws {@link IllegalStateException} if the loop is closed or has failed.
    */
   void checkOpen() {
     if (closed || !thread.isAlive()) {
@@ -165,7 +170,9 @@ final class MemberLoop implements TransportListener {
         : new IllegalStateException("this membership has failed: " + defect, defect);
   }
 
-  /** Datagrams that nobody looked at, because too much was waiting. */
+  /**
+   * Number of datagrams dropped because the backlog was full.
+   */
   long floods() {
     return backlog.dropped();
   }
@@ -183,17 +190,19 @@ final class MemberLoop implements TransportListener {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
-      // Better silent than a member whose state cannot be trusted: the others find it failed.
+      // Stop rather than gossip corrupt state; peers will detect the failure.
       LOG.error("event=membership-failed", e);
       failure = e;
     } finally {
       closed = true;
-      // In a thread of its own: whoever waits may well close this, and that waits for this one.
+      // On another thread, because a callback may call close(), which joins this one.
       Thread.ofVirtual().name("weft-member-ended").start(this::failBegun);
     }
   }
 
-  /** Stops at once; what waits is not done any more. */
+  /**
+   * Stops without running queued tasks.
+   */
   void close() {
     closed = true;
     boolean _ = queue.offer((c, now) -> {});
@@ -202,7 +211,7 @@ final class MemberLoop implements TransportListener {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    failBegun(); // that thread may be stuck
+    failBegun(); // the loop thread may be stuck
   }
 
   @Override
@@ -233,7 +242,7 @@ final class MemberLoop implements TransportListener {
 
   @Override
   public void acceptedAnonymous(long linkId, PeerAddress from) {
-    transport.close(linkId); // there is nothing to ask for without the secret
+    transport.close(linkId); // embedded clusters have no join protocol
     put((c, now) -> c.countDropped("LINK_WITHOUT_CERTIFICATE"));
   }
 

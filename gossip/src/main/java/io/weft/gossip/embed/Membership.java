@@ -31,8 +31,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process as a member of a cluster: who else is there, who answers, and what each has written.
- *
+ * Embeds cluster membership, failure detection and replicated records in an application. 
  * <pre>{@code
  * ClusterSecret secret = ClusterSecret.parse(System.getenv("SHOP_SECRET"));
  * try (Membership shop =
@@ -47,26 +46,23 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><b>Trust.</b> All members hold one {@link ClusterSecret}; whoever holds it is a member. Every
- * datagram is sealed with it, so that nothing from an outsider changes anything; large records go
- * over TLS 1.3 whose certificates come from it. It does not protect members from each other.
- *
- * <p><b>Names.</b> A member's identity comes from the secret and its name: one that starts again
- * under its name is the same member in a new life, and supersedes the old one at once. So two
- * members that run at a time need two names; under one name they would push each other out for
- * ever.
- *
- * <p><b>Network.</b> UDP on one port, and TCP on the same port: for some seconds to the seeds, and
- * between members of which one has a record or labels of more than some 700 bytes, or more than
- * about a hundred records. No traffic leaves before {@link Builder#start}.
- *
- * <p><b>Threads.</b> One daemon thread decides, two of Netty carry bytes, and each listener has a
- * virtual one. All methods may be called from any thread, also from listeners.
- *
- * <p>After {@link #close} all methods but it throw {@link IllegalStateException}.
+ * <p><b>Trust.</b> Anyone who holds the {@link ClusterSecret} is a member. It encrypts and
+ * authenticates every datagram, and derives the certificates for the TLS 1.3 links that carry large
+ * records. It does not protect members from each other.
+ * <p><b>Names.</b> A member's identity derives from the secret and its name. A restart under the
+ * same name is a new generation of the same member, and supersedes the old one immediately.
+ * Concurrent members need distinct names, or they compete for one identity.
+ * <p><b>Network.</b> UDP and TCP share one port. TCP is used briefly to the seeds, and by members
+ * with more than about 100 records, or with a record or labels above about 700 bytes. Nothing is
+ * sent before {@link Builder#start}.
+ * <p><b>Threads.</b> There is one daemon thread for the protocol, two Netty threads, and a virtual
+ * thread per listener. All methods are thread-safe and may be called from listeners.
+ * <p>After {@link #close}, all other methods throw {@link IllegalStateException}.
  */
 public final class Membership implements AutoCloseable {
-  /** Beyond the time that the goodbye takes, how long {@link #leave} waits for it. */
+  /**
+   * How long {@link #leave} waits beyond the linger time.
+   */
   private static final long LEAVE_WAIT_MILLIS = 5_000;
 
   private final Transport transport;
@@ -90,21 +86,19 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * How to become a member.
-   *
-   * @param name unique among the members, and the same at each start; 1 to 63 letters, digits,
-   *     dots, dashes and underscores
-   * @param secret of the cluster
+   * Returns a builder for a member.
+   * @param name unique in the cluster and stable across restarts; 1 to 63 letters, digits, dots,
+   * dashes and underscores
+   * @param secret the cluster's shared secret
    */
   public static Builder builder(String name, ClusterSecret secret) {
     return new Builder(name, secret);
   }
 
   /**
-   * Looks for further members at these addresses, as for {@link Builder#seeds}.
-   *
-   * @throws UnknownHostException with one line, when a name has no address
-   * @throws IllegalArgumentException with one line, when a text is no address
+   * Adds seeds, as {@link Builder#seeds} does.
+   * @throws UnknownHostException if a name does not resolve
+   * @throws IllegalArgumentException if an address is malformed
    */
   public void join(String... hosts) throws UnknownHostException {
     List<PeerAddress> peers = Builder.resolve(List.of(hosts));
@@ -112,33 +106,34 @@ public final class Membership implements AutoCloseable {
     loop.put((core, now) -> core.join(now, new GossipInput.Join(peers)));
   }
 
-  /** This member as it sees itself. */
+  /**
+   * Returns the local member.
+   */
   public Member self() {
     return loop.ask(core -> core.gossip().self());
   }
 
   /**
-   * All members by identity, this one among them, and those that have failed or left: look at
-   * {@link Member#state()}, or {@link Member#present()}.
+   * Returns all members sorted by ID, including this one and those that failed or left. Filter with
+   * {@link Member#state()} or {@link Member#present()}.
    */
   public List<Member> members() {
     return loop.ask(core -> core.gossip().members());
   }
 
   /**
-   * How long a datagram takes from one member to another and back: as measured where one of them is
-   * this member, else estimated by network coordinates. Empty while it is not known: each member is
-   * probed once in about as many seconds as there are members.
+   * Returns the round-trip time between two members: measured if one is this member, otherwise
+   * estimated from network coordinates. Empty until they have been probed, which takes about one
+   * second per cluster member.
    */
   public Optional<RoundTrip> roundTrip(NodeId a, NodeId b) {
     return loop.ask(core -> core.gossip().roundTrip(a, b));
   }
 
   /**
-   * Tells this listener first of everyone who is present and of their records, then of each change
-   * in the order in which this member learns it, nothing left out between. Events come one after
-   * another in a thread of the listener's own, so it may block; when more than {@value
-   * Listeners#MAX_WAITING} wait for it, further ones are lost to it (see {@link #dropped}).
+   * Registers a listener. It first receives the present peers and their records, then every later
+   * change in order, without a gap. It runs on its own thread and may block; events beyond a
+   * backlog of {@value Listeners#MAX_WAITING} are dropped (see {@link #dropped}).
    */
   public void listen(Consumer<GossipEvent> listener) {
     loop.ask(
@@ -165,19 +160,20 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Writes one of this member's own records, for all to see.
-   *
-   * @param key at most {@value GossipInput#MAX_KEY_BYTES} bytes in UTF-8, not beginning with '@'
-   * @param value all keys, values and labels of a member have at most {@value OwnerQuota#MAX_BYTES}
-   *     bytes together, and each record counts {@value OwnerQuota#RECORD_BYTES} more
-   * @throws IllegalArgumentException with one line, when it is more; nothing is changed then
+   * Writes a record owned by this member and replicates it to all others.
+   * @param key at most {@value GossipInput#MAX_KEY_BYTES} bytes of UTF-8, not beginning with '@'
+   * @param value a member's keys, values and labels may total {@value OwnerQuota#MAX_BYTES} bytes,
+   * including {@value OwnerQuota#RECORD_BYTES} bytes of overhead per record
+   * @throws IllegalArgumentException if a limit is exceeded; nothing is written
    */
   public void put(String key, byte[] value) {
     GossipInput.PutRecord record = new GossipInput.PutRecord(key, value);
     loop.perform((core, now) -> core.put(now, record));
   }
 
-  /** Deletes one of this member's own records, if it is there. */
+  /**
+   * Deletes one of this member's records if it exists.
+   */
   public void remove(String key) {
     GossipInput.RemoveRecord record = new GossipInput.RemoveRecord(key);
     loop.checkOpen();
@@ -185,17 +181,16 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * The records under a prefix of all members that are present, this one among them: owner to key
-   * to value. The values are copies.
+   * Returns copies of the records under a prefix, by owner and key, for all present members
+   * including this one.
    */
   public SortedMap<NodeId, SortedMap<String, byte[]>> records(String keyPrefix) {
     return loop.ask(core -> core.gossip().records(keyPrefix));
   }
 
   /**
-   * Replaces this member's labels: few and short, as all see them with each view of it.
-   *
-   * @throws IllegalArgumentException with one line, when they are too many or too long
+   * Replaces this member's labels. Keep them small, since every {@link Member} snapshot has them.
+   * @throws IllegalArgumentException if they are too many or too long
    */
   public void labels(SortedMap<String, String> labels) {
     GossipInput.SetLabels set = new GossipInput.SetLabels(labels);
@@ -203,18 +198,15 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Fires an event: all who are members now, this one among them, are told of it once, by {@link
-   * #listenEvents}. It goes with the gossip, within a second or so even in a large cluster; a
-   * member that is away for less than five minutes is told when it is back, unless more than 1,024
-   * events (128 of one member's) came meanwhile. Nobody says that it has arrived; for that, {@link
-   * #query}.
-   *
-   * @param name what kind of event it is: 1 to 128 bytes in UTF-8, no control characters
-   * @param payload with the name at most 512 bytes
-   * @return its Lamport time, see {@link UserEvent#ltime}
-   * @throws IllegalArgumentException with one line, when name or payload is not so
-   * @throws IllegalStateException with one line, when too many of this member's events wait to be
-   *     told; again in a second
+   * Broadcasts an event. Every current member, including this one, receives it once through {@link
+   * #listenEvents}, typically within about a second. A member that was unreachable for under five
+   * minutes catches up on the last 1,024 events (128 per sender). Delivery is not acknowledged; use
+   * {@link #query} for that.
+   * @param name 1 to 128 bytes of UTF-8, without control characters
+   * @param payload at most 512 bytes together with the name
+   * @return the event's Lamport time; see {@link UserEvent#ltime}
+   * @throws IllegalArgumentException if the name or payload is invalid
+   * @throws IllegalStateException if too many events are queued; retry after a second
    */
   public long event(String name, byte[] payload) {
     GossipInput.FireEvent event = new GossipInput.FireEvent(0, name, payload);
@@ -225,8 +217,8 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Tells this listener of each event that any member fires from now on, once. As for {@link
-   * #listen}, which tells of them too: in a thread of the listener's own.
+   * Registers a listener that receives each later user event once, on its own thread. Listeners
+   * registered with {@link #listen} receive them too.
    */
   public void listenEvents(Consumer<UserEvent> listener) {
     loop.checkOpen();
@@ -240,23 +232,22 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Asks the members something: all that the filter meets, this one among them. Each says that the
-   * question has come, and those that have an {@link #answer} for it, that.
-   *
-   * @param name what is asked, as an event's name
-   * @param payload with name and filter (8 bytes a node, and 8 more a label) at most 512 bytes
-   * @param timeout how long to wait, 1 ms to 60 s; zero for what the size of the cluster takes (3.2
-   *     s up to 9 members, as much again for each further digit)
-   * @return ends when everybody who was there has said all that he will, else with the time; it
-   *     fails with {@link IllegalStateException} when 16 queries are open, or too many events wait,
-   *     or this membership is closed or fails meanwhile
-   * @throws IllegalArgumentException with one line, when an argument is not so
+   * Queries the members that match a filter, including this one. Each acknowledges the query, and
+   * responds if it has registered a handler with {@link #answer}.
+   * @param name as for an event
+   * @param payload at most 512 bytes together with the name and filter (8 bytes per node, and 8 of
+   * overhead per label)
+   * @param timeout 1 ms to 60 s, or zero for 3.2 s per decimal digit of the cluster size
+   * @return a future that completes when all targets have replied or the timeout expires. It fails
+   * with {@link IllegalStateException} if 16 queries are open, too many events are queued, or this
+   * membership closes or fails
+   * @throws IllegalArgumentException if an argument is invalid
    */
   public CompletableFuture<QueryResult> query(
       String name, byte[] payload, QueryFilter whom, Duration timeout) {
     GossipInput.Ask ask = new GossipInput.Ask(0, name, payload, whom, timeout.toMillis());
     return send(t -> new GossipInput.Ask(t, name, ask.payload(), whom, ask.timeoutMillis()))
-        .thenApplyAsync( // what the caller does next may wait for the loop
+        .thenApplyAsync( // the caller's callbacks may block on the loop
             event ->
                 switch (event) {
                   case GossipEvent.QueryEnded ended -> ended.result();
@@ -267,11 +258,10 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Answers queries of this name from now on, in place of who did before. Each is answered in a
-   * virtual thread of its own, so the handler may block; when it answers {@code null}, throws, or
-   * {@value QueryHandler#MAX_RUNNING} are running, who asks hears that there is no answer.
-   *
-   * @param handler the answer has at most 1,024 bytes
+   * Sets or replaces the handler for queries of this name. Each call runs on its own virtual thread
+   * and may block. The reply has no payload if the handler returns {@code null} or throws, or if
+   * {@value QueryHandler#MAX_RUNNING} calls are already running.
+   * @param handler returns at most 1,024 bytes
    */
   public void answer(String name, Function<Query, byte @Nullable []> handler) {
     QueryHandler running = new QueryHandler(handler, loop);
@@ -288,9 +278,9 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * What came and was not taken, how often, by cause: {@code BAD_TAG} (sealed with another secret),
-   * {@code WRONG_CLUSTER}, {@code REPLAY}, {@code MALFORMED_...}; {@code INBOX_FULL} and {@code
-   * LISTENER_FULL} for what this process was too slow for.
+   * Returns drop counts by cause: {@code BAD_TAG} (encrypted with another secret), {@code
+   * WRONG_CLUSTER}, {@code REPLAY}, {@code MALFORMED_...}, and {@code INBOX_FULL} or {@code
+   * LISTENER_FULL} for local overload.
    */
   public SortedMap<String, Long> dropped() {
     SortedMap<String, Long> counts = loop.ask(MemberCore::dropped);
@@ -306,15 +296,16 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Declares a member that has failed to have left, for all: its records go, and nobody looks for
-   * it any more. Nothing happens if it is not held failed here; if it lives after all, it comes
-   * back.
+   * Marks a failed member as left, cluster-wide, which deletes its records and stops reconnection.
+   * Does nothing unless this member sees it as failed. If it is alive, it rejoins.
    */
   public void forceLeave(NodeId member) {
     loop.perform((core, now) -> core.take(now, new GossipInput.ForceLeave(member)));
   }
 
-  /** Says goodbye, waits until it is said (about a second), and closes. */
+  /**
+   * Announces the departure, which blocks for about a second, and closes.
+   */
   public void leave() {
     loop.checkOpen();
     loop.put((core, now) -> core.take(now, new GossipInput.Leave()));
@@ -327,13 +318,13 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Stops without a word: unless it has left, the others will find this member failed. Listeners
-   * still get what waits for them. Closing twice does no harm.
+   * Stops without notifying peers, which detect a failure unless this member has left. Listeners
+   * still receive queued events. Idempotent.
    */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      loop.close(); // first: what it sends needs the transport
+      loop.close(); // first, because it uses the transport
       transport.close();
       listeners.close();
     }

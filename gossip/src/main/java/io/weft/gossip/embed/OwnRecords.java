@@ -4,24 +4,29 @@ import io.weft.gossip.core.OwnerQuota;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What this member's labels and records weigh: whether there is room, and whether datagrams do. */
+/**
+ * Tracks the size of local records and labels, to enforce the quota and decide if links are needed.
+ */
 final class OwnRecords {
-  /** Whoever slept through deletions is sent a list of the versions that live: so much each. */
+  /**
+   * Size per entry in the list of live versions sent to a peer that missed deletions.
+   */
   private static final int VERSION_BYTES = 5;
 
   private final int fittingBytes;
   private final Map<String, Integer> weights = new TreeMap<>();
   private int total;
 
-  /** Without any; a datagram has room for so many bytes of them. */
+  /**
+   * Takes the space for records in one datagram.
+   */
   OwnRecords(int fittingBytes) {
     this.fittingBytes = fittingBytes;
   }
 
   /**
-   * A record counts so many bytes from now on; 0 when it is gone.
-   *
-   * @throws IllegalArgumentException with one line when there is no room, and nothing is changed
+   * Sets a record's size; 0 deletes it.
+   * @throws IllegalArgumentException if the quota would be exceeded; nothing changes
    */
   void weigh(String key, int bytes) {
     int after = total + bytes - weights.getOrDefault(key, 0);
@@ -35,7 +40,9 @@ final class OwnRecords {
     weights.remove(key, 0);
   }
 
-  /** Whether one of them, beside the list of all, fits no datagram. */
+  /**
+   * Whether any record plus the version list exceeds a datagram.
+   */
   boolean needLinks() {
     int left = fittingBytes - VERSION_BYTES * weights.size();
     return weights.values().stream().anyMatch(bytes -> bytes > left);

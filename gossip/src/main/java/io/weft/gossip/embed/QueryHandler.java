@@ -10,11 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets an application answer queries of one name, each in a virtual thread of its own, so that it
- * may take its time.
+ * Runs an application's query handler on one virtual thread per query, so that it may block.
  */
 final class QueryHandler implements Predicate<Query> {
-  /** So many are answered at a time; who asks beyond that hears that there is no answer. */
   static final int MAX_RUNNING = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(QueryHandler.class);
@@ -28,7 +26,9 @@ final class QueryHandler implements Predicate<Query> {
     this.loop = loop;
   }
 
-  /** Whether there was a place for it; if not, the caller says that there is no answer. */
+  /**
+   * Returns false at the concurrency limit; the caller then replies without a payload.
+   */
   @Override
   public boolean test(Query query) {
     if (!places.tryAcquire()) {

@@ -10,8 +10,8 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * What the application fires and asks, with the futures that wait for what comes of it; and who
- * answers which query. Part of a {@link MemberCore}: one caller at a time.
+ * Matches outcomes of events and queries to their futures, and dispatches incoming queries to
+ * handlers. Not thread-safe.
  */
 final class UserDesk {
   private final Consumer<GossipInput> core;
@@ -23,14 +23,18 @@ final class UserDesk {
     this.core = core;
   }
 
-  /** Gives the core an input that is made with a ticket; the event that ends it goes to answer. */
+  /**
+   * Submits an input with a new ticket, and completes the future with its outcome.
+   */
   void send(LongFunction<GossipInput> input, CompletableFuture<GossipEvent.OfUser> answer) {
     long ticket = ++tickets;
     waiting.put(ticket, answer);
     core.accept(input.apply(ticket));
   }
 
-  /** Who is told of queries of this name: he gives the core the answer, or has no place (false). */
+  /**
+   * The handler either replies through the core, or returns false if it is overloaded.
+   */
   void handle(String name, Predicate<Query> handler) {
     handlers.put(name, handler);
   }

@@ -1,6 +1,5 @@
 /**
- * Membership for an application: {@link io.weft.gossip.embed.Membership} joins a cluster over real
- * sockets, shows who is there, tells what changes, and spreads this member's own records.
+ * The embedding API. Start with {@link io.weft.gossip.embed.Membership}.
  */
 @NullMarked
 package io.weft.gossip.embed;

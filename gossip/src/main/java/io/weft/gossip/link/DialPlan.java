@@ -10,37 +10,33 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which target is dialled when, and which dials are under way.
- *
- * <p>A host that was set up anew several times is known under several identities at one address,
- * and goes on by the last. Whoever sits at that address is not to be called once for each: the last
- * target that came to an address has a rate of its own, and all others there share the rate of one
- * (INV-SYN-4).
+ * Schedules dials and tracks those in progress.
+ * <p>A reinstalled host has several identities at one address, of which the newest is in use. To
+ * avoid flooding it, the newest target has its own dial rate and all others share one (INV-SYN-4).
  */
 final class DialPlan {
 
   static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
-   * A dial without answer is given up after this time, whatever the transport does. It is longer
-   * than the transport takes for connecting and the handshake: a dial that is given up and succeeds
-   * all the same is closed here, after the peer has put it in the place of the link that it had.
+   * Exceeds the transport's connect and handshake timeouts. Otherwise an abandoned dial could
+   * succeed, replace the peer's existing link, and then be closed here.
    */
   static final long DIAL_TIMEOUT_MILLIS = 25_000;
 
-  /** Doubling stops here; the maximum is reached long before. */
   private static final int MAX_EXPONENT = 20;
 
   private final GossipConfig config;
   private final RandomGenerator random;
   private final TreeMap<Long, Target> dials = new TreeMap<>();
 
-  /** An address's targets: how many, and the number of the last that came. */
+  /**
+   * The number of targets at an address, and which is the newest.
+   */
   private record Crowd(int size, long last) {}
 
   private final TreeMap<PeerAddress, Crowd> crowds = new TreeMap<>();
 
-  /** The targets that wait for a time, the next first. */
   private final TreeSet<Target> deadlines =
       new TreeSet<>(
           Comparator.<Target>comparingLong(t -> t.filedNanos).thenComparingLong(t -> t.number));
@@ -53,14 +49,18 @@ final class DialPlan {
     this.random = random;
   }
 
-  /** A new target, which waits for nothing yet. */
+  /**
+   * Creates an unscheduled target.
+   */
   Target add(PeerAddress address, @Nullable NodeId expected) {
     Target target = new Target(address, expected, nextNumber++);
     enter(target);
     return target;
   }
 
-  /** Begins anew at another address: what comes of a dial to the old one does not matter. */
+  /**
+   * Changes the address, resets the backoff and abandons any dial in progress.
+   */
   void move(Target target, PeerAddress to) {
     leave(target.address);
     target.address = to;
@@ -83,13 +83,17 @@ final class DialPlan {
     crowds.computeIfPresent(address, (a, c) -> c.size > 1 ? new Crowd(c.size - 1, c.last) : null);
   }
 
-  /** With how many others, itself counted, a target shares its rate. */
+  /**
+   * Number of targets that share this one's dial rate, including itself.
+   */
   private int sharers(Target target) {
     Crowd crowd = crowds.get(target.address);
     return crowd == null || crowd.last == target.number ? 1 : crowd.size;
   }
 
-  /** Dials at once, or where others are dialled already after a while. */
+  /**
+   * Dials immediately, or with jitter if other targets share the address.
+   */
   void dialFirst(Target target, long now) {
     Crowd crowd = crowds.get(target.address);
     int others = crowd == null ? 0 : crowd.size - 1;
@@ -97,7 +101,9 @@ final class DialPlan {
     dialAt(target, others == 0 ? now : now + random.nextLong(ceiling + 1));
   }
 
-  /** The target of a dial that has ended, which waits for nothing now; null for an unknown dial. */
+  /**
+   * Completes a dial and returns its unscheduled target; null if the dial is unknown.
+   */
   @Nullable Target answered(long linkId) {
     Target target = dials.get(linkId);
     if (target != null) {
@@ -107,7 +113,9 @@ final class DialPlan {
     return target;
   }
 
-  /** The dial under way is none any more, whatever comes of it. */
+  /**
+   * Abandons the dial in progress.
+   */
   void forget(Target target) {
     if (target.dialId >= 0) {
       dials.remove(target.dialId);
@@ -127,7 +135,9 @@ final class DialPlan {
     file(target);
   }
 
-  /** Waits a random part of a time that doubles with each failure in a row. */
+  /**
+   * Exponential backoff with full jitter.
+   */
   void backOff(long now, Target target) {
     target.failures = Math.min(target.failures + 1, MAX_EXPONENT);
     long ceilingMillis =
@@ -135,7 +145,9 @@ final class DialPlan {
     dialAt(target, now + random.nextLong(ceilingMillis * sharers(target) * NANOS_PER_MILLI + 1));
   }
 
-  /** Begins a dial and says under which link id. */
+  /**
+   * Starts a dial and returns its link ID.
+   */
   long begin(long now, Target target) {
     target.waiting = false;
     target.dialId = nextLinkId;
@@ -146,7 +158,9 @@ final class DialPlan {
     return target.dialId;
   }
 
-  /** One whose wait, or whose dial's time, is over; null for none. */
+  /**
+   * Returns a target whose backoff or dial timeout has expired, or null.
+   */
   @Nullable Target due(long now) {
     return nextDeadlineNanos() <= now ? deadlines.first() : null;
   }
@@ -156,7 +170,9 @@ final class DialPlan {
     return deadlines.isEmpty() ? Target.NONE : deadlines.first().filedNanos;
   }
 
-  /** Files a target anew under its deadline; after every change of it. */
+  /**
+   * Must be called after every change to a target's deadline.
+   */
   private void file(Target target) {
     long deadline = target.deadline();
     if (deadline == target.filedNanos) {

@@ -12,36 +12,31 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Keeps one link to every wanted peer.
- *
- * <p>A dial that fails, or a link that ends, is tried again after a random part of a time that
- * doubles with each failure in a row (exponential backoff with full jitter), so that a heal is no
- * storm (INV-SYN-4). A link that has lived for a while, or a sign of life by another way, begins
- * anew with short times. When both sides dial at once, both keep the link that the lower identity
- * dialled: both decide from the same two facts, so they agree without a word. The other link is
- * kept by nobody longer than {@link #DUPLICATE_LINGER_MILLIS}, so that what was already sent on it
- * arrives.
- *
- * <p>No clock, no socket, no thread: time and randomness come in, effects go out.
+ * Maintains one link to every wanted peer. The caller supplies time, randomness and I/O.
+ * <p>Reconnection uses exponential backoff with full jitter, so that a heal causes no storm
+ * (INV-SYN-4). A stable link or other evidence of liveness resets the backoff. If both sides dial
+ * at once, both keep the link dialled by the lower ID, without negotiation. The duplicate stays
+ * open for {@link #DUPLICATE_LINGER_MILLIS} to drain.
  */
 public final class LinkCore {
 
-  /** How long a surplus link stays open for what is still on its way. */
   static final long DUPLICATE_LINGER_MILLIS = 1_000;
 
-  /** A link that lived this long was good: the next backoff begins short. */
+  /**
+   * A link that lasts this long resets the backoff.
+   */
   static final long STABLE_LINK_MILLIS = 10_000;
 
-  /** After a sign of life the next dial is at most this far away. */
+  /**
+   * Maximum dial delay after evidence that the peer is alive.
+   */
   static final long EVIDENCE_DELAY_MILLIS = 500;
 
   /**
-   * Signs of life shorten one wait in this time, so that a chatty peer whose port is closed is not
-   * dialled all the time.
+   * Evidence shortens the backoff only this often, since a live peer's TCP port may be closed.
    */
   static final long EVIDENCE_INTERVAL_MILLIS = 5_000;
 
-  /** The most seeds that are kept. */
   static final int MAX_SEEDS = 64;
 
   private record OpenLink(long id, boolean dialledByUs, long sinceNanos) {}
@@ -59,14 +54,18 @@ public final class LinkCore {
 
   private final DialPlan plan;
 
-  /** A core without peers. Its dials count up in even link ids from 2. */
+  /**
+   * Creates a core without peers. Outbound link IDs are even, starting at 2.
+   */
   public LinkCore(GossipConfig config, NodeId self, RandomGenerator random) {
     this.self = self;
     this.random = random;
     this.plan = new DialPlan(config, random);
   }
 
-  /** Takes one input, then does all that is due at this time. */
+  /**
+   * Processes one input, then runs due timers.
+   */
   public void step(long nowNanos, LinkInput input, LinkEffects out) {
     switch (input) {
       case LinkInput.Want w -> want(nowNanos, w);
@@ -91,7 +90,9 @@ public final class LinkCore {
     return next;
   }
 
-  /** Every wanted or linked peer, by identity. */
+  /**
+   * Returns every wanted or linked peer, sorted by ID.
+   */
   public List<PeerLink> links() {
     TreeMap<NodeId, PeerLink> all = new TreeMap<>();
     for (Map.Entry<NodeId, PeerAddress> e : acceptedFrom.entrySet()) {
@@ -107,7 +108,9 @@ public final class LinkCore {
     return List.copyOf(all.values());
   }
 
-  /** The link that messages to this peer go over, or -1. */
+  /**
+   * Returns the ID of the active link to the peer, or -1.
+   */
   public long linkOf(NodeId peer) {
     OpenLink link = open.get(peer);
     return link == null ? -1 : link.id();
@@ -193,7 +196,9 @@ public final class LinkCore {
     adopt(now, a.peer(), new OpenLink(a.linkId(), false, now), out);
   }
 
-  /** Keeps the new link or the old one by a rule that both sides share. */
+  /**
+   * Chooses between the new and the existing link, by the same rule on both sides.
+   */
   private void adopt(long now, NodeId peer, OpenLink link, LinkEffects out) {
     OpenLink old = open.get(peer);
     boolean lowerDials = self.compareTo(peer) < 0;
@@ -205,8 +210,8 @@ public final class LinkCore {
       retire(now, link.id());
       return;
     }
-    // No old one; or the new is the lower identity's; or the peer dialled anew, which it does only
-    // after its old link died.
+    // The new link wins if it is the only one, the lower ID dialled it, or the peer redialled,
+    // which implies that its old link died.
     if (old != null) {
       retire(now, old.id());
     }

@@ -4,21 +4,25 @@ import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** What a step of {@link LinkCore} wants done. */
+/**
+ * The I/O that a {@link LinkCore} step requests.
+ */
 public interface LinkEffects {
 
-  /** Open a link; null expects any member. */
+  /**
+   * Opens a link; a null {@code expected} accepts any member.
+   */
   void dial(long linkId, PeerAddress to, @Nullable NodeId expected);
 
-  /** Close a link. */
   void close(long linkId);
 
   /**
-   * From now on, messages to this peer go over this link (also when another link took over: no down
-   * comes between).
+   * Sets the peer's active link. A replacement is not preceded by {@link #linkDown}.
    */
   void linkUp(NodeId peer, long linkId);
 
-  /** There is no link to this peer any more. */
+  /**
+   * The peer no longer has a link.
+   */
   void linkDown(NodeId peer, String cause);
 }

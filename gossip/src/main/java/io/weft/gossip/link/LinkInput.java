@@ -3,33 +3,53 @@ package io.weft.gossip.link;
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 
-/** All that can happen to a {@link LinkCore}. */
+/**
+ * An input to {@link LinkCore}.
+ */
 public sealed interface LinkInput {
 
-  /** Keep a link to this peer, reached at this address (again with another address: it moved). */
+  /**
+   * Maintains a link to the peer, or updates its address.
+   */
   record Want(NodeId peer, PeerAddress address) implements LinkInput {}
 
-  /** No link to this peer any more. */
+  /**
+   * Closes the peer's link and stops dialling it.
+   */
   record Unwant(NodeId peer) implements LinkInput {}
 
-  /** Open a link to whoever is here; tried until some peer answers there. */
+  /**
+   * Dials an address until any peer accepts.
+   */
   record Seed(PeerAddress address) implements LinkInput {}
 
-  /** The transport's answer to a dial. */
+  /**
+   * A dial succeeded.
+   */
   record Dialed(long linkId, NodeId peer) implements LinkInput {}
 
-  /** The transport's other answer to a dial. */
+  /**
+   * A dial failed.
+   */
   record DialFailed(long linkId, String cause) implements LinkInput {}
 
-  /** A peer opened a link to us. */
+  /**
+   * A peer opened an inbound link.
+   */
   record Accepted(long linkId, NodeId peer, PeerAddress from) implements LinkInput {}
 
-  /** An open link is gone. */
+  /**
+   * An open link closed.
+   */
   record Closed(long linkId, String cause) implements LinkInput {}
 
-  /** Something was heard from this peer by another way: do not wait out a long backoff. */
+  /**
+   * Other traffic shows that the peer is alive, which shortens the backoff.
+   */
   record Evidence(NodeId peer) implements LinkInput {}
 
-  /** The deadline that the core named has come. */
+  /**
+   * The core's deadline has passed.
+   */
   record Timer() implements LinkInput {}
 }

@@ -4,36 +4,50 @@ import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** A place to dial: a wanted peer, or a seed whose peer is unknown. */
+/**
+ * A dial target: a wanted peer, or a seed of unknown identity.
+ */
 final class Target {
 
-  /** No time at all. */
+  /**
+   * No deadline.
+   */
   static final long NONE = Long.MAX_VALUE;
 
   PeerAddress address;
   final @Nullable NodeId expected;
 
-  /** How many attempts failed in a row. */
+  /**
+   * Consecutive failures.
+   */
   int failures;
 
   boolean waiting;
   long notBeforeNanos;
 
-  /** The dial under way; -1 for none. */
+  /**
+   * The dial in progress, or -1.
+   */
   long dialId = -1;
 
   long dialDeadlineNanos;
 
-  /** When a sign of life last shortened a wait, if one ever did. */
+  /**
+   * Whether, and when, evidence of liveness last shortened the backoff.
+   */
   boolean heard;
 
   long heardNanos;
   String lastError = "";
 
-  /** Under which time it stands in the plan; {@link #NONE} for not at all. */
+  /**
+   * The sort key in {@link DialPlan}; {@link #NONE} if unscheduled.
+   */
   long filedNanos = NONE;
 
-  /** Sets those apart that fall due at one time. */
+  /**
+   * Breaks ties between equal deadlines.
+   */
   final long number;
 
   Target(PeerAddress address, @Nullable NodeId expected, long number) {

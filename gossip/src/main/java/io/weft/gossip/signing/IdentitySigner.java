@@ -10,8 +10,8 @@ import java.security.PublicKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs with the node's identity key: ECDSA on P-256. What is signed begins with what it is for and
- * with the cluster's name, so that no signature counts for anything else or anywhere else.
+ * Signs with the node's ECDSA P-256 identity key. The purpose and cluster name are prefixed for
+ * domain separation.
  */
 public final class IdentitySigner implements RecordSigner {
   private static final String PURPOSE = "weft record 1";
@@ -20,10 +20,9 @@ public final class IdentitySigner implements RecordSigner {
   private final byte[] domain;
   private final OwnerKey own;
 
-  /** Signs as this node. */
   public IdentitySigner(NodeIdentity identity) {
     this.identity = identity;
-    // Neither holds a zero byte, so that no two domains begin alike.
+    // Neither contains a zero byte, so domains are prefix-free.
     this.domain = (PURPOSE + "\0" + identity.cluster() + "\0").getBytes(StandardCharsets.UTF_8);
     PublicKey key = identity.certificate().getPublicKey();
     this.own = new Key(domain, new ShortSignature.Verifier(key), key.getEncoded());
@@ -42,7 +41,7 @@ public final class IdentitySigner implements RecordSigner {
   @Override
   public @Nullable OwnerKey key(NodeId owner, byte[] encoded) {
     try {
-      // The hash first: what is not the owner's is not even parsed.
+      // Check the hash first, so that only the owner's key is ever parsed.
       if (!NodeId.ofKey(encoded).equals(owner)) {
         return null;
       }
@@ -53,7 +52,7 @@ public final class IdentitySigner implements RecordSigner {
     }
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared, never changed
+  @SuppressWarnings("ArrayRecordComponent") // never compared or modified
   private record Key(byte[] domain, ShortSignature.Verifier verifier, byte[] encoded)
       implements OwnerKey {
     @Override

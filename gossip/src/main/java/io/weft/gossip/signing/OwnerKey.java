@@ -2,9 +2,13 @@ package io.weft.gossip.signing;
 
 /** The public key of one owner of records. */
 public interface OwnerKey {
-  /** The key as the others are told it; not to be changed. */
+  /**
+   * Returns the wire encoding. Do not modify it.
+   */
   byte[] encoded();
 
-  /** Whether the owner signed this. Never throws, whatever the bytes are. */
+  /**
+   * Whether the owner signed the statement. Never throws on malformed input.
+   */
   boolean verifies(byte[] statement, byte[] signature);
 }

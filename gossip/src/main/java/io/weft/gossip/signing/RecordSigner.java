@@ -4,21 +4,26 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs what this node writes, and knows by their keys what others wrote. An owner's identity is
- * the hash of its key, so whoever is told the key can check that it is the owner's.
- *
- * <p>The real one is {@link IdentitySigner}; simulations take {@code testing.CheapSigner}.
+ * Signs local records and validates other owners' keys. A node ID is the hash of its key, so a key
+ * from any source can be checked.
+ * <p>Production uses {@link IdentitySigner}; simulations use {@code testing.CheapSigner}.
  */
 public interface RecordSigner {
   /** The length of every signature. */
   int SIGNATURE_BYTES = 64;
 
-  /** This node's own key. */
+  /**
+   * Returns this node's public key.
+   */
   OwnerKey own();
 
-  /** This node's signature of a statement, {@link #SIGNATURE_BYTES} bytes. */
+  /**
+   * Returns a signature of {@link #SIGNATURE_BYTES} bytes.
+   */
   byte[] sign(byte[] statement);
 
-  /** An owner's key as somebody tells it; null if it is not that owner's. Never throws. */
+  /**
+   * Decodes a received key; returns null if it is not the owner's. Never throws.
+   */
   @Nullable OwnerKey key(NodeId owner, byte[] encoded);
 }

@@ -1,4 +1,6 @@
-/** How an owner signs its records, and how the others tell that it did. */
+/**
+ * Record signing and verification.
+ */
 @NullMarked
 package io.weft.gossip.signing;
 

@@ -10,16 +10,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signatures that cost a fraction of a microsecond and are as long as real ones: a sum over the
- * statement and its owner's identity. Whoever knows how can make them for anybody; in a simulation
- * nobody does but who is meant to. Any identity will do: no key hashes to it.
+ * An insecure signer for simulations: a sub-microsecond checksum of the statement and owner ID, as
+ * long as a real signature. Anyone can forge it. IDs need not be hashes of keys.
  */
 public final class CheapSigner implements RecordSigner {
-  /** What a report of a simulation says of it. */
+  /**
+   * The note that simulation reports show.
+   */
   public static final String SIMPLIFIED =
       "records use a checksum of the same length instead of a real signature";
 
-  /** As long as a P-256 key with its SubjectPublicKeyInfo. */
+  /**
+   * The size of a P-256 SubjectPublicKeyInfo.
+   */
   private static final int KEY_BYTES = 91;
 
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
@@ -28,7 +31,6 @@ public final class CheapSigner implements RecordSigner {
 
   private final Key own;
 
-  /** Signs as this node. */
   public CheapSigner(NodeId self) {
     this.own = new Key(self);
   }
@@ -49,7 +51,9 @@ public final class CheapSigner implements RecordSigner {
     return Arrays.equals(key.encoded(), encoded) ? key : null;
   }
 
-  /** Small: of a thousand hosts each keeps one for each other. */
+  /**
+   * Kept small, since every simulated host has one per peer.
+   */
   private record Key(NodeId owner) implements OwnerKey {
     @Override
     public byte[] encoded() {
@@ -78,7 +82,9 @@ public final class CheapSigner implements RecordSigner {
       return signature;
     }
 
-    /** After SplitMix64's finalizer (Steele, Lea and Flood, 2014). */
+    /**
+     * Based on SplitMix64's finalizer (Steele, Lea and Flood, 2014).
+     */
     private static long mix(long z) {
       long mixed = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
       mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

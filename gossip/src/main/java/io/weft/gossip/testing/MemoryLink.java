@@ -10,12 +10,13 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * A link between two transports of a {@link MemoryNetwork}: ordered, without loss. What is sent
- * over a cut waits, as with TCP's retransmissions, and comes after the heal, unless the link is
- * found dead before.
+ * A reliable, ordered link in a {@link MemoryNetwork}. As with TCP, data sent during a partition
+ * arrives after the heal, unless the link times out first.
  */
 final class MemoryLink {
-  /** How often what waits behind a cut is tried again. */
+  /**
+   * Retransmission interval during a partition.
+   */
   static final long RETRY_MILLIS = 200;
 
   private final MemoryNetwork network;
@@ -23,7 +24,6 @@ final class MemoryLink {
   private final Way toDialer;
   private boolean open = true;
 
-  /** One direction: what is on its way, in order. */
   private final class Way {
     final MemoryTransport from;
     final MemoryTransport to;
@@ -43,7 +43,7 @@ final class MemoryLink {
 
     void put(Consumer<TransportListener> call) {
       pending.addLast(call);
-      // Never before what was sent earlier: a link keeps its order.
+      // Preserve ordering.
       lastArrivalNanos = Math.max(lastArrivalNanos, network.nowNanos() + network.delayNanos());
       network.at(lastArrivalNanos, this::deliver);
     }
@@ -109,7 +109,9 @@ final class MemoryLink {
     way.put(l -> l.message(way.idAtReceiver, channel, copy));
   }
 
-  /** Called some time after a cut was seen: a link that is still cut is dead. */
+  /**
+   * Simulates the keepalive timeout.
+   */
   void breakIfCut() {
     if (toAcceptor.cut() || toDialer.cut()) {
       end("peer keepalive timed out");

@@ -12,23 +12,26 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network in memory with a clock of its own: everything that is on its way stands in one queue,
- * ordered by time, and moves only when {@link #runUntil} or {@link #step} is called. The same calls
- * with the same seed give the same run. One thread only.
- *
- * <p>A cut loses datagrams at once; a link over a cut is noticed dead after {@link
- * #DEAD_LINK_MILLIS}, as by keepalives, and a dial over a cut fails after {@link
- * #DIAL_TIMEOUT_MILLIS}.
+ * A deterministic, single-threaded network with virtual time, which advances only in {@link
+ * #runUntil} and {@link #step}.
+ * <p>A partition drops datagrams immediately, closes links after {@link #DEAD_LINK_MILLIS}, and
+ * fails dials after {@link #DIAL_TIMEOUT_MILLIS}.
  */
 public final class MemoryNetwork {
 
-  /** After how long a link over a cut is closed on both sides. */
+  /**
+   * Time until a partitioned link closes on both sides.
+   */
   public static final long DEAD_LINK_MILLIS = 15_000;
 
-  /** After how long a dial over a cut fails. */
+  /**
+   * Time until a dial across a partition fails.
+   */
   public static final long DIAL_TIMEOUT_MILLIS = 5_000;
 
-  /** The most events on their way; more is a bug in what runs on the network. */
+  /**
+   * Exceeding this indicates a bug in the code under test.
+   */
   static final int MAX_QUEUED = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -57,39 +60,53 @@ public final class MemoryNetwork {
     this.random = random;
   }
 
-  /** A transport at this address for this member. */
+  /**
+   * Creates a transport for a member.
+   */
   public MemoryTransport transport(PeerAddress address, NodeId member) {
     return new MemoryTransport(this, address, member);
   }
 
-  /** A transport at this address for somebody without a certificate. */
+  /**
+   * Creates a transport without a certificate.
+   */
   public MemoryTransport anonymousTransport(PeerAddress address) {
     return new MemoryTransport(this, address, null);
   }
 
-  /** The network's time. */
+  /**
+   * Returns the virtual time.
+   */
   public long nowNanos() {
     return nowNanos;
   }
 
-  /** Loses this share of the datagrams from now on (links repair loss by themselves). */
+  /**
+   * Sets the datagram loss rate. Links are unaffected.
+   */
   public void loseDatagrams(double rate) {
     lossRate = rate;
   }
 
-  /** Datagrams and link messages take a time between these two from now on. */
+  /**
+   * Sets the latency range of datagrams and link messages.
+   */
   public void delay(long minMillis, long maxMillis) {
     minDelayNanos = minMillis * NANOS_PER_MILLI;
     maxDelayNanos = maxMillis * NANOS_PER_MILLI;
   }
 
-  /** Cuts both ways between two addresses. */
+  /**
+   * Partitions two addresses in both directions.
+   */
   public void cut(PeerAddress a, PeerAddress b) {
     cutOneWay(a, b);
     cutOneWay(b, a);
   }
 
-  /** Loses all that the first sends to the second. */
+  /**
+   * Blocks traffic in one direction.
+   */
   public void cutOneWay(PeerAddress from, PeerAddress to) {
     cuts.add(key(from, to));
     for (MemoryLink link : List.copyOf(links)) {
@@ -99,18 +116,24 @@ public final class MemoryNetwork {
     }
   }
 
-  /** Mends both ways between two addresses. */
+  /**
+   * Restores both directions between two addresses.
+   */
   public void heal(PeerAddress a, PeerAddress b) {
     cuts.remove(key(a, b));
     cuts.remove(key(b, a));
   }
 
-  /** Mends everything. */
+  /**
+   * Removes all partitions.
+   */
   public void healAll() {
     cuts.clear();
   }
 
-  /** Calls an action at a time. */
+  /**
+   * Schedules an action at a virtual time.
+   */
   public void at(long timeNanos, Runnable action) {
     if (queue.size() >= MAX_QUEUED) {
       throw new IllegalStateException("more than " + MAX_QUEUED + " events are queued");
@@ -118,12 +141,16 @@ public final class MemoryNetwork {
     queue.add(new Event(Math.max(timeNanos, nowNanos), order++, action));
   }
 
-  /** Calls an action after a time. */
+  /**
+   * Schedules an action after a delay.
+   */
   public void after(long millis, Runnable action) {
     at(nowNanos + millis * NANOS_PER_MILLI, action);
   }
 
-  /** Does the next event, if there is one; false when nothing is on its way. */
+  /**
+   * Runs the next event; returns false if there is none.
+   */
   public boolean step() {
     Event event = queue.poll();
     if (event == null) {
@@ -134,7 +161,9 @@ public final class MemoryNetwork {
     return true;
   }
 
-  /** Does all events up to this time, and sets the clock to it. */
+  /**
+   * Runs all events up to this time, and advances the clock to it.
+   */
   public void runUntil(long timeNanos) {
     while (!queue.isEmpty() && queue.peek().atNanos() <= timeNanos) {
       step();
@@ -142,7 +171,9 @@ public final class MemoryNetwork {
     nowNanos = Math.max(nowNanos, timeNanos);
   }
 
-  /** Lets this much time pass. */
+  /**
+   * Runs for this much virtual time.
+   */
   public void runMillis(long millis) {
     runUntil(nowNanos + millis * NANOS_PER_MILLI);
   }
@@ -220,7 +251,6 @@ public final class MemoryNetwork {
     return from + ">" + to;
   }
 
-  /** Whether a channel is open to a peer with this identity. */
   static boolean allowed(@Nullable NodeId sender, Channel channel) {
     return sender != null || channel == Channel.JOIN;
   }

@@ -1,4 +1,6 @@
-/** Fakes of the ports, for tests of this and other modules and for the simulator. */
+/**
+ * Fake transports and signers for tests and the simulator.
+ */
 @NullMarked
 package io.weft.gossip.testing;
 

@@ -2,7 +2,9 @@ package io.weft.gossip.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a link's messages are about. All messages on one link keep their order. */
+/**
+ * The protocols multiplexed on a link. Messages are ordered across all its channels.
+ */
 public enum Channel {
   GOSSIP(1),
   RAFT(2),
@@ -26,7 +28,9 @@ public enum Channel {
     return code;
   }
 
-  /** The channel of a wire number, or null: the peer may be newer. */
+  /**
+   * Returns null for an unknown code, which a newer peer may send.
+   */
   public static @Nullable Channel ofCode(int code) {
     return switch (code) {
       case 1 -> GOSSIP;

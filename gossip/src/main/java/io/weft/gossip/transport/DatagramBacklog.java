@@ -4,20 +4,25 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the datagrams that wait for a core, by bytes and so by number. Nobody has looked at their
- * seals yet: anybody can send them. Safe to call from any thread.
+ * Bounds the size and number of queued datagrams, which are not yet authenticated. Thread-safe.
  */
 public final class DatagramBacklog {
-  /** The most bytes that wait. */
+  /**
+   * The backlog's capacity.
+   */
   public static final int MAX_BYTES = 8 << 20;
 
-  /** A shorter one counts as so many, for the place that it takes in a queue. */
+  /**
+   * The minimum charge per datagram, which bounds their number.
+   */
   public static final int LEAST_BYTES = 1_024;
 
   private final Semaphore room = new Semaphore(MAX_BYTES);
   private final AtomicLong dropped = new AtomicLong();
 
-  /** Whether there is room for it; else it is counted, and to be dropped. */
+  /**
+   * Reserves space, or counts a drop and returns false.
+   */
   public boolean admit(byte[] datagram) {
     boolean admitted = room.tryAcquire(weight(datagram));
     if (!admitted) {
@@ -26,12 +31,16 @@ public final class DatagramBacklog {
     return admitted;
   }
 
-  /** One that was admitted waits no longer. */
+  /**
+   * Releases an admitted datagram's space.
+   */
   public void taken(byte[] datagram) {
     room.release(weight(datagram));
   }
 
-  /** How many found no room. */
+  /**
+   * Returns the number of datagrams not admitted.
+   */
   public long dropped() {
     return dropped.get();
   }

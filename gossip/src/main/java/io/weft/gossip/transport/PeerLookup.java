@@ -11,18 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Where peers are, and which of this host's addresses leads to them. Blocks for name servers. */
+/**
+ * Resolves peer addresses and the local source address. Blocks on DNS.
+ */
 public final class PeerLookup {
-  /** For documentation (RFC 5737, RFC 3849): nothing is sent there, only the route is looked up. */
+  /**
+   * Documentation addresses (RFC 5737, RFC 3849), used only for route lookups.
+   */
   private static final List<String> ANYWHERE = List.of("192.0.2.1", "2001:db8::1");
 
   private PeerLookup() {}
 
   /**
-   * The addresses of "host" or "host:port", all that a name resolves to.
-   *
-   * @throws IllegalArgumentException with one line, when it is no such text
-   * @throws UnknownHostException with one line, when the name has no address
+   * Resolves "host" or "host:port" to all its addresses.
+   * @throws IllegalArgumentException if the text is malformed
+   * @throws UnknownHostException if the name does not resolve
    */
   public static List<PeerAddress> resolve(String seed, int defaultPort)
       throws UnknownHostException {
@@ -54,8 +57,8 @@ public final class PeerLookup {
   }
 
   /**
-   * This host's address on the route to the first peer that has one, or on the default route,
-   * IPv4's first; never a loopback address.
+   * Returns the source address for the first routable peer, or else for the default route,
+   * preferring IPv4. Never returns a loopback address.
    */
   public static Optional<InetAddress> localAddress(List<PeerAddress> peers) {
     List<InetSocketAddress> targets = new ArrayList<>();
@@ -69,7 +72,7 @@ public final class PeerLookup {
           return Optional.of(found);
         }
       } catch (IOException | UncheckedIOException e) {
-        // No route to this one; the next may have one.
+        // No route; try the next target.
       }
     }
     return Optional.empty();

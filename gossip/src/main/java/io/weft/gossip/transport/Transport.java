@@ -5,55 +5,63 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Datagrams and authenticated links. No method blocks for the network, and none throws for what the
- * network does: failures come to the {@link TransportListener}.
+ * Datagrams and authenticated links. Methods neither block on the network nor throw network errors,
+ * which go to the {@link TransportListener}.
  */
 public interface Transport extends AutoCloseable {
 
-  /** The largest message of a link, in bytes. */
+  /**
+   * Maximum message size on a link.
+   */
   int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
-  /** The largest message from a peer without a certificate, in bytes. */
+  /**
+   * Maximum message size from a peer without a certificate.
+   */
   int MAX_ANONYMOUS_MESSAGE_BYTES = 64 * 1024;
 
   /**
-   * The largest datagram that is taken, in bytes; what is safe on the path is the sender's
-   * business.
+   * Maximum datagram size. The sender must consider the path MTU.
    */
   int MAX_DATAGRAM_BYTES = 16 * 1024;
 
-  /** Begins to listen. The listener is called on transport threads and must only enqueue. */
+  /**
+   * Starts receiving. The listener is called on transport threads and must only enqueue.
+   */
   void start(TransportListener listener);
 
-  /** Sends a datagram, or loses it. */
+  /**
+   * Sends a best-effort datagram.
+   */
   void sendDatagram(PeerAddress to, byte[] payload);
 
   /**
-   * Opens a link; {@link TransportListener#dialed} or {@link TransportListener#dialFailed} follows
-   * with the same id.
-   *
-   * @param linkId even, below 2^62, never used before; the ids of accepted links are odd
-   * @param expected who must be there; another identity fails the dial. Null takes any member of
-   *     the cluster
+   * Opens a link, resulting in {@link TransportListener#dialed} or {@link
+   * TransportListener#dialFailed}.
+   * @param linkId even, below 2^62 and never reused; accepted links have odd IDs
+   * @param expected the required peer; null accepts any cluster member
    */
   void dial(long linkId, PeerAddress to, @Nullable NodeId expected);
 
   /**
-   * Sends a message on an open link, in order. Unknown or closed links drop it. A link whose peer
-   * drains too slowly is closed (its outbound queue is bounded).
+   * Sends a message in order, or drops it if the link is not open. Closes the link if its outbound
+   * queue overflows.
    */
   void send(long linkId, Channel channel, byte[] payload);
 
   /**
-   * Closes a link, after what was sent before. {@link TransportListener#closed} follows unless it
-   * is closed already.
+   * Closes a link after earlier sends. If it was open, {@link TransportListener#closed} follows.
    */
   void close(long linkId);
 
-  /** Where it listens, with the true port. */
+  /**
+   * Returns the bound address and port.
+   */
   PeerAddress localAddress();
 
-  /** Closes all; the listener is not called any more when this returns. */
+  /**
+   * Closes all sockets. The listener is not called after this returns.
+   */
   @Override
   void close();
 }

@@ -4,31 +4,39 @@ import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 
 /**
- * What a {@link Transport} has to say. Called on transport threads: only enqueue. The arrays are
- * given away.
+ * Receives {@link Transport} events on transport threads, so it must only enqueue. It takes
+ * ownership of the arrays.
  */
 public interface TransportListener {
 
-  /** A datagram came; nothing about its sender is proven. */
+  /**
+   * An unauthenticated datagram arrived.
+   */
   void datagram(PeerAddress from, byte[] payload);
 
-  /** A dial has led to a link whose other end has proven to be this peer. */
+  /**
+   * A dial succeeded and the peer is authenticated.
+   */
   void dialed(long linkId, NodeId peer);
 
   /** A dial has failed. */
   void dialFailed(long linkId, String cause);
 
-  /** A peer opened a link and has proven its identity. */
+  /**
+   * An authenticated peer opened a link.
+   */
   void accepted(long linkId, NodeId peer, PeerAddress from);
 
   /**
-   * Somebody without a certificate opened a link: only {@link Channel#JOIN} is delivered from it.
+   * A peer without a certificate opened a link, which carries only {@link Channel#JOIN}.
    */
   void acceptedAnonymous(long linkId, PeerAddress from);
 
   /** A message on an open link. */
   void message(long linkId, Channel channel, byte[] payload);
 
-  /** An open link is gone (not called for a dial that failed). */
+  /**
+   * An open link closed. Not called for failed dials.
+   */
   void closed(long linkId, String cause);
 }

@@ -1,4 +1,6 @@
-/** The port through which bytes leave and arrive: datagrams and links. */
+/**
+ * The I/O interface for datagrams and links.
+ */
 @NullMarked
 package io.weft.gossip.transport;
 

@@ -6,57 +6,69 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a message is for; news ride along in the {@link Envelope}. */
+/**
+ * A message's type and arguments. Updates are piggybacked in the {@link Envelope}.
+ */
 public sealed interface Body {
 
   /**
-   * Are you there?
-   *
-   * @param target the beginning of the id of who is asked, see {@link #mark}; 0 asks whoever is at
-   *     the address
+   * A liveness probe.
+   * @param target the target's ID prefix (see {@link #mark}); 0 matches any node
    */
   record Ping(long sequence, long target) implements Body {
-    /** Asks this one, or whoever is there. */
+    /**
+     * Creates a ping; a null target matches any node.
+     */
     public static Ping to(@Nullable NodeId target, long sequence) {
       return new Ping(sequence, target == null ? 0 : mark(target));
     }
 
-    /** Enough of an id to know that one is not meant. */
+    /**
+     * Returns an ID prefix long enough to detect a misdirected message.
+     */
     public static long mark(NodeId id) {
       return id.prefix();
     }
   }
 
   /**
-   * I am, or the one you asked me to ping is.
-   *
-   * @param coordinate where the sender is among the others, see {@link
-   *     io.weft.gossip.coordinate.Coordinate}: as it came, or empty when it is not told
+   * Acknowledges a direct or indirect probe.
+   * @param coordinate the sender's encoded {@link io.weft.gossip.coordinate.Coordinate}; not
+   * validated, and may be empty
    */
   record Ack(long sequence, ByteString coordinate) implements Body {
-    /** One that does not tell where its sender is. */
+    /**
+     * Creates an ack without a coordinate.
+     */
     public Ack(long sequence) {
       this(sequence, ByteString.EMPTY);
     }
   }
 
-  /** I am, but the one you asked me to ping has not answered yet (Lifeguard, section IV-A). */
+  /**
+   * The target of an indirect probe has not responded yet (Lifeguard, section IV-A).
+   */
   record Nack(long sequence) implements Body {}
 
-  /** Ping this one for me. */
+  /**
+   * Requests an indirect probe.
+   */
   record PingRequest(long sequence, NodeId target, PeerAddress address) implements Body {}
 
-  /** Only news. */
+  /**
+   * Carries only piggybacked updates.
+   */
   record News() implements Body {}
 
   /**
-   * This is how far I am.
-   *
-   * @param complete whether all that I know in these buckets is named
-   * @param buckets what it is about: a bit for each bucket of a {@link Summary}
+   * The sender's version of each owner's records.
+   * @param complete whether it lists every known owner in the covered buckets
+   * @param buckets a bit mask of the covered {@link Summary} buckets
    */
   record Digest(List<OwnerDigest> owners, boolean complete, long buckets) implements Body {
-    /** It is about every bucket. */
+    /**
+     * The mask of all buckets.
+     */
     public static final long ALL = -1L;
 
     public Digest {
@@ -65,13 +77,13 @@ public sealed interface Body {
   }
 
   /**
-   * All that I know in a few numbers, by bucket: whoever has others should tell how far he is with
-   * those buckets.
-   *
-   * @param sums {@link #BUCKETS}, or one: the sum of them all
+   * Hashes of the sender's state. The receiver continues the exchange for those that differ.
+   * @param sums one hash for each of the {@link #BUCKETS}, or only their sum
    */
   record Summary(List<Long> sums) implements Body {
-    /** Into so many buckets members fall, by their identity. */
+    /**
+     * The number of buckets into which member IDs hash.
+     */
     public static final int BUCKETS = 64;
 
     public Summary {
@@ -80,35 +92,45 @@ public sealed interface Body {
   }
 
   /**
-   * What comes of a query, to who asked.
-   *
-   * @param generation of the asker, as its query has it
-   * @param number of the query
-   * @param answer empty but in an {@link Kind#ANSWER}
+   * A reply to a query's originator.
+   * @param generation the originator's generation, from the query
+   * @param number the query's sequence number
+   * @param answer empty unless the kind is {@link Kind#ANSWER}
    */
   record Reply(long generation, long number, Kind kind, ByteString answer) implements Body {
-    /** The longest answer, in bytes. */
+    /**
+     * Maximum payload size.
+     */
     public static final int MAX_BYTES = 1_024;
 
-    /** What is said with it. */
+    /**
+     * The type of reply.
+     */
     public enum Kind {
-      /** The query has come, and may be answered later. */
+      /**
+       * The query arrived, and a response may follow.
+       */
       ACK,
-      /** The query has come, and no answer will. */
+      /**
+       * The query arrived, and no response will follow.
+       */
       NO_ANSWER,
-      /** The answer. */
+      /**
+       * The response.
+       */
       ANSWER
     }
   }
 
   /**
-   * Recent events and queries, by their numbers.
-   *
-   * @param wanted whether the sender wants them; else it holds them
-   * @param ltime what the sender's Lamport clock says
+   * Lists recent events and queries by sequence number.
+   * @param wanted true to request them, false to offer them
+   * @param ltime the sender's Lamport time
    */
   record Holdings(List<Held> held, boolean wanted, long ltime) implements Body {
-    /** The most numbers in one message. */
+    /**
+     * Maximum sequence numbers per message.
+     */
     public static final int MAX_NUMBERS = 4_096;
 
     public Holdings {
@@ -116,9 +138,8 @@ public sealed interface Body {
     }
 
     /**
-     * Some of what one owner fired.
-     *
-     * @param owner the mark of its id, see {@link Ping#mark}
+     * Sequence numbers of one owner and generation.
+     * @param owner the ID prefix; see {@link Ping#mark}
      */
     public record Held(long owner, long generation, List<Long> numbers) {
       public Held {
@@ -128,8 +149,7 @@ public sealed interface Body {
   }
 
   /**
-   * The deltas of the envelope answer a digest; of {@code wants} I want more, counted from what I
-   * hold now.
+   * Responds to a digest with the envelope's deltas, and requests the changes beyond {@code wants}.
    */
   record Delta(List<OwnerDigest> wants) implements Body {
     public Delta {

@@ -1,33 +1,55 @@
 package io.weft.gossip.wire;
 
-/** What came of reading a message: malformed input is a result, never an exception. */
+/**
+ * The result of decoding. Malformed input never causes an exception.
+ */
 public sealed interface Decoded {
 
-  /** It is a message. */
+  /**
+   * A valid message.
+   */
   record Message(Envelope envelope) implements Decoded {}
 
-  /** It is not. */
+  /**
+   * Invalid input.
+   */
   record Malformed(Cause cause) implements Decoded {}
 
-  /** Why it is not. */
+  /**
+   * Why input was rejected.
+   */
   enum Cause {
     /** Shorter than the header. */
     TOO_SHORT,
-    /** Not of this protocol. */
+    /**
+     * Not a gossip message.
+     */
     BAD_MAGIC,
-    /** Written in a version that is not spoken here. */
+    /**
+     * Unsupported protocol version.
+     */
     BAD_VERSION,
-    /** The bytes after the header are no such protobuf message. */
+    /**
+     * Invalid protobuf after the header.
+     */
     BAD_PROTOBUF,
     /** A field is missing, or outside its range. */
     BAD_FIELD,
-    /** It speaks for somebody else than who sealed it or whose link it came by. */
+    /**
+     * The named sender is not the node that encrypted the datagram, or the link's peer.
+     */
     WRONG_SENDER,
-    /** A generation, incarnation or version that leaps too far; only that item is dropped. */
+    /**
+     * A generation, incarnation or version jumped too far; only that item is dropped.
+     */
     IMPLAUSIBLE,
-    /** Of one member more than the table holds; only that item is dropped. */
+    /**
+     * The member table is full; only that item is dropped.
+     */
     NO_ROOM,
-    /** A record that its owner has not signed; it and what comes behind it are dropped. */
+    /**
+     * A record has an invalid signature; its delta and all later ones are dropped.
+     */
     FORGED
   }
 }

@@ -4,13 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message, by datagram or link.
- *
- * @param sender the sender's own item; null for what the receiver knows already. Who it is says the
- *     seal or the link. Never null with a {@link Body.Digest} or a {@link Body.Delta}
- * @param members what the sender says of others, or of the receiver
- * @param deltas records
- * @param users events and queries
+ * A message in a datagram or on a link.
+ * @param sender the sender's item; null if the receiver already has it, since the encryption header
+ * or link identifies the sender. Required with {@link Body.Digest} and {@link Body.Delta}
+ * @param members updates about other members, including the receiver
+ * @param deltas record updates
+ * @param users user events and queries
  */
 public record Envelope(
     @Nullable MemberItem sender,
@@ -19,7 +18,9 @@ public record Envelope(
     List<OwnerDelta> deltas,
     List<UserItem> users) {
 
-  /** One without events and queries. */
+  /**
+   * Creates an envelope without user events or queries.
+   */
   public Envelope(
       @Nullable MemberItem sender, Body body, List<MemberItem> members, List<OwnerDelta> deltas) {
     this(sender, body, members, deltas, List.of());

@@ -26,21 +26,29 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Protobuf to messages, with every field checked: what comes out is inside its range. */
+/**
+ * Converts protobuf to messages, validating every field.
+ */
 final class FromProto {
 
-  /** The longest key, as whoever writes records may make it. */
+  /**
+   * Matches the limit that writers enforce.
+   */
   private static final int MAX_KEY_BYTES = 256;
 
   private static final int MAX_VALUE_BYTES = 65_536;
   private static final int MAX_PORT = 65_535;
 
-  /** Somewhat above the 91 bytes of a P-256 key with its SubjectPublicKeyInfo. */
+  /**
+   * A P-256 SubjectPublicKeyInfo has 91 bytes.
+   */
   private static final int MAX_PUBLIC_KEY_BYTES = 128;
 
   private static final ExtensionRegistryLite NONE = ExtensionRegistryLite.getEmptyRegistry();
 
-  /** Numbers beyond this are no counters but an attack on overflow. */
+  /**
+   * Guards against overflow.
+   */
   private static final long MAX_COUNTER = 1L << 60;
 
   /** A field outside its range; never leaves the codec. */
@@ -48,13 +56,15 @@ final class FromProto {
     private static final long serialVersionUID = 1;
 
     BadFieldException() {
-      super(null, null, false, false); // no stack: anybody may cause it as often as he likes
+      super(null, null, false, false); // no stack trace: peers can trigger this at will
     }
   }
 
   private FromProto() {}
 
-  /** The message in this field of an envelope; null for a field that is no body. */
+  /**
+   * Reads an envelope field as a body; returns null for other fields.
+   */
   static @Nullable Body body(int field, CodedInputStream in) throws IOException, BadFieldException {
     return switch (field) {
       case Envelope.PING_FIELD_NUMBER -> Probing.readPing(in);
@@ -154,7 +164,7 @@ final class FromProto {
     TreeMap<String, String> labels = new TreeMap<>();
     for (var label : a.getLabelsList()) {
       if (labels.put(label.getKey(), label.getValue()) != null) {
-        throw new BadFieldException(); // else it would be longer than it counts
+        throw new BadFieldException(); // duplicates would bypass the size limit
       }
     }
     return new UserItem.Asking(timeout, a.getNodesList(), labels);

@@ -21,13 +21,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes to messages and back. A message is a header of five bytes ({@code 'W' 'G'}, the version it
- * is written in, the lowest and the highest version its sender reads) and a protobuf {@code
- * Envelope}. Within a version, protobuf's own rules let fields be added; the version rises when an
- * old reader would misunderstand.
- *
- * <p>It remembers some of what it read and wrote lately, which changes nothing but the speed; one
- * caller at a time.
+ * Encodes and decodes messages: a five-byte header ({@code 'W' 'G'}, the message's version, and the
+ * lowest and highest versions that the sender reads) and a protobuf {@code Envelope}. Fields may be
+ * added within a version; raise it only if an old reader would misinterpret a message.
+ * <p>Caches recent items for speed. Not thread-safe.
  */
 public final class GossipCodec {
 
@@ -43,22 +40,27 @@ public final class GossipCodec {
   /** Bytes before the protobuf message. */
   public static final int HEADER_BYTES = 5;
 
-  /** Above what tag and length of a nested message take. */
+  /**
+   * Upper bound on a nested message's tag and length.
+   */
   private static final int NESTED_BYTES = 6;
 
-  /** How much one node remembers, as a power of 2: enough for a cluster of some hundreds. */
+  /**
+   * Log2 of the cache size; enough for a few hundred members.
+   */
   private static final int DEFAULT_MEMORY_BITS = 10;
 
   private static final byte MAGIC_0 = 'W';
   private static final byte MAGIC_1 = 'G';
   private static final byte[] HEADER = {MAGIC_0, MAGIC_1, VERSION, LOWEST_VERSION, HIGHEST_VERSION};
 
-  /** Longer ones are not remembered: they seldom come again, and take room. */
+  /**
+   * Larger items rarely repeat, and are not cached.
+   */
   private static final int MAX_REMEMBERED_BYTES = 512;
 
   private static final int NESTED = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-  /** An item and how it is written. */
   private record Written(MemberItem item, ByteString bytes) {}
 
   private final Recent<MemberItem, Written> written;
@@ -66,12 +68,16 @@ public final class GossipCodec {
   private final Recent<ByteBuffer, OwnerDelta> deltas;
   private final Recent<ByteBuffer, RecordItem> records;
 
-  /** A codec for one node. */
+  /**
+   * Creates a codec with caches sized for one node.
+   */
   public GossipCodec() {
     this(DEFAULT_MEMORY_BITS);
   }
 
-  /** A codec that remembers 2 to this power of members, and as many changes of records. */
+  /**
+   * Creates a codec whose caches each have 2^memoryBits entries.
+   */
   public GossipCodec(int memoryBits) {
     this.written = new Recent<>(memoryBits, GossipCodec::hash);
     this.members = new Recent<>(memoryBits, GossipCodec::hash);
@@ -79,7 +85,6 @@ public final class GossipCodec {
     this.deltas = new Recent<>(memoryBits, GossipCodec::hash);
   }
 
-  /** Writes a message. */
   public byte[] encode(Envelope envelope) {
     List<ByteString> items = new ArrayList<>();
     List<ByteString> changes = new ArrayList<>();
@@ -89,7 +94,9 @@ public final class GossipCodec {
     return encode(envelope.sender(), items, changes, users, envelope.body());
   }
 
-  /** Writes a message whose items and deltas are written already. */
+  /**
+   * Encodes a message from already encoded parts.
+   */
   public byte[] encode(
       @Nullable MemberItem sender,
       List<ByteString> items,
@@ -131,7 +138,9 @@ public final class GossipCodec {
     return bytes;
   }
 
-  /** Writes an item, to be put into a message. */
+  /**
+   * Encodes a member item for inclusion in a message.
+   */
   public ByteString encode(MemberItem item) {
     Written known = written.get(item);
     if (known == null) {
@@ -141,17 +150,23 @@ public final class GossipCodec {
     return known.bytes();
   }
 
-  /** Writes a delta, to be put into a message. */
+  /**
+   * Encodes a delta for inclusion in a message.
+   */
   public ByteString encode(OwnerDelta delta) {
     return ToProto.delta(delta).toByteString();
   }
 
-  /** Writes an event or a query, to be put into a message. */
+  /**
+   * Encodes an event or query for inclusion in a message.
+   */
   public ByteString encode(UserItem item) {
     return ToProto.user(item).toByteString();
   }
 
-  /** Reads a message; never throws. */
+  /**
+   * Decodes a message; never throws.
+   */
   public Decoded decode(byte[] bytes) {
     Decoded.Cause fault = faultOfHeader(bytes);
     if (fault != null) {
@@ -209,7 +224,9 @@ public final class GossipCodec {
     return new Envelope(sender, body, items, changes, users);
   }
 
-  /** What comes a second time is not what any node writes. */
+  /**
+   * Rejects a duplicate field, which no valid sender writes.
+   */
   private static <T> T once(@Nullable T before, T now) throws FromProto.BadFieldException {
     if (before != null) {
       throw new FromProto.BadFieldException();
@@ -225,7 +242,9 @@ public final class GossipCodec {
         b -> asWritten(FromProto.member(io.weft.gossip.wire.proto.MemberItem.parseFrom(b))));
   }
 
-  /** The very item that was written, if this one is equal: that they are is seen at once then. */
+  /**
+   * Returns the cached equal instance, so that comparisons succeed by identity.
+   */
   private MemberItem asWritten(MemberItem read) {
     Written known = written.get(read);
     return known != null ? known.item() : read;
@@ -257,7 +276,9 @@ public final class GossipCodec {
     return read;
   }
 
-  /** Several words about one member go round at a time, so each has a place of its own. */
+  /**
+   * Distinguishes concurrent updates about one member, so that they use different slots.
+   */
   private static int hash(MemberItem item) {
     int life = 31 * Long.hashCode(item.incarnation()) + item.state().name().hashCode();
     return item.id().hashCode() + 31 * Objects.hashCode(item.accuser()) + life;
@@ -269,7 +290,9 @@ public final class GossipCodec {
     return (int) sum.getValue();
   }
 
-  /** The field whose tag was just read, where it lies in the message. */
+  /**
+   * Returns a view of the field whose tag was just read.
+   */
   private static ByteBuffer nested(CodedInputStream in, byte[] message) throws IOException {
     int length = in.readRawVarint32();
     int begin = HEADER_BYTES + in.getTotalBytesRead();
@@ -281,7 +304,6 @@ public final class GossipCodec {
     T read(byte[] bytes) throws InvalidProtocolBufferException, FromProto.BadFieldException;
   }
 
-  /** What the bytes are, read unless they are remembered. */
   private static <T> T known(Recent<ByteBuffer, T> recent, ByteBuffer bytes, Reader<T> reader)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
     T known = recent.get(bytes);
@@ -307,12 +329,16 @@ public final class GossipCodec {
     return version < LOWEST_VERSION || version > HIGHEST_VERSION ? Decoded.Cause.BAD_VERSION : null;
   }
 
-  /** The bytes of a message with these parts alone. */
+  /**
+   * Returns the size of a message without updates.
+   */
   public int sizeOf(@Nullable MemberItem sender, Body body) {
     return HEADER_BYTES + (sender == null ? 0 : sizeOf(encode(sender))) + ToProto.body(body).size();
   }
 
-  /** The bytes that a written item or delta adds to a message. */
+  /**
+   * The bytes that an encoded item or delta adds to a message.
+   */
   public static int sizeOf(ByteString written) {
     return CodedOutputStream.computeBytesSize(MEMBERS_FIELD_NUMBER, written);
   }

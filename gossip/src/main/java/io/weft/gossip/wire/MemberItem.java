@@ -6,10 +6,9 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody believes of one member's life. Items of one member form a total order, and the
- * higher one wins: so merging is commutative, associative and idempotent (INV-MEM-4).
- *
- * @param accuser who suspects it, or called it failed; null else. It does not count in the order
+ * A claim about a member's liveness. Claims about one member are totally ordered and the highest
+ * wins, so merging is commutative, associative and idempotent (INV-MEM-4).
+ * @param accuser the member that reported the suspicion or failure, or null; ignored in ordering
  */
 public record MemberItem(
     NodeId id,
@@ -20,18 +19,21 @@ public record MemberItem(
     long generation,
     @Nullable NodeId accuser) {
 
-  /** The longest name, in UTF-8 bytes. */
+  /**
+   * Maximum name size in UTF-8.
+   */
   public static final int MAX_NAME_BYTES = 128;
 
-  /** The highest incarnation of one life; a node that needs a higher one begins another life. */
+  /**
+   * A node that needs a higher incarnation starts a new generation.
+   */
   public static final long MAX_INCARNATION = 1L << 20;
 
   /**
-   * Above 0 if this one overrides the other, an item of the same member. Whose life is over is
-   * forgotten with its records, so only another life brings it back: what it wrote would be seen
-   * once more from the beginning (INV-SYN-1).
+   * Positive if this item overrides another about the same member. Only a new generation overrides
+   * LEFT: leaving deletes the records, so their versions would otherwise go backwards (INV-SYN-1).
    */
-  @SuppressWarnings("ReferenceEquality") // most often it is the very same, which is seen at once
+  @SuppressWarnings("ReferenceEquality") // fast path for interned items
   public int precedence(MemberItem other) {
     if (this == other) {
       return 0;
@@ -40,8 +42,7 @@ public record MemberItem(
     order = order != 0 ? order : Boolean.compare(hasLeft(), other.hasLeft());
     order = order != 0 ? order : Long.compare(incarnation, other.incarnation);
     order = order != 0 ? order : state.compareTo(other.state);
-    // Address and name differ at the same (generation, incarnation) only if an owner broke the
-    // rules; even then all agree.
+    // These differ only if the owner violated the protocol; break the tie so that views converge.
     order = order != 0 ? order : address.compareTo(other.address);
     return order != 0 ? order : name.compareTo(other.name);
   }
@@ -55,12 +56,16 @@ public record MemberItem(
     return a.precedence(b) >= 0 ? a : b;
   }
 
-  /** The same life with another state. */
+  /**
+   * Returns a copy with the given state and accuser.
+   */
   public MemberItem with(MemberState newState, @Nullable NodeId newAccuser) {
     return new MemberItem(id, name, address, newState, incarnation, generation, newAccuser);
   }
 
-  /** The same member, alive at another life. */
+  /**
+   * Returns an ALIVE copy with the given generation and incarnation.
+   */
   public MemberItem alive(long newGeneration, long newIncarnation) {
     return new MemberItem(
         id, name, address, MemberState.ALIVE, newIncarnation, newGeneration, null);

@@ -6,15 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of one owner after {@code base} that still count, ascending; it may be cut short
- * anywhere. Each change is signed by the owner; all else is the sender's word.
- *
- * @param base whoever holds all up to here can take it
- * @param head the highest version that the sender holds
- * @param gcVersion the sender may have dropped tombstones up to this version
- * @param sweep for a receiver behind {@code gcVersion}; null when it is not needed
- * @param ownerKey the owner's public key; where {@code base} is 0, as its receiver may not know it,
- *     and only there
+ * An owner's current changes after {@code base}, in version order and possibly truncated. The owner
+ * signs each change; the other fields are unsigned.
+ * @param base the version that the receiver must already hold
+ * @param head the sender's highest version
+ * @param gcVersion the sender may have collected tombstones up to this version
+ * @param sweep for a receiver behind {@code gcVersion}; otherwise null
+ * @param ownerKey the owner's public key; present exactly when {@code base} is 0
  */
 public record OwnerDelta(
     NodeId owner,
@@ -30,18 +28,24 @@ public record OwnerDelta(
     records = List.copyOf(records);
   }
 
-  /** Whoever has taken it holds all up to here: only a signed change says so. */
+  /**
+   * The version reached by applying this delta. Only signed changes advance it.
+   */
   public long upTo() {
     return records.isEmpty() ? base : records.getLast().version();
   }
 
-  /** The same with no more than the first so many changes. */
+  /**
+   * Returns a copy with only the first {@code count} changes.
+   */
   public OwnerDelta first(int count) {
     return new OwnerDelta(
         owner, generation, base, head, gcVersion, sweep, records.subList(0, count), ownerKey);
   }
 
-  /** Whether its numbers fit together; a peer's mistake otherwise. */
+  /**
+   * Whether the versions and key are consistent.
+   */
   public boolean wellFormed() {
     long last = base;
     for (RecordItem item : records) {

@@ -11,15 +11,18 @@ import io.weft.gossip.wire.proto.Ping;
 import java.io.IOException;
 
 /**
- * Pings and their answers, read and written field by field as protobuf's generated classes do it.
- * They are nearly all that is sent while nothing happens, and those classes' builders and messages
- * took longer than all else of the codec's work for one.
+ * Encodes pings and acks directly, in protobuf's format. They are nearly all idle traffic, and the
+ * generated builders dominated their cost.
  */
 final class Probing {
-  /** In a tag, the wire type takes so many bits, and the field's number those above. */
+  /**
+   * Width of the wire type in a tag.
+   */
   private static final int TYPE_BITS = 3;
 
-  /** In both, the sequence is the first field. */
+  /**
+   * The same in pings and acks.
+   */
   private static final int SEQUENCE_TAG =
       Ping.SEQUENCE_FIELD_NUMBER << TYPE_BITS | WireFormat.WIRETYPE_VARINT;
 
@@ -30,7 +33,6 @@ final class Probing {
 
   private Probing() {}
 
-  /** A ping in an envelope. */
   record PingPart(Body.Ping ping) implements ToProto.Part {
     @Override
     public int field() {
@@ -55,7 +57,6 @@ final class Probing {
     }
   }
 
-  /** An answer in an envelope. */
   record AckPart(Body.Ack ack) implements ToProto.Part {
     @Override
     public int field() {
@@ -80,7 +81,9 @@ final class Probing {
     }
   }
 
-  /** As protobuf has it, a number that is 0 is not written. */
+  /**
+   * Protobuf omits zero values.
+   */
   private static int sequenceBytes(int field, long sequence) {
     return sequence == 0 ? 0 : CodedOutputStream.computeUInt64Size(field, sequence);
   }
@@ -92,7 +95,9 @@ final class Probing {
     }
   }
 
-  /** The ping whose tag was just read. */
+  /**
+   * Reads the ping whose tag was just consumed.
+   */
   static Body.Ping readPing(CodedInputStream in) throws IOException {
     int outer = in.pushLimit(in.readRawVarint32());
     long sequence = 0;
@@ -108,7 +113,9 @@ final class Probing {
     return new Body.Ping(sequence, target);
   }
 
-  /** The answer whose tag was just read. */
+  /**
+   * Reads the ack whose tag was just consumed.
+   */
   static Body.Ack readAck(CodedInputStream in) throws IOException {
     int outer = in.pushLimit(in.readRawVarint32());
     long sequence = 0;
@@ -124,7 +131,9 @@ final class Probing {
     return new Body.Ack(sequence, coordinate);
   }
 
-  /** A field that a later version has added. */
+  /**
+   * Skips a field from a newer version.
+   */
   private static void skip(CodedInputStream in, int tag) throws IOException {
     if (!in.skipField(tag)) {
       throw new InvalidProtocolBufferException("unmatched end-group tag");

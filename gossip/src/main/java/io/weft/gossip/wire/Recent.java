@@ -5,16 +5,19 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was seen lately, by key: one place for each of a fixed number of hashes, where the newer
- * takes the place of the older.
+ * A fixed-size cache in which a new entry replaces any other in its slot.
  */
 final class Recent<K, V> {
-  /** A key, its value, the next key, and so on. */
+  /**
+   * Interleaved keys and values.
+   */
   private final @Nullable Object[] pairs;
 
   private final ToIntFunction<K> hash;
 
-  /** With 2 to this power places, each for what has one of these hashes. */
+  /**
+   * Creates 2^bits slots.
+   */
   Recent(int bits, ToIntFunction<K> hash) {
     this.hash = hash;
     this.pairs = new Object[2 << bits];

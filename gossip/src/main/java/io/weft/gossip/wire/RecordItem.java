@@ -6,24 +6,23 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one of an owner's records.
- *
- * @param value null for a tombstone: the record was deleted
- * @param signature the owner's, of {@link #statement}
- * @param ageSeconds how much of a tombstone's life is over; not signed, as dropping one early loses
- *     nothing
+ * One change to a record.
+ * @param value null for a tombstone
+ * @param signature the owner's signature of {@link #statement}
+ * @param ageSeconds a tombstone's age; unsigned, since collecting one early is safe
  */
-@SuppressWarnings("ArrayRecordComponent") // a message in passing: never compared, never changed
+@SuppressWarnings("ArrayRecordComponent") // never compared or modified
 public record RecordItem(
     String key, long version, byte @Nullable [] value, byte[] signature, int ageSeconds) {
-  /** One that was just made. */
+  /**
+   * Creates a change of age zero.
+   */
   public RecordItem(String key, long version, byte @Nullable [] value, byte[] signature) {
     this(key, version, value, signature, 0);
   }
 
   /**
-   * What an owner signs when it makes a change: whose it is and of which life, its place among the
-   * others, the key, and what becomes of it. No two changes have one statement.
+   * Returns the unambiguous encoding of a change that its owner signs.
    */
   public static byte[] statement(
       NodeId owner, long generation, long version, String key, byte @Nullable [] value) {
@@ -41,7 +40,9 @@ public record RecordItem(
     return (value == null ? statement : statement.put(value)).array();
   }
 
-  /** What the owner signed, if it did. */
+  /**
+   * Returns the bytes that this item's signature must cover.
+   */
   public byte[] statement(NodeId owner, long generation) {
     return statement(owner, generation, version, key, value);
   }

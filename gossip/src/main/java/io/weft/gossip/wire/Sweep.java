@@ -4,15 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of what a delta's receiver holds already, where tombstones that it lacks were
- * dropped.
- *
- * @param live the versions at or below the delta's base that still live: the receiver drops what is
- *     neither here nor among the delta's records. Null if nothing has to go, as all that it said it
- *     holds up to the base still lives
+ * Conveys deletions whose tombstones were collected before the receiver saw them.
+ * @param live the live versions at or below the delta's base; the receiver drops any that are
+ * neither listed nor in the delta. Null if all its records up to the base are still live
  */
 public record Sweep(@Nullable List<Long> live) {
-  /** Nothing has to go. */
+  /**
+   * Deletes nothing.
+   */
   public static final Sweep NOTHING = new Sweep(null);
 
   public Sweep {

@@ -23,11 +23,15 @@ import io.weft.gossip.wire.proto.Summary;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
 
-/** Messages to protobuf. */
+/**
+ * Converts messages to protobuf.
+ */
 final class ToProto {
   private ToProto() {}
 
-  /** A body as it goes into an envelope: a message in a field of its own. */
+  /**
+   * A body, encoded as a field of the envelope.
+   */
   sealed interface Part permits Generated, Probing.PingPart, Probing.AckPart {
     int field();
 
@@ -50,7 +54,9 @@ final class ToProto {
     }
   }
 
-  /** One that protobuf's generated classes write. */
+  /**
+   * A body encoded by protobuf's generated classes.
+   */
   record Generated(int field, MessageLite message) implements Part {
     @Override
     public int contentBytes() {

@@ -9,15 +9,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that a user fired, or a query, on its way to all.
- *
- * @param owner who fired it
- * @param generation the owner's when it fired
- * @param number counts what the owner has fired in its run: with the two before it, what this is
- *     known by
- * @param ltime what the owner's Lamport clock said
- * @param ageMillis how long ago it was fired, at least: what it took on the way does not count
- * @param asking whom it asks; null for an event
+ * A user event or query in transit, identified by owner, generation and number.
+ * @param owner the originating member
+ * @param generation the owner's generation when it was sent
+ * @param number the owner's sequence number
+ * @param ltime the owner's Lamport time
+ * @param ageMillis a lower bound on its age, which excludes network delay
+ * @param asking a query's filter and timeout; null for an event
  */
 public record UserItem(
     NodeId owner,
@@ -29,23 +27,30 @@ public record UserItem(
     ByteString payload,
     @Nullable Asking asking) {
 
-  /** The longest name, in UTF-8 bytes. */
+  /**
+   * Maximum name size in UTF-8.
+   */
   public static final int MAX_NAME_BYTES = 128;
 
-  /** Name, payload and whom it asks are at most so long together, as in serf. */
+  /**
+   * Maximum combined size of name, payload and filter, as in serf.
+   */
   public static final int MAX_BYTES = 512;
 
-  /** What stands around a label's texts on the wire, at most (one label may have a byte more). */
+  /**
+   * Maximum encoding overhead per label, except that one label may need an extra byte.
+   */
   private static final int LABEL_FRAME_BYTES = 8;
 
-  /** An item that is older than this is not told on any more, so none is older. */
+  /**
+   * Older items are never forwarded, and so are invalid.
+   */
   public static final long MAX_AGE_MILLIS = 86_400_000;
 
   /**
-   * Whom a query asks, and how long it waits.
-   *
-   * @param nodes the marks of their ids (see {@link Body.Ping#mark}); empty: all
-   * @param labels what they have to be labelled with
+   * A query's timeout and filter.
+   * @param nodes the targets' ID prefixes (see {@link Body.Ping#mark}); empty matches all
+   * @param labels labels that a target must have
    */
   public record Asking(long timeoutMillis, List<Long> nodes, SortedMap<String, String> labels) {
     public Asking {
@@ -53,21 +58,25 @@ public record UserItem(
       labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** Whether it is for a member. */
+    /**
+     * Whether the filter matches a member.
+     */
     public boolean meets(NodeId id, SortedMap<String, String> itsLabels) {
       return (nodes.isEmpty() || nodes.contains(Body.Ping.mark(id)))
           && itsLabels.entrySet().containsAll(labels.entrySet());
     }
   }
 
-  /** The same, this much later. */
+  /**
+   * Returns a copy with the given age.
+   */
   public UserItem aged(long newAgeMillis) {
     return new UserItem(owner, generation, number, ltime, newAgeMillis, name, payload, asking);
   }
 
   /**
-   * What counts against {@link #MAX_BYTES}: the bytes of name and payload, 8 a node, and of each
-   * label its texts and 8 more, so that many short ones do not outgrow a message.
+   * Returns the size that counts against {@link #MAX_BYTES}: the name, the payload, 8 bytes per
+   * node, and each label's text plus 8 bytes, so that many short labels cannot overflow a message.
    */
   public static int bytes(String name, int payloadBytes, @Nullable Asking asking) {
     int sum = utf8(name) + payloadBytes;

@@ -3,7 +3,9 @@ package io.weft.gossip.transport.netty;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The link was lost before the answer came: what was asked may have been done. */
+/**
+ * The connection was lost before the response arrived. The request may have taken effect.
+ */
 public final class CutOffException extends IOException {
   private static final long serialVersionUID = 1L;
 

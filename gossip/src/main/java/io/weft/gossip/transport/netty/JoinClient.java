@@ -24,25 +24,21 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question to a member by somebody who has no certificate yet. Blocks; for the command line.
- * The TLS context pins the cluster's CA, so nothing is sent before the other end has proven to be
- * of that cluster.
+ * A blocking client for join requests from a host without a certificate. The TLS context pins the
+ * cluster's CA, so nothing is sent until the server is authenticated.
  */
 @SuppressWarnings(
-    "FutureReturnValueIgnored") // what becomes of a write comes as an event of the channel
+    "FutureReturnValueIgnored") // failures arrive as channel events
 public final class JoinClient {
   private JoinClient() {}
 
   /**
-   * Connects, sends one message of {@link Channel#JOIN}, and waits for one answer.
-   *
+   * Sends one request on {@link Channel#JOIN} and waits for the response.
    * @param tls from {@code TlsContexts.joiner}
    * @param request at most {@link Transport#MAX_ANONYMOUS_MESSAGE_BYTES} bytes
-   * @throws NotReachedException with one line, when nothing listens there or no answer comes in
-   *     time
-   * @throws CutOffException with one line, when the link was lost before the answer came; the
-   *     member may have done what was asked, so ask again what may be asked twice
-   * @throws IOException with one line that says what else went wrong: not the pinned cluster
+   * @throws NotReachedException if the connection fails or the request times out
+   * @throws CutOffException if the connection is lost first; retry only idempotent requests
+   * @throws IOException on other errors, such as a CA that does not match the pin
    */
   public static byte[] ask(PeerAddress member, SslContext tls, byte[] request, long timeoutMillis)
       throws IOException {
@@ -101,7 +97,7 @@ public final class JoinClient {
         .addListener(
             (ChannelFuture f) -> {
               if (!f.isSuccess()) {
-                // Netty's own words name the address once more.
+                // Netty's message would repeat the address.
                 String why =
                     f.cause() instanceof ConnectTimeoutException
                         ? "connection timed out"

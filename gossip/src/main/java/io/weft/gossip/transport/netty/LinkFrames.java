@@ -5,10 +5,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.weft.gossip.transport.Channel;
 
 /**
- * The bytes of a link, inside TLS. Each side first sends a hello: {@code "WEFT"}, the lowest and
- * the highest version of the framing that it speaks; both then speak the highest that both know.
- * Then frames: a 32-bit length (of what follows), the channel's number in one byte, the message.
- * Number 0 with no message is a sign of life.
+ * Link framing inside TLS. Each side sends a hello of {@code "WEFT"} and its lowest and highest
+ * versions; the highest common one applies. A frame is a 32-bit length of the remainder, a channel
+ * byte and the message. An empty frame on channel 0 is a keepalive.
  */
 final class LinkFrames {
   static final byte[] MAGIC = {'W', 'E', 'F', 'T'};
@@ -28,7 +27,9 @@ final class LinkFrames {
         .writeByte(HIGHEST_VERSION);
   }
 
-  /** What is wrong with a hello, or null. */
+  /**
+   * Returns null for a valid hello.
+   */
   static @org.jspecify.annotations.Nullable String helloError(ByteBuf in) {
     for (byte b : MAGIC) {
       if (in.readByte() != b) {

@@ -21,23 +21,28 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of a link: waits for the handshake, checks who is there, exchanges hellos, then cuts the
- * stream into messages. Lives on its channel's event loop. Everything from a peer without a
- * certificate but short messages of {@link Channel#JOIN} ends the link.
+ * Authenticates a link's peer, exchanges hellos and decodes frames, on the channel's event loop. A
+ * peer without a certificate is disconnected unless it sends only short {@link Channel#JOIN}
+ * messages.
  */
 @SuppressWarnings(
-    "FutureReturnValueIgnored") // what becomes of a write or a close comes as an event of the
-// channel
+    "FutureReturnValueIgnored") // failures arrive as channel events
 final class LinkHandler extends ByteToMessageDecoder {
 
-  /** What becomes of a link; called on its event loop. */
+  /**
+   * Callbacks, run on the link's event loop.
+   */
   interface Owner {
-    /** Handshake and hello are done; null for a peer without a certificate. */
+    /**
+     * The handshake and hello are complete; {@code peer} is null without a certificate.
+     */
     void ready(LinkHandler link, @Nullable NodeId peer);
 
     void message(LinkHandler link, Channel channel, byte[] payload);
 
-    /** The end; {@code wasReady} tells whether {@link #ready} was called before. */
+    /**
+     * The link closed; {@code wasReady} is true if {@link #ready} was called.
+     */
     void ended(LinkHandler link, boolean wasReady, String cause);
   }
 
@@ -71,12 +76,16 @@ final class LinkHandler extends ByteToMessageDecoder {
     return context;
   }
 
-  /** Whether it ended as links do when a peer or the way to it fails: another may last. */
+  /**
+   * Whether a peer or network failure closed the link, so that a retry may succeed.
+   */
   boolean lost() {
     return lost;
   }
 
-  /** Ends the link with this cause, after what was written before. */
+  /**
+   * Closes the link deliberately, after earlier writes.
+   */
   void end(String why) {
     lost = false;
     close(why);
@@ -98,7 +107,7 @@ final class LinkHandler extends ByteToMessageDecoder {
       } else {
         switch (done.cause()) {
           case ClosedChannelException e -> {
-            // The peer closed it: the channel's end comes by itself.
+            // The peer closed the connection; channelInactive follows.
           }
           case SslHandshakeTimeoutException e -> close("the TLS handshake timed out");
           default -> end("the TLS handshake failed: " + words(done.cause()));
@@ -179,7 +188,7 @@ final class LinkHandler extends ByteToMessageDecoder {
     in.readBytes(payload);
     Channel channel = Channel.ofCode(code);
     if (channel == null) {
-      return; // a sign of life, or a channel of a newer peer
+      return; // a keepalive, or a newer peer's channel
     }
     if (peer == null && channel != Channel.JOIN) {
       end("a peer without a certificate may only join");

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How many links of one kind may be open, in all and from one source. An IPv6 source is a /64, as
- * one host can have all the addresses of that. Called by the threads of all event loops.
+ * Limits open links in total and per source. An IPv6 source is a /64, since one host can own it
+ * all. Thread-safe.
  */
 final class LinkQuota {
   private static final int PREFIX_BYTES = 8;
@@ -32,7 +32,6 @@ final class LinkQuota {
     this.mostOfOneSource = mostOfOneSource;
   }
 
-  /** Counts one more, or says false when there are too many. */
   synchronized boolean take(InetAddress from) {
     Source source = Source.of(from);
     int ofSource = bySource.getOrDefault(source, 0);
@@ -44,7 +43,6 @@ final class LinkQuota {
     return true;
   }
 
-  /** Counts one less, that was taken before. */
   synchronized void giveBack(InetAddress from) {
     open--;
     bySource.computeIfPresent(Source.of(from), (s, count) -> count == 1 ? null : count - 1);

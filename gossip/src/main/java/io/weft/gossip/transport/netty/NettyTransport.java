@@ -39,48 +39,52 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport on real sockets: datagrams by UDP, links by TLS 1.3 over TCP, both on one port.
- * Datagrams may be fragmented on the way (no DF is asked for). Links carry a sign of life each
- * {@value #KEEPALIVE_SECONDS} s and are dead after {@value #DEAD_LINK_SECONDS} s without one.
+ * The socket transport: UDP datagrams and TLS 1.3 links on one port. DF is not requested, so
+ * datagrams may be fragmented. Idle links send a keepalive every {@value #KEEPALIVE_SECONDS} s and
+ * time out after {@value #DEAD_LINK_SECONDS} s of silence.
  */
 @SuppressWarnings(
-    "FutureReturnValueIgnored") // what becomes of a write or a close comes as an event of the
-// channel
+    "FutureReturnValueIgnored") // failures arrive as channel events
 public final class NettyTransport implements Transport {
-  /** A sign of life goes out after this time without a message. */
   static final int KEEPALIVE_SECONDS = 5;
 
-  /** A link on which nothing came for this time is dead. */
   static final int DEAD_LINK_SECONDS = 15;
 
-  /** Connecting takes at most this time. */
   static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   /**
-   * The handshake takes at most this time: as long as a link may be silent. A host that is slow,
-   * and a Java process that has just started, need seconds for their first one.
+   * Generous, because the first handshake takes seconds on a slow host or a cold JVM.
    */
   static final int HANDSHAKE_TIMEOUT_MILLIS = DEAD_LINK_SECONDS * 1_000;
 
-  /** What may wait to be written on one link; a peer that drains more slowly loses it. */
+  /**
+   * A link closes if its outbound queue exceeds this.
+   */
   static final long MAX_PENDING_BYTES = 16L * 1024 * 1024;
 
   /** The backlog above which {@link #offer} drops, so that other messages do not wait long. */
   private static final long MAX_OFFERED_BYTES = 256L * 1024;
 
-  /** The most links in the handshake at one time: nothing is known of who opened them. */
+  /**
+   * Limits concurrent inbound handshakes, which are unauthenticated.
+   */
   static final int MAX_HANDSHAKES = 64;
 
-  /** The same, of one source: a whole cluster that comes back at once has an address each. */
+  /**
+   * Does not slow a mass reconnect, since each member has its own address.
+   */
   static final int MAX_HANDSHAKES_OF_ONE_SOURCE = 16;
 
-  /** The most links of peers without certificate; apart from the handshakes, that members need. */
+  /**
+   * Limits links without a certificate separately, so that they cannot block members' handshakes.
+   */
   static final int MAX_JOINERS = 64;
 
-  /** The same, of one source. */
   static final int MAX_JOINERS_OF_ONE_SOURCE = 8;
 
-  /** A peer without a certificate has this long to be done. */
+  /**
+   * Maximum lifetime of a link without a certificate.
+   */
   static final int ANONYMOUS_SECONDS = 30;
 
   private static final int MAX_WRITES_A_FLUSH = 256;
@@ -102,10 +106,9 @@ public final class NettyTransport implements Transport {
   private volatile @Nullable TransportListener listener;
 
   /**
-   * Binds UDP and TCP; nothing is delivered before {@link #start}.
-   *
-   * @param bind the address to bind, and to dial from; port 0 takes a free one
-   * @throws PortTakenException when the port is taken or the address is not this host's
+   * Binds UDP and TCP. Nothing is delivered before {@link #start}.
+   * @param bind the listen and source address; port 0 picks a free port
+   * @throws PortTakenException if the port is in use or the address is not local
    */
   public NettyTransport(PeerAddress bind, NodeIdentity identity, PeerCheck peerCheck) {
     this.peerCheck = peerCheck;
@@ -118,8 +121,7 @@ public final class NettyTransport implements Transport {
   }
 
   /**
-   * New links show this certificate of the same node, and believe these CAs; open ones stay,
-   * handshakes under way fail.
+   * Replaces this node's certificate and trusted CAs. Open links stay; handshakes in progress fail.
    */
   public final void use(NodeIdentity identity) {
     serverTls = TlsContexts.server(identity, peerCheck);
@@ -190,7 +192,7 @@ public final class NettyTransport implements Transport {
 
               @Override
               public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                // An ICMP error for an earlier datagram: it is lost, as datagrams may be.
+                // An ICMP error for an earlier datagram; treat it as loss.
               }
             })
         .bind(bind.socketAddress())
@@ -229,14 +231,16 @@ public final class NettyTransport implements Transport {
     pipeline(channel, serverTls.newHandler(channel.alloc()), handler);
   }
 
-  /** What each end of a link is made of; a joiner's too, or it would be taken for dead. */
+  /**
+   * Also used by {@link JoinClient}, which would time out without keepalives.
+   */
   static void pipeline(NioSocketChannel channel, SslHandler tls, LinkHandler handler) {
     tls.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
     channel
         .pipeline()
         .addLast(
             tls,
-            // What is sent in one go leaves in one TLS record and with one call of the system.
+            // Batches writes into one TLS record and one system call.
             new FlushConsolidationHandler(MAX_WRITES_A_FLUSH, true),
             new IdleStateHandler(DEAD_LINK_SECONDS, KEEPALIVE_SECONDS, 0),
             handler);
@@ -333,7 +337,6 @@ public final class NettyTransport implements Transport {
     loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  /** What our own dials become. */
   private final class Dialled implements LinkHandler.Owner {
     private final long id;
     private final SslContext tls = clientTls;
@@ -374,7 +377,6 @@ public final class NettyTransport implements Transport {
     }
   }
 
-  /** What others' dials become. */
   private final class Accepted implements LinkHandler.Owner {
     private final long id;
     private final PeerAddress from;

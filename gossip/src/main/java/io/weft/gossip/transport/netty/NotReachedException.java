@@ -2,7 +2,9 @@ package io.weft.gossip.transport.netty;
 
 import java.io.IOException;
 
-/** Nobody answered: what was to be said was not said, or not heard. */
+/**
+ * The peer could not be reached or did not respond in time.
+ */
 public final class NotReachedException extends IOException {
   private static final long serialVersionUID = 1L;
 

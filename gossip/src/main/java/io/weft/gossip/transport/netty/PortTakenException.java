@@ -2,7 +2,9 @@ package io.weft.gossip.transport.netty;
 
 import org.jspecify.annotations.Nullable;
 
-/** The transport cannot listen where it should; the message is one line for the operator. */
+/**
+ * The transport cannot bind its address. The message is suitable for operators.
+ */
 public final class PortTakenException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
