@@ -27,16 +27,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was decided about trust, one JSON object a line: {@code index}, {@code time}, {@code event},
- * {@code details}, {@code previous} and {@code hash}. The hash is over the line without it, so over
- * the hash before it too: a line that is changed, taken out or put in breaks the chain. (Lines cut
- * off at the end leave a chain that is whole; only a copy of the last hash elsewhere shows that.)
- *
- * <p>A line is on the disk when {@link #record} returns, or with the first {@link #force} after
- * {@link #append}. Safe to call from any thread. Never put a secret into it.
+ * A hash-chained log of security decisions, in JSON Lines with the keys {@code index}, {@code
+ * time}, {@code event}, {@code details}, {@code previous} and {@code hash}. The hash covers the
+ * rest of the line, so modifying, removing or inserting a line breaks the chain. Detecting
+ * truncation requires an external copy of the last hash.
+ * <p>An entry is durable after {@link #record}, or after {@link #append} and {@link #force}.
+ * Thread-safe. Never log secrets.
  */
 public final class AuditLog implements AutoCloseable {
-  /** Longest line that is written or read. */
+  /**
+   * Maximum size of an entry.
+   */
   public static final int MAX_LINE_BYTES = 16_384;
 
   private static final int USUAL_LINE_BYTES = 256;
@@ -46,32 +47,32 @@ public final class AuditLog implements AutoCloseable {
   private final FileChannel channel;
   private final InstantSource clock;
 
-  /** Lines that are not in the file yet. */
   private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
 
-  /** Where the chain goes on after the file's last line, and after the last that waits. */
+  /**
+   * The chain position after the last written entry; {@code next} includes buffered ones.
+   */
   private Link written = new Link(0, FIRST);
 
   private Link next = written;
 
   private record Link(long index, String previous) {}
 
-  /** What came of checking a log. */
+  /**
+   * The result of {@link #verify}.
+   */
   public sealed interface Verification {
     /**
-     * The chain is whole.
-     *
-     * @param entries how many lines there are
-     * @param lastHash the last one's hash, to be kept elsewhere by who wants to notice a log that
-     *     was cut short
+     * The chain is valid.
+     * @param entries the number of lines
+     * @param lastHash store this elsewhere to detect truncation
      */
     record Intact(long entries, String lastHash) implements Verification {}
 
     /**
      * The chain is broken.
-     *
-     * @param line the first that does not fit, from 1
-     * @param why what is wrong with it
+     * @param line the first invalid line, counted from 1
+     * @param why the reason
      */
     record Broken(long line, String why) implements Verification {}
   }
@@ -82,11 +83,9 @@ public final class AuditLog implements AutoCloseable {
   }
 
   /**
-   * Opens a log to go on with it, or begins one (0600). A last line that a crash left half written
-   * is cut off, and so are zeros at the end, where a power cut has left room for what was never
-   * written; that is recorded.
-   *
-   * @throws IOException when the file cannot be opened, or its last line is no line of an audit log
+   * Opens or creates a log with mode 0600. Truncates a torn last line or trailing zeros left by a
+   * crash or power loss, and logs the repair.
+   * @throws IOException if the file cannot be opened, or its last line is not an audit entry
    */
   public static AuditLog open(Path file, InstantSource clock) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
@@ -121,7 +120,9 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Where the last byte is that is no zero, and one more. */
+  /**
+   * The offset just past the last nonzero byte.
+   */
   private static long endOfText(FileChannel channel) throws IOException {
     long end = channel.size();
     while (end > 0) {
@@ -151,9 +152,8 @@ public final class AuditLog implements AutoCloseable {
   }
 
   /**
-   * Adds a line and forces it to disk.
-   *
-   * @throws IOException when it cannot be written; what it was about should then not be done
+   * Appends an entry and syncs it to disk.
+   * @throws IOException if the write fails; the caller should then abort the audited action
    * @see #append
    */
   public void record(String event, Map<String, String> details) throws IOException {
@@ -161,19 +161,20 @@ public final class AuditLog implements AutoCloseable {
     force();
   }
 
-  /** Brings all lines to the disk that were added before. Lines can be added meanwhile. */
+  /**
+   * Syncs all earlier entries to disk. Appends may run concurrently.
+   */
   public void force() throws IOException {
     flush();
     channel.force(false);
   }
 
   /**
-   * Adds a line. A crash of this process takes it away unless {@link #flush} came after it, one of
-   * the machine unless {@link #force} did.
-   *
-   * @param event what happened, a word as {@code join-refused}
-   * @param details who, whom, why; never a secret
-   * @throws IOException when it is too long; nothing of it is in the log then
+   * Buffers an entry. It survives a process crash after {@link #flush}, and a system crash after
+   * {@link #force}.
+   * @param event the event type, such as {@code join-refused}
+   * @param details must not contain secrets
+   * @throws IOException if the entry is too long; nothing is appended
    */
   public synchronized void append(String event, Map<String, String> details) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL_LINE_BYTES);
@@ -197,15 +198,14 @@ public final class AuditLog implements AutoCloseable {
     if (length > MAX_LINE_BYTES) {
       throw new IOException("an audit entry of " + length + " bytes is too long");
     }
-    waiting.write(content, 0, content.length - 1); // without its brace
+    waiting.write(content, 0, content.length - 1); // omit the closing brace
     waiting.writeBytes(end);
     next = new Link(next.index() + 1, hash);
   }
 
   /**
-   * Writes the lines that were added into the file.
-   *
-   * @throws IOException when they cannot be written; none of them is in the log then
+   * Writes buffered entries to the file.
+   * @throws IOException if the write fails; all of them are discarded
    */
   public synchronized void flush() throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(waiting.toByteArray());
@@ -217,21 +217,20 @@ public final class AuditLog implements AutoCloseable {
       written = next;
     } catch (IOException e) {
       next = written;
-      // A full disk must not leave half a line in the middle.
+      // A full disk must not leave a torn line before later entries.
       channel.truncate(channel.position() - bytes.position());
       throw e;
     }
   }
 
   /**
-   * Checks a whole log.
-   *
-   * @throws IOException when the file cannot be read
+   * Verifies a log's hash chain.
+   * @throws IOException if the file cannot be read
    */
   public static Verification verify(Path file) throws IOException {
     String expected = FIRST;
     long line = 0;
-    // This reader replaces bytes that are no UTF-8 instead of failing: the hash then shows them.
+    // This reader replaces invalid UTF-8 instead of throwing; the hash check catches it.
     try (BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
@@ -243,8 +242,7 @@ public final class AuditLog implements AutoCloseable {
         }
         if (!text.equals(new String(JSON.writeValueAsBytes(object), StandardCharsets.UTF_8))
             && !text.equals(JSON.writeValueAsString(object))) { // as earlier builds wrote emoji
-          // A reader may take a repeated name, or what follows the object, for what it is not; the
-          // hash is over what was parsed and would not show it.
+          // Duplicate keys or trailing text could mislead a reader, yet leave the hash unchanged.
           return new Verification.Broken(line + 1, "it is not in canonical form");
         }
         String hash = object.path("hash").asText();
@@ -290,7 +288,9 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** What is before a position: enough for a whole line and a torn one. */
+  /**
+   * Reads enough bytes before {@code end} for one complete line and one torn line.
+   */
   private static byte[] tail(FileChannel channel, long end) throws IOException {
     int length = (int) Math.min(end, 2L * MAX_LINE_BYTES);
     ByteBuffer bytes = ByteBuffer.allocate(length);

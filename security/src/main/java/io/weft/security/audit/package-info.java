@@ -1,4 +1,6 @@
-/** The append-only, hash-chained log of what was decided about trust. */
+/**
+ * The append-only, hash-chained audit log.
+ */
 @NullMarked
 package io.weft.security.audit;
 

@@ -23,22 +23,24 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Wraps the CA, private key and all, so that one voter can open it: ephemeral ECDH on P-256 with
- * the voter's identity key, HKDF-SHA256 (RFC 5869), AES-256-GCM. The wrapped form may stand in the
- * registry for all to see.
- *
- * <p>Form: version (1 byte), length (2) and SubjectPublicKeyInfo of the ephemeral key, ciphertext
- * and tag. Inside: length (4) and DER of the CA's certificate, then its key in PKCS#8.
+ * Encrypts the CA and its private key for one voter, using ephemeral ECDH on P-256 with the voter's
+ * identity key, HKDF-SHA256 (RFC 5869) and AES-256-GCM. The result is safe to publish in the
+ * registry.
+ * <p>The format is version (1 byte), length (2) and SubjectPublicKeyInfo of the ephemeral key,
+ * ciphertext and tag. The plaintext is length (4) and DER of the CA certificate, then its PKCS#8
+ * key.
  */
 public final class CaCustody {
-  /** Longer wrapped forms are refused; ours have about 800 bytes. */
+  /**
+   * Maximum accepted size; a wrapped CA has about 800 bytes.
+   */
   public static final int MAX_BYTES = 16_384;
 
   private static final byte VERSION = 1;
   private static final byte[] PURPOSE = "weft CA custody 1".getBytes(StandardCharsets.US_ASCII);
   private static final int KEY_BYTES = 32;
   private static final int TAG_BITS = 128;
-  // Each key is made for one wrapping, so one nonce does for all (INV-SEC-2).
+  // Each key is used once, so a fixed nonce is safe (INV-SEC-2).
   private static final byte[] NONCE = new byte[12];
 
   private CaCustody() {}
@@ -73,10 +75,8 @@ public final class CaCustody {
   }
 
   /**
-   * Opens what was wrapped for this voter.
-   *
-   * @throws GeneralSecurityException when it was wrapped for another one, is damaged, or holds a CA
-   *     that the voter does not believe
+   * Decrypts a CA wrapped for this voter.
+   * @throws GeneralSecurityException if it is for another voter, corrupt, or not a trusted CA
    */
   public static ClusterCa unwrap(byte[] wrapped, NodeIdentity voter)
       throws GeneralSecurityException {

@@ -1,4 +1,6 @@
-/** How the CA's private key is held by the voters, and by nobody else. */
+/**
+ * Key wrapping that restricts the CA's private key to the voters.
+ */
 @NullMarked
 package io.weft.security.custody;
 

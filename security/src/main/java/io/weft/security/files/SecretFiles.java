@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Files that hold secrets. A write either leaves the old content or the new one, never a mixture,
- * also when the machine loses power: the bytes go to a temporary file beside the target, are forced
- * to disk, renamed over it, and the directory is forced too. The file is 0600 from its first
- * moment; a directory that has to be created is 0700.
+ * Atomic, durable writes of secret files: write a temporary file, fsync it, rename it, and fsync
+ * the directory. Files are created with mode 0600 and directories with 0700.
  */
 public final class SecretFiles {
-  /** Larger files than this are refused by {@link #read}: no secret of ours comes near it. */
+  /**
+   * Size limit for {@link #read}; far above any real secret.
+   */
   public static final int MAX_BYTES = 1 << 20;
 
   private static final String TEMPORARY = ".weft-tmp";
@@ -71,7 +71,9 @@ public final class SecretFiles {
     force(directory);
   }
 
-  /** Removes what writers that were killed left in a directory. Nobody may be writing there. */
+  /**
+   * Removes temporary files left by killed writers. Must not run concurrently with a write.
+   */
   public static void removeTemporaries(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(SecretFiles::isTemporary).toList()) {
@@ -87,9 +89,8 @@ public final class SecretFiles {
 
   /**
    * Reads a whole file.
-   *
-   * @throws NoSuchFileException when there is none
-   * @throws IOException when it cannot be read, or is larger than {@link #MAX_BYTES}
+   * @throws NoSuchFileException if it does not exist
+   * @throws IOException if it is unreadable or larger than {@link #MAX_BYTES}
    */
   public static byte[] read(Path file) throws IOException {
     long size = Files.size(file);
@@ -101,8 +102,7 @@ public final class SecretFiles {
   }
 
   /**
-   * Creates a directory, and those above it, for the owner's eyes only; one that exists is left as
-   * it is.
+   * Creates a directory and its parents with mode 0700. Existing ones keep their mode.
    */
   public static void createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
@@ -117,16 +117,19 @@ public final class SecretFiles {
     return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)};
   }
 
-  /** Takes a directory of this user's from everybody else's eyes. */
+  /**
+   * Sets a directory's mode to 0700.
+   */
   public static void narrow(Path directory) throws IOException {
     if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(directory, OWNER_ONLY_DIRECTORY);
     }
   }
 
-  /** Brings the names in a directory to the disk. */
+  /**
+   * Syncs a directory, so that renames in it survive a power loss.
+   */
   public static void force(Path directory) throws IOException {
-    // Only after this does the new name survive a power cut.
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

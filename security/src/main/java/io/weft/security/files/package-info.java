@@ -1,4 +1,6 @@
-/** Files that hold secrets: written whole or not at all, readable by their owner only. */
+/**
+ * Atomically written, owner-only files for secrets.
+ */
 @NullMarked
 package io.weft.security.files;
 

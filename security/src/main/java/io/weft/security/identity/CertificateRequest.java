@@ -15,12 +15,13 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * A node's request for a certificate (PKCS#10, RFC 2986). It is signed with the key it asks for, so
- * a parsed request proves that whoever made it holds the private half. The name in it is only a
- * wish; the CA decides.
+ * A certificate signing request (PKCS#10, RFC 2986). Its self-signature proves possession of the
+ * private key. The CA may ignore the requested name.
  */
 public final class CertificateRequest {
-  /** Longer requests are refused unread: ours have about 200 bytes. */
+  /**
+   * Larger requests are rejected before parsing; a typical one has about 200 bytes.
+   */
   public static final int MAX_BYTES = 4096;
 
   private final byte[] encoded;
@@ -31,7 +32,9 @@ public final class CertificateRequest {
     this.publicKey = publicKey;
   }
 
-  /** Asks for a certificate for a key pair, under a name. */
+  /**
+   * Creates a request signed with the key pair.
+   */
   public static CertificateRequest create(KeyPair keys, String wishedName) {
     X500NameBuilder subject = new X500NameBuilder(BCStyle.INSTANCE);
     subject.addRDN(BCStyle.CN, Names.check("node name", wishedName));
@@ -48,11 +51,10 @@ public final class CertificateRequest {
   }
 
   /**
-   * Reads a request and checks its proof of possession.
-   *
-   * @param der PKCS#10 DER, as it came from the network
-   * @throws InvalidRequestException when it is malformed, too long, for another kind of key than
-   *     P-256, or not signed by the key it names
+   * Parses a request and verifies its proof of possession.
+   * @param der untrusted PKCS#10 DER
+   * @throws InvalidRequestException if it is malformed, too long, not for a P-256 key, or not
+   * signed by that key
    */
   public static CertificateRequest parse(byte[] der) throws InvalidRequestException {
     if (der.length > MAX_BYTES) {
@@ -73,22 +75,28 @@ public final class CertificateRequest {
         | IllegalArgumentException
         | IllegalStateException
         | ClassCastException e) {
-      // The ASN.1 reader and the verifier throw these on some kinds of nonsense.
+      // The ASN.1 parser and the verifier throw these on some malformed input.
       throw new InvalidRequestException("a malformed certificate request", e);
     }
   }
 
-  /** PKCS#10 DER, a fresh copy. */
+  /**
+   * Returns a copy of the PKCS#10 DER.
+   */
   public byte[] encoded() {
     return encoded.clone();
   }
 
-  /** The key the certificate shall be for. */
+  /**
+   * The key to certify.
+   */
   public PublicKey publicKey() {
     return publicKey;
   }
 
-  /** The id of the node that asks. */
+  /**
+   * The requester's ID.
+   */
   public NodeId nodeId() {
     return NodeId.of(publicKey);
   }

@@ -33,23 +33,25 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The cluster's certificate authority: one key pair that vouches for every node's certificate
- * (X.509, RFC 5280). It signs node certificates only, never another CA.
- *
- * <p>The private key is held by the voters ({@link io.weft.security.custody}); nothing here writes
- * it anywhere.
+ * The cluster's certificate authority (X.509, RFC 5280). It signs node certificates, never
+ * intermediate CAs.
+ * <p>The voters hold the private key ({@link io.weft.security.custody}); this class never stores
+ * it.
  */
 public final class ClusterCa {
-  /** How long a CA's certificate lasts. */
+  /**
+   * Lifetime of a CA certificate.
+   */
   public static final Duration CA_VALIDITY = Duration.ofDays(3653);
 
   /**
-   * How long a node's certificate lasts, if its CA's lasts so long. Until then only revocation ends
-   * it.
+   * Lifetime of a node certificate, capped by the CA's expiry.
    */
   public static final Duration NODE_VALIDITY = Duration.ofDays(1827);
 
-  /** Certificates begin this long before they are signed, for hosts whose clock is behind. */
+  /**
+   * Allows for hosts whose clock is behind.
+   */
   public static final Duration BACKDATING = Duration.ofHours(1);
 
   static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
@@ -68,9 +70,8 @@ public final class ClusterCa {
   }
 
   /**
-   * Makes a new CA with a fresh key.
-   *
-   * @throws IllegalArgumentException when the cluster's name is none
+   * Creates a CA with a new key.
+   * @throws IllegalArgumentException if the cluster name is invalid
    */
   public static ClusterCa create(String cluster, Instant now) {
     return generate(cluster, new Validity(now.minus(BACKDATING), now.plus(CA_VALIDITY)));
@@ -100,11 +101,9 @@ public final class ClusterCa {
   }
 
   /**
-   * The CA of a key pair that several hosts have derived from one secret: the same certificate on
-   * each, byte for byte, as the signature is the deterministic one of RFC 6979. It has no end of
-   * validity that means anything (RFC 5280, section 4.1.2.5).
-   *
-   * @throws IllegalArgumentException when the cluster's name is none
+   * Creates a CA from a key pair derived from a shared secret. A deterministic signature (RFC 6979)
+   * gives every host the identical certificate, which never expires (RFC 5280, section 4.1.2.5).
+   * @throws IllegalArgumentException if the cluster name is invalid
    */
   public static ClusterCa derived(String cluster, KeyPair keys) {
     return certified(
@@ -148,10 +147,8 @@ public final class ClusterCa {
   }
 
   /**
-   * The CA with this certificate and key.
-   *
-   * @throws IllegalArgumentException when the key is not the certificate's, or the certificate is
-   *     not a cluster CA's
+   * Restores a CA from its certificate and key.
+   * @throws IllegalArgumentException if they do not match, or the certificate is not a cluster CA's
    */
   public static ClusterCa of(X509Certificate certificate, PrivateKey privateKey) {
     if (!belongTogether(certificate.getPublicKey(), privateKey)) {
@@ -160,22 +157,30 @@ public final class ClusterCa {
     return new ClusterCa(certificate, privateKey, clusterOf(certificate));
   }
 
-  /** The CA's own certificate, which is no secret. */
+  /**
+   * The self-signed CA certificate.
+   */
   public X509Certificate certificate() {
     return certificate;
   }
 
-  /** The cluster the CA vouches for. */
+  /**
+   * The cluster's name.
+   */
   public String cluster() {
     return cluster;
   }
 
-  /** The CA's private key. Only custody has a use for it. */
+  /**
+   * Exposed only for key wrapping.
+   */
   public PrivateKey privateKey() {
     return privateKey;
   }
 
-  /** SHA-256 of the certificate's DER, 64 lowercase hexadecimal digits: what a join token pins. */
+  /**
+   * The certificate's fingerprint, which join tokens pin.
+   */
   public String fingerprint() {
     return fingerprint(certificate);
   }
@@ -203,10 +208,9 @@ public final class ClusterCa {
   }
 
   /**
-   * Grants a request: the certificate binds the request's key, the given name and this cluster.
-   * Whether the one who asks may have it is the caller's to decide before.
-   *
-   * @throws IllegalArgumentException when the name is none
+   * Issues a certificate for the request's key, the given name and this cluster. The caller must
+   * authorize the request first.
+   * @throws IllegalArgumentException if the name is invalid
    */
   public X509Certificate sign(CertificateRequest request, String nodeName, Instant now) {
     return sign(request, nodeName, now.minus(BACKDATING), now);
@@ -253,9 +257,8 @@ public final class ClusterCa {
   }
 
   /**
-   * Signs a statement of the cluster as a whole.
-   *
-   * @param statement text, which no certificate begins with (those are DER, RFC 5280)
+   * Signs a statement on behalf of the cluster.
+   * @param statement ASCII text, which cannot be mistaken for a DER certificate (RFC 5280)
    */
   public byte[] vouch(String statement) {
     try {
@@ -279,7 +282,6 @@ public final class ClusterCa {
     }
   }
 
-  /** Whether two halves of a key pair belong together: signs with one, verifies with the other. */
   static boolean belongTogether(PublicKey publicKey, PrivateKey privateKey) {
     byte[] probe = {'w', 'e', 'f', 't'};
     try {

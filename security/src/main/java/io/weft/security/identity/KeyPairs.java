@@ -27,12 +27,16 @@ public final class KeyPairs {
   private static final BigInteger P256_ORDER =
       new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
 
-  /** Length in bytes of the secret that a key pair is derived from: 64 bits more than the order. */
+  /**
+   * Seed length for {@link #derive}: 64 bits more than the curve's order.
+   */
   public static final int SEED_BYTES = 40;
 
   private KeyPairs() {}
 
-  /** A fresh key pair from the platform's secure randomness. */
+  /**
+   * Generates a random key pair.
+   */
   public static KeyPair generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -44,10 +48,8 @@ public final class KeyPairs {
   }
 
   /**
-   * The key pair of a secret, always the same one (FIPS 186-5, appendix A.2.1, with these bytes for
-   * the random ones).
-   *
-   * @param seed {@link #SEED_BYTES} bytes that nobody can tell from random ones
+   * Derives a key pair deterministically (FIPS 186-5, appendix A.2.1).
+   * @param seed {@link #SEED_BYTES} secret, uniformly distributed bytes
    */
   public static KeyPair derive(byte[] seed) {
     if (seed.length != SEED_BYTES) {
@@ -77,10 +79,9 @@ public final class KeyPairs {
   }
 
   /**
-   * Reads a private key.
-   *
+   * Parses a private key.
    * @param pkcs8 PKCS#8 DER (RFC 5958)
-   * @throws InvalidKeyException when it is none
+   * @throws InvalidKeyException if it is not an EC private key
    */
   public static PrivateKey privateKey(byte[] pkcs8) throws InvalidKeyException {
     try {
@@ -91,10 +92,9 @@ public final class KeyPairs {
   }
 
   /**
-   * Reads a public key and checks that it is a P-256 key.
-   *
+   * Parses a public key.
    * @param subjectPublicKeyInfo X.509 SubjectPublicKeyInfo DER
-   * @throws InvalidKeyException when it is none
+   * @throws InvalidKeyException if it is not a P-256 key
    */
   public static PublicKey publicKey(byte[] subjectPublicKeyInfo) throws InvalidKeyException {
     try {

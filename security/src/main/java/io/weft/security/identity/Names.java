@@ -2,7 +2,9 @@ package io.weft.security.identity;
 
 import java.util.regex.Pattern;
 
-/** The shape of node and cluster names: what a DNS label, a certificate and a shell all bear. */
+/**
+ * Restricts node and cluster names to those usable in DNS, certificates and shells.
+ */
 public final class Names {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?");
@@ -10,11 +12,10 @@ public final class Names {
   private Names() {}
 
   /**
-   * Returns the name when it can be one.
-   *
-   * @param what what the name is for, as the message should call it: "node name", "cluster name"
-   * @throws IllegalArgumentException when it is not 1 to 63 letters, digits, dots, dashes and
-   *     underscores that begin and end with a letter or digit
+   * Validates and returns a name.
+   * @param what the subject of the error message, such as "node name"
+   * @throws IllegalArgumentException unless it has 1 to 63 letters, digits, dots, dashes and
+   * underscores, and begins and ends with a letter or digit
    */
   public static String check(String what, String name) {
     if (!NAME.matcher(name).matches()) {

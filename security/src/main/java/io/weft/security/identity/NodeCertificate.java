@@ -10,19 +10,15 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
- * What a node's certificate binds together, as its subject says it: the id (attribute UID), the
- * node's name (CN) and its cluster (O).
- *
- * @param id the node's id, which is that of the certificate's key
- * @param name the node's name, a label for people
- * @param cluster the cluster's name
+ * The subject of a node certificate.
+ * @param id the hash of the certificate's key (UID)
+ * @param name the node's display name (CN)
+ * @param cluster the cluster's name (O)
  */
 public record NodeCertificate(NodeId id, String name, String cluster) {
   /**
-   * Reads a certificate's subject and checks that its id is that of its key. Says nothing about who
-   * signed it.
-   *
-   * @throws CertificateException when it is not a node's certificate
+   * Parses the subject and checks that the ID matches the key. Does not verify the signature.
+   * @throws CertificateException if it is not a node certificate
    */
   public static NodeCertificate of(X509Certificate certificate) throws CertificateException {
     X500Name subject = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());

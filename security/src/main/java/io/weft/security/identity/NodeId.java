@@ -10,9 +10,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a node is: the SHA-256 of its public key's SubjectPublicKeyInfo (RFC 5280, section 4.1.2.7).
- * Names and addresses may change; the key does not. Ordered as the unsigned bytes are. Held as four
- * numbers, because ids are compared and looked up with every message.
+ * A node's permanent ID: the SHA-256 of its SubjectPublicKeyInfo (RFC 5280, section 4.1.2.7),
+ * ordered as unsigned bytes. Stored as four longs, because every message compares and looks up IDs.
  */
 public final class NodeId implements Comparable<NodeId> {
   /** Length in bytes of an id. */
@@ -29,10 +28,8 @@ public final class NodeId implements Comparable<NodeId> {
   private final long fourth;
 
   /**
-   * Checks the shape.
-   *
-   * @param hex 64 lowercase hexadecimal digits
-   * @throws IllegalArgumentException when it is not that
+   * Parses an ID.
+   * @throws IllegalArgumentException unless it is 64 lowercase hexadecimal digits
    */
   public NodeId(String hex) {
     this(parse(hex), 0);
@@ -45,7 +42,9 @@ public final class NodeId implements Comparable<NodeId> {
     this.fourth = (long) LONGS.get(bytes, offset + 3 * Long.BYTES);
   }
 
-  /** The id of the node that holds this public key's private half. */
+  /**
+   * Returns the ID of a public key.
+   */
   public static NodeId of(PublicKey key) {
     return ofKey(key.getEncoded());
   }
@@ -56,9 +55,8 @@ public final class NodeId implements Comparable<NodeId> {
   }
 
   /**
-   * The id with these bytes.
-   *
-   * @throws IllegalArgumentException when there are not 32 of them
+   * Creates an ID from raw bytes.
+   * @throws IllegalArgumentException unless there are 32
    */
   public static NodeId ofBytes(byte[] bytes) {
     if (bytes.length != BYTES) {
@@ -67,7 +65,9 @@ public final class NodeId implements Comparable<NodeId> {
     return new NodeId(bytes, 0);
   }
 
-  /** The 32 bytes, a fresh copy. */
+  /**
+   * Returns a copy of the 32 bytes.
+   */
   public byte[] bytes() {
     byte[] bytes = new byte[BYTES];
     LONGS.set(bytes, 0, first);
@@ -77,7 +77,9 @@ public final class NodeId implements Comparable<NodeId> {
     return bytes;
   }
 
-  /** The first 8 bytes, the highest first. */
+  /**
+   * The first 8 bytes, big-endian.
+   */
   public long prefix() {
     return first;
   }
@@ -87,7 +89,9 @@ public final class NodeId implements Comparable<NodeId> {
     return HEX.formatHex(bytes());
   }
 
-  /** The first twelve digits: enough for people and for device names. */
+  /**
+   * The first twelve hexadecimal digits, for display and device names.
+   */
   public String shortForm() {
     return HEX.toHexDigits(first >>> (Long.SIZE - 4 * SHORT_CHARACTERS), SHORT_CHARACTERS);
   }
@@ -117,7 +121,9 @@ public final class NodeId implements Comparable<NodeId> {
             && fourth == id.fourth);
   }
 
-  /** The same on every machine: an id is a hash already. */
+  /**
+   * Stable across JVMs. The ID is already a hash, so it needs no mixing.
+   */
   @Override
   public int hashCode() {
     return Long.hashCode(first ^ second ^ third ^ fourth);

@@ -15,16 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a node needs to prove who it is: its key, its certificate and the CA that signed it. On
- * disk three files in one directory: {@code key.pem}, {@code cert.pem}, {@code ca.pem}.
- *
- * @param id the node's id, that of its key
- * @param name the node's name, as its certificate says
- * @param cluster the cluster's name, as its certificate says
+ * A node's credentials, stored as {@code key.pem}, {@code cert.pem} and {@code ca.pem} in one
+ * directory.
+ * @param id the hash of the node's public key
+ * @param name the node's name, from its certificate
+ * @param cluster the cluster's name, from the certificate
  * @param privateKey ECDSA P-256
  * @param certificate the node's certificate
- * @param caCertificate the certificate of the CA that signed it
- * @param otherCa while the CA is being replaced: the next one, or the former, which is believed too
+ * @param caCertificate the issuer's certificate
+ * @param otherCa the next or previous CA, also trusted during a rotation
  */
 public record NodeIdentity(
     NodeId id,
@@ -40,14 +39,15 @@ public record NodeIdentity(
   /** The file of the node's certificate, in PEM. */
   public static final String CERTIFICATE_FILE = "cert.pem";
 
-  /** The file of the certificates of the CAs that are believed, in PEM. */
+  /**
+   * The file of trusted CA certificates, in PEM.
+   */
   public static final String CA_FILE = "ca.pem";
 
   /**
-   * Puts the parts together and checks that they belong to each other.
-   *
-   * @throws IllegalArgumentException when the key is not the certificate's, or the CA did not sign
-   *     it, or the certificate is not a node's
+   * Validates and combines the credentials.
+   * @throws IllegalArgumentException if the certificate does not match the key, is not signed by
+   * the CA, or is not a node certificate
    */
   public static NodeIdentity of(
       PrivateKey privateKey, X509Certificate certificate, X509Certificate caCertificate) {
@@ -76,11 +76,10 @@ public record NodeIdentity(
   }
 
   /**
-   * Reads an identity from its directory.
-   *
-   * @throws NoSuchFileException when one of the files is missing
-   * @throws IOException when a file cannot be read, or the three do not belong together; the
-   *     message names the directory
+   * Loads an identity from its directory.
+   * @throws NoSuchFileException if a file is missing
+   * @throws IOException if the files are unreadable or inconsistent; the message names the
+   * directory
    */
   public static NodeIdentity load(Path directory) throws IOException {
     try {
@@ -99,10 +98,9 @@ public record NodeIdentity(
   }
 
   /**
-   * Writes the identity into a directory (created 0700, files 0600). The key goes last: an identity
-   * with a key is whole. The CAs go first, so that each step of their replacement may be cut off.
-   *
-   * @throws IOException when a file cannot be written
+   * Saves the identity with modes 0700 and 0600. The CAs are written first, so a rotation survives
+   * a crash at any step. The key is last, so its presence implies a complete identity.
+   * @throws IOException if a write fails
    */
   public void save(Path directory) throws IOException {
     ByteArrayOutputStream cas = new ByteArrayOutputStream();
@@ -114,27 +112,37 @@ public record NodeIdentity(
         directory.resolve(KEY_FILE), Pem.encode(Pem.PRIVATE_KEY, privateKey.getEncoded()));
   }
 
-  /** The same node, which believes this CA beside its own; null for none. */
+  /**
+   * Returns a copy that also trusts this CA, or only the issuer if null.
+   */
   public NodeIdentity believing(@Nullable X509Certificate other) {
     return new NodeIdentity(id, name, cluster, privateKey, certificate, caCertificate, other);
   }
 
-  /** The CAs whose certificates are good here, the own one first. */
+  /**
+   * The trusted CAs, issuer first.
+   */
   public List<X509Certificate> believed() {
     return otherCa == null ? List.of(caCertificate) : List.of(caCertificate, otherCa);
   }
 
-  /** Whether the CA of this fingerprint is among them. */
+  /**
+   * Whether the CA with this fingerprint is trusted.
+   */
   public boolean believes(String caFingerprint) {
     return believed().stream().map(ClusterCa::fingerprint).anyMatch(caFingerprint::equals);
   }
 
-  /** The fingerprint of the CA's certificate, as a join token pins it. */
+  /**
+   * The issuer's fingerprint, as pinned by join tokens.
+   */
   public String caFingerprint() {
     return ClusterCa.fingerprint(caCertificate);
   }
 
-  /** Shows who it is and never the key. */
+  /**
+   * Omits the key.
+   */
   @Override
   public String toString() {
     return "NodeIdentity[" + name + " " + id.shortForm() + " of " + cluster + "]";

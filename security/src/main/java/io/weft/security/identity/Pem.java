@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Text form of keys and certificates (RFC 7468). */
+/**
+ * PEM encoding of keys and certificates (RFC 7468).
+ */
 public final class Pem {
   /** Label of a certificate. */
   public static final String CERTIFICATE = "CERTIFICATE";
@@ -24,7 +26,9 @@ public final class Pem {
 
   private Pem() {}
 
-  /** The text form of some DER bytes. */
+  /**
+   * Encodes DER as PEM.
+   */
   public static byte[] encode(String label, byte[] der) {
     Base64.Encoder encoder = Base64.getMimeEncoder(LINE_CHARACTERS, new byte[] {'\n'});
     String text =
@@ -47,7 +51,9 @@ public final class Pem {
     return decodeAll(label, text).getFirst();
   }
 
-  /** The same of all objects with the label; at least one. */
+  /**
+   * Decodes all blocks with the label; throws if there are none.
+   */
   static List<byte[]> decodeAll(String label, byte[] text) throws IOException {
     Matcher block =
         Pattern.compile("(?s)-----BEGIN %1$s-----(.*?)-----END %1$s-----".formatted(label))
@@ -74,9 +80,8 @@ public final class Pem {
   }
 
   /**
-   * Reads a certificate from DER.
-   *
-   * @throws CertificateException when it is none
+   * Parses a DER certificate.
+   * @throws CertificateException if it is malformed
    */
   public static X509Certificate certificate(byte[] der) throws CertificateException {
     return (X509Certificate)

@@ -15,11 +15,9 @@ import org.bouncycastle.crypto.params.ECPublicKeyParameters;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 
 /**
- * ECDSA on P-256 with SHA-256 (FIPS 186-5), as the two numbers one after another (IEEE P1363):
- * always {@value #BYTES} bytes, where DER has up to 72.
- *
- * <p>The JDK signs, as it takes care that its time tells nothing of the key. Bouncy Castle
- * verifies.
+ * ECDSA on P-256 with SHA-256 (FIPS 186-5) in IEEE P1363 format: always {@value #BYTES} bytes,
+ * where DER needs up to 72.
+ * <p>The JDK signs, for its timing resistance. Bouncy Castle verifies.
  */
 public final class ShortSignature {
   /** Length in bytes of a signature. */
@@ -31,9 +29,8 @@ public final class ShortSignature {
   private ShortSignature() {}
 
   /**
-   * Signs the parts, one after another.
-   *
-   * @throws IllegalArgumentException when the key is no EC key
+   * Signs the concatenation of the parts.
+   * @throws IllegalArgumentException if the key is not an EC key
    */
   public static byte[] sign(PrivateKey key, byte[]... parts) {
     try {
@@ -48,14 +45,15 @@ public final class ShortSignature {
     }
   }
 
-  /** Knows the signatures of one key. */
+  /**
+   * Verifies signatures against one public key.
+   */
   public static final class Verifier {
     private final ECPublicKeyParameters key;
 
     /**
-     * For this key.
-     *
-     * @throws IllegalArgumentException when it is none on P-256, or no point of the curve
+     * Validates the key.
+     * @throws IllegalArgumentException if it is not a point on P-256
      */
     public Verifier(PublicKey key) {
       if (!KeyPairs.isP256(key) || !(key instanceof ECPublicKey ec)) {
@@ -67,7 +65,9 @@ public final class ShortSignature {
               CURVE.getCurve().validatePoint(point.getAffineX(), point.getAffineY()), P256);
     }
 
-    /** Whether it is the key's signature of the parts. Never throws, whatever the bytes are. */
+    /**
+     * Verifies a signature of the concatenated parts. Never throws on malformed input.
+     */
     public boolean verifies(byte[] signature, byte[]... parts) {
       if (signature.length != BYTES) {
         return false;

@@ -1,5 +1,5 @@
 /**
- * Who a node is: its key, the certificate that binds key, name and cluster, and the cluster's CA.
+ * Node identities, certificates and the cluster CA.
  */
 @NullMarked
 package io.weft.security.identity;

@@ -19,24 +19,21 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Seals and opens gossip datagrams: AES-256-GCM (NIST SP 800-38D) with the header as associated
- * data.
- *
- * <p>INV-SEC-2, no (key, nonce) twice: each sender seals with a key of its own, derived by HKDF
- * (RFC 5869) from the epoch's secret, the cluster's name, its id and its generation, and counts its
- * nonces. A generation is one start of a node, drawn at random and never used again; so <em>one
- * keyring a start</em>: new secrets go into the one that exists ({@link #use}), which keeps its
- * counter, and never into a second one of the same generation.
- *
- * <p>Safe to call from any thread.
+ * Encrypts and decrypts gossip datagrams with AES-256-GCM (NIST SP 800-38D), using the header as
+ * associated data. Thread-safe.
+ * <p>No key and nonce pair repeats (INV-SEC-2): the nonce is a counter, and each sender derives its
+ * own key with HKDF (RFC 5869) from the epoch's secret, the cluster name, its ID and a generation
+ * chosen randomly at startup. <em>Never create two keyrings with the same generation.</em> Change
+ * secrets with {@link #use}, which preserves the counter.
  */
 public final class GossipKeyring {
-  /** What sealing adds to a payload: header and tag. */
+  /**
+   * Size of the header and tag.
+   */
   public static final int OVERHEAD_BYTES = DatagramHeader.BYTES + 16;
 
   /**
-   * Senders' keys kept ready, with what of theirs was seen; beyond, the one unused longest is
-   * forgotten and derived anew.
+   * Capacity of the LRU cache of sender keys and replay windows.
    */
   public static final int MAX_CACHED_SENDERS = 4096;
 
@@ -66,12 +63,11 @@ public final class GossipKeyring {
   private record Subkey(SecretKey key, ReplayFilter replays) {}
 
   /**
-   * A keyring for one start of a node.
-   *
+   * Creates the keyring for one process lifetime.
    * @param cluster the cluster's name, bound into every datagram
-   * @param self who seals
-   * @param generation which start of it; never used before
-   * @param keys the secrets of the epochs that are accepted
+   * @param self the sender's ID
+   * @param generation must never have been used by this node
+   * @param keys the secrets of the accepted epochs
    */
   public GossipKeyring(String cluster, NodeId self, long generation, GossipKeys keys) {
     this.cluster = cluster;
@@ -90,22 +86,23 @@ public final class GossipKeyring {
     this.sealKey = derive(keys.sealEpoch(), self, generation);
   }
 
-  /** As the other, with the newest of the secrets sealing. */
+  /**
+   * Creates a keyring that encrypts with the newest secret.
+   */
   public GossipKeyring(
       String cluster, NodeId self, long generation, SortedMap<Integer, byte[]> secrets) {
     this(cluster, self, generation, GossipKeys.newestSeals(secrets));
   }
 
   /**
-   * Takes over other secrets, as a step of a rotation. Datagrams under an epoch that is no more
-   * among them are dropped from now on.
+   * Replaces the secrets during a rotation. Datagrams of removed epochs are then rejected.
    */
   public synchronized void use(GossipKeys newKeys) {
     GossipKeys oldKeys = keys;
     keys = newKeys;
     sealKey = derive(newKeys.sealEpoch(), self, generation);
-    // What was seen under a secret that stays must stay known, or a rotation would let replays in
-    // (INV-SEC-2). A secret may have changed under an epoch's number; what hangs on that one goes.
+    // Keep the replay windows of unchanged secrets, or a rotation would admit replays (INV-SEC-2).
+    // Compare the secrets themselves, since an epoch number can be reused.
     senders.keySet().removeIf(name -> !oldKeys.hasSame(newKeys, name.epoch));
   }
 
@@ -114,12 +111,16 @@ public final class GossipKeyring {
     return keys;
   }
 
-  /** How many datagrams came so far under an epoch that was not held: perhaps others are ahead. */
+  /**
+   * Counts datagrams with an unknown epoch, which suggest a missed rotation.
+   */
   public synchronized long unknownKeys() {
     return unknownKeys;
   }
 
-  /** Seals a payload: header, ciphertext and tag, {@link #OVERHEAD_BYTES} longer than it. */
+  /**
+   * Encrypts a payload, adding {@link #OVERHEAD_BYTES}.
+   */
   public synchronized byte[] seal(byte[] plain) {
     if (counter == Long.MAX_VALUE) {
       throw new IllegalStateException("nonces are exhausted for this generation");
@@ -137,7 +138,9 @@ public final class GossipKeyring {
     return datagram;
   }
 
-  /** Opens a datagram as it came from the network; never throws for what is in it. */
+  /**
+   * Authenticates and decrypts a datagram. Never throws on malformed input.
+   */
   public synchronized Opened open(byte[] datagram) {
     if (datagram.length < OVERHEAD_BYTES) {
       return new Opened.Rejected(Opened.Cause.TOO_SHORT);
@@ -181,8 +184,7 @@ public final class GossipKeyring {
       throw new IllegalStateException("AES-GCM decryption failed", e);
     }
     if (known == null) {
-      // Only now, when a member has shown itself: an outsider can neither fill the cache nor push
-      // members out of it.
+      // Cache only after authentication, so that an outsider cannot evict members.
       remember(name, subkey);
     }
     if (number < 0 || !subkey.replays.accept(number)) {
@@ -191,7 +193,6 @@ public final class GossipKeyring {
     return new Opened.Accepted(sender, senderGeneration, epoch, plain);
   }
 
-  /** Senders whose keys are kept ready; never above {@link #MAX_CACHED_SENDERS}. */
   synchronized int cachedSenders() {
     return senders.size();
   }

@@ -11,30 +11,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The secrets that the members of a cluster share: one for each epoch that is still accepted, and
- * which of them seals. A key is spread to all with the old one still sealing, then it seals, then
- * the old one goes; so a rotation loses nothing.
- *
- * @param secrets 32 bytes by epoch; at least one, at most {@link #MAX_EPOCHS}
- * @param sealEpoch the epoch whose key seals
- * @param revision which state of the cluster's keyring this is: the index in the registry's log of
- *     the change that led to it; 0 for what the cluster was founded with
+ * The cluster's shared gossip secrets. A lossless rotation distributes a new key, switches
+ * encryption to it, and then removes the old one.
+ * @param secrets 32 bytes for each of 1 to {@link #MAX_EPOCHS} accepted epochs
+ * @param sealEpoch the epoch used for encryption
+ * @param revision the registry log index of the last change; 0 for the initial keyring
  */
 public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long revision) {
   /** Length in bytes of a secret. */
   public static final int SECRET_BYTES = 32;
 
   /**
-   * Most epochs accepted at a time: the one that seals, the one before or after it, and one to
-   * spare.
+   * The active epoch, the previous or next one, and a spare.
    */
   public static final int MAX_EPOCHS = 3;
 
   /**
-   * Copies and checks.
-   *
-   * @throws IllegalArgumentException when there are none or too many, a secret is not 32 bytes
-   *     long, an epoch or the revision is negative, or the one that seals is not among them
+   * Copies and validates the secrets.
+   * @throws IllegalArgumentException if their number or length is wrong, an epoch or the revision
+   * is negative, or the active epoch is missing
    */
   public GossipKeys {
     if (secrets.isEmpty() || secrets.size() > MAX_EPOCHS) {
@@ -63,12 +58,16 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     secrets = copy;
   }
 
-  /** What a cluster is founded with, or as much of a later keyring as is known. */
+  /**
+   * Creates keys with revision 0, meaning initial or unknown.
+   */
   public GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch) {
     this(secrets, sealEpoch, 0);
   }
 
-  /** These secrets, of which the newest seals. */
+  /**
+   * Creates keys that encrypt with the newest secret.
+   */
   public static GossipKeys newestSeals(SortedMap<Integer, byte[]> secrets) {
     if (secrets.isEmpty()) {
       throw new IllegalArgumentException("the gossip keyring is empty");
@@ -83,7 +82,9 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     return secret;
   }
 
-  /** The secrets, a fresh copy. */
+  /**
+   * Returns a deep copy of the secrets.
+   */
   @Override
   public SortedMap<Integer, byte[]> secrets() {
     TreeMap<Integer, byte[]> copy = new TreeMap<>();
@@ -96,21 +97,27 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     return secrets.containsKey(epoch);
   }
 
-  /** These secrets and one more, which does not seal yet. */
+  /**
+   * Returns a copy that also accepts this secret.
+   */
   public GossipKeys with(int epoch, byte[] secret) {
     TreeMap<Integer, byte[]> more = new TreeMap<>(secrets);
     more.put(epoch, secret);
     return new GossipKeys(more, sealEpoch, revision);
   }
 
-  /** Those of these epochs; the one that seals stays in any case. */
+  /**
+   * Returns a copy with only these epochs and the active one.
+   */
   public GossipKeys only(Set<Integer> epochs) {
     TreeMap<Integer, byte[]> fewer = new TreeMap<>(secrets);
     fewer.keySet().removeIf(epoch -> epoch != sealEpoch && !epochs.contains(epoch));
     return new GossipKeys(fewer, sealEpoch, revision);
   }
 
-  /** Whether the other holds the same secrets, seals with the same and is of the same revision. */
+  /**
+   * Compares the secrets by content, and the active epoch and revision.
+   */
   public boolean sameAs(GossipKeys other) {
     return sealEpoch == other.sealEpoch
         && revision == other.revision
@@ -119,8 +126,7 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
   }
 
   /**
-   * What may be shown to all in a secret's place, to tell it from another under the same epoch: a
-   * hash, which gives nothing away of 32 random bytes.
+   * Returns a hash that identifies a secret and is safe to publish.
    */
   public static byte[] fingerprint(int epoch, byte[] secret) {
     byte[] purpose = "weft gossip key 1".getBytes(StandardCharsets.US_ASCII);
@@ -139,14 +145,15 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     }
   }
 
-  /** Whether both have a key of this epoch, and it is the same one. */
   boolean hasSame(GossipKeys other, int epoch) {
     byte[] mine = secrets.get(epoch);
     byte[] theirs = other.secrets.get(epoch);
     return mine != null && theirs != null && MessageDigest.isEqual(mine, theirs);
   }
 
-  /** Shows the epochs and never the secrets. */
+  /**
+   * Omits the secrets.
+   */
   @Override
   public String toString() {
     return "GossipKeys[epochs "

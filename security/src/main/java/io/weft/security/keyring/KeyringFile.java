@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import java.util.TreeMap;
 
 /**
- * The gossip secrets on disk (0600, written whole): a head line with the format's version, lines
- * that name the epoch that seals and the revision, and a line for each epoch's secret.
+ * Stores gossip secrets atomically with mode 0600. The text has one line each for the format
+ * version, the active epoch, the revision and every secret.
  */
 public final class KeyringFile {
   private static final String HEAD = "weft-gossip-keys 1";
@@ -18,20 +18,17 @@ public final class KeyringFile {
   private KeyringFile() {}
 
   /**
-   * Writes the secrets in place of those the file had.
-   *
-   * @throws IOException when the file cannot be written; the old ones are then still there
+   * Replaces the file.
+   * @throws IOException if the write fails; the old content remains
    */
   public static void save(Path file, GossipKeys keys) throws IOException {
     SecretFiles.write(file, encode(keys));
   }
 
   /**
-   * Reads the secrets.
-   *
-   * @throws NoSuchFileException when there is no file
-   * @throws IOException when it cannot be read, or is no keyring; the message names the file and
-   *     the line, never a secret
+   * Loads the secrets.
+   * @throws NoSuchFileException if the file is missing
+   * @throws IOException if it is unreadable or malformed; the message never contains a secret
    */
   public static GossipKeys load(Path file) throws IOException {
     try {
@@ -41,7 +38,9 @@ public final class KeyringFile {
     }
   }
 
-  /** The same text as bytes, as it travels to a host that joins or was away, over TLS. */
+  /**
+   * Returns the file format, which is also sent over TLS to joining and returning hosts.
+   */
   public static byte[] encode(GossipKeys keys) {
     StringBuilder text =
         new StringBuilder(HEAD)
@@ -60,10 +59,8 @@ public final class KeyringFile {
   }
 
   /**
-   * Reads {@link #encode}'s text.
-   *
-   * @throws IllegalArgumentException when it is something else; the message names the line, never a
-   *     secret
+   * Parses the output of {@link #encode}.
+   * @throws IllegalArgumentException if it is malformed; the message never contains a secret
    */
   public static GossipKeys decode(byte[] text) {
     String[] lines = new String(text, StandardCharsets.US_ASCII).split("\n", -1);
@@ -86,7 +83,7 @@ public final class KeyringFile {
           throw new IllegalArgumentException("unknown keyword");
         }
       } catch (IllegalArgumentException e) {
-        // Its own message might repeat the secret.
+        // Omit the cause, whose message may contain the secret.
         throw new IllegalArgumentException("line " + (i + 1) + " cannot be read");
       }
     }

@@ -2,24 +2,23 @@ package io.weft.security.keyring;
 
 import io.weft.security.identity.NodeId;
 
-/** What came of opening a datagram. */
+/**
+ * The result of decrypting a datagram.
+ */
 public sealed interface Opened {
   /**
-   * A member sealed it: somebody who holds the key of that epoch. Holding it, a member can also
-   * seal in another's name; what must not be forged between members is signed by its owner.
-   *
-   * @param sender who sealed it, as the header says
-   * @param generation which start of the sender
-   * @param epoch of the key that it was sealed with
-   * @param payload what was sealed
+   * A holder of the epoch's secret encrypted the datagram. Any member can impersonate another at
+   * this layer, so data that must not be forged needs its owner's signature.
+   * @param sender the sender named in the header
+   * @param generation the sender's keyring generation
+   * @param epoch the key epoch
+   * @param payload the plaintext
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Accepted(NodeId sender, long generation, int epoch, byte[] payload) implements Opened {}
 
   /**
-   * To be dropped and counted.
-   *
-   * @param cause why
+   * The caller should count and drop the datagram.
    */
   record Rejected(Cause cause) implements Opened {}
 
@@ -27,17 +26,29 @@ public sealed interface Opened {
   enum Cause {
     /** Shorter than header and tag together. */
     TOO_SHORT,
-    /** Not a datagram of Weft. */
+    /**
+     * Not a Weft datagram.
+     */
     BAD_MAGIC,
-    /** A version of the format that this one does not know. */
+    /**
+     * Unsupported format version.
+     */
     BAD_VERSION,
-    /** Sealed for another cluster. */
+    /**
+     * Encrypted for another cluster.
+     */
     WRONG_CLUSTER,
-    /** Sealed with a key of an epoch that is not accepted here. */
+    /**
+     * The key epoch is not accepted here.
+     */
     UNKNOWN_KEY,
-    /** Forged, damaged, or sealed with another key of the same epoch. */
+    /**
+     * Forged, corrupt, or encrypted with a different key of the same epoch.
+     */
     BAD_TAG,
-    /** Seen before, or so old that it cannot be told. */
+    /**
+     * A duplicate, or older than the replay window.
+     */
     REPLAY
   }
 }

@@ -1,8 +1,7 @@
 package io.weft.security.keyring;
 
 /**
- * A sliding window over a sender's counters (the scheme of RFC 6479): says whether one was seen
- * before.
+ * An anti-replay window over one sender's counters (RFC 6479).
  */
 final class ReplayFilter {
   /** How far behind the newest counter a datagram may arrive. */
@@ -11,7 +10,9 @@ final class ReplayFilter {
   private final long[] seen = new long[WINDOW / Long.SIZE];
   private long newest = -1;
 
-  /** Whether the counter is new; if so it is not new the next time. Counters are not negative. */
+  /**
+   * Records a non-negative counter, and returns whether it was new.
+   */
   boolean accept(long counter) {
     if (counter <= newest - WINDOW) {
       return false;
@@ -30,12 +31,11 @@ final class ReplayFilter {
   }
 
   /**
-   * Clears the places that the counters between the newest one and this one take over from older
-   * ones.
+   * Clears the bits that the window reuses as it slides to {@code counter}.
    */
   private void forget(long counter) {
     long from = Math.max(newest + 1, counter - WINDOW + 1);
-    // Counted by distance: the counter may be the last there is, and one more than it negative.
+    // Count down, because counter + 1 can overflow.
     for (long left = counter - from; left >= 0; left--) {
       long passed = counter - left;
       seen[(int) (passed % WINDOW) / Long.SIZE] &= ~(1L << (passed % Long.SIZE));

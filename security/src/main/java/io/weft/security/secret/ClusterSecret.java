@@ -18,13 +18,10 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A cluster's name and one secret that all its members hold. Everything else comes from the two by
- * HKDF (RFC 5869): the key that seals datagrams, a CA, and each member's key pair by its name. So a
- * member needs no disk, and one that starts again under its name is the same member.
- *
- * <p>Whoever holds the secret is a member, and may speak as any of them. Where one member must not
- * be able to pass for another, each needs a key of its own and a {@link ClusterCa} that somebody
- * keeps.
+ * A cluster's name and shared secret. HKDF (RFC 5869) derives the gossip key, a CA, and a key pair
+ * for each member name, so a member keeps its identity across restarts without storage.
+ * <p>Anyone with the secret can impersonate any member. To prevent that, use individual keys and a
+ * managed {@link ClusterCa}.
  */
 public final class ClusterSecret {
   /** Length in bytes of the secret. */
@@ -32,7 +29,9 @@ public final class ClusterSecret {
 
   private static final byte[] SALT = "weft cluster secret 1".getBytes(StandardCharsets.US_ASCII);
 
-  /** The one epoch there is: another secret is another cluster. */
+  /**
+   * There is no rotation: a different secret is a different cluster.
+   */
   private static final int EPOCH = 0;
 
   private final String cluster;
@@ -44,9 +43,8 @@ public final class ClusterSecret {
   }
 
   /**
-   * A new one, for a new cluster.
-   *
-   * @throws IllegalArgumentException when the cluster's name is none
+   * Generates a random secret.
+   * @throws IllegalArgumentException if the cluster name is invalid
    */
   public static ClusterSecret generate(String cluster) {
     byte[] secret = new byte[BYTES];
@@ -55,9 +53,8 @@ public final class ClusterSecret {
   }
 
   /**
-   * Reads what {@link #format} wrote: {@code NAME:64 hexadecimal digits}.
-   *
-   * @throws IllegalArgumentException with one line that says what is wrong, and never the secret
+   * Parses the output of {@link #format}: the name, a colon and 64 hexadecimal digits.
+   * @throws IllegalArgumentException if it is malformed; the message never contains the secret
    */
   public static ClusterSecret parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -65,7 +62,7 @@ public final class ClusterSecret {
     try {
       secret = HexFormat.of().parseHex(text.substring(colon + 1).strip());
     } catch (IllegalArgumentException e) {
-      secret = new byte[0]; // without the cause: its message holds the text
+      secret = new byte[0]; // omit the cause, which quotes the input
     }
     if (colon < 0 || secret.length != BYTES) {
       throw new IllegalArgumentException(
@@ -76,7 +73,9 @@ public final class ClusterSecret {
     return new ClusterSecret(text.substring(0, colon), secret);
   }
 
-  /** The text that {@link #parse} reads. Holds the secret. */
+  /**
+   * Returns the text form, which contains the secret.
+   */
   public String format() {
     return cluster + ":" + HexFormat.of().formatHex(secret);
   }
@@ -86,7 +85,9 @@ public final class ClusterSecret {
     return cluster;
   }
 
-  /** The key that seals the cluster's datagrams. */
+  /**
+   * Derives the datagram encryption key.
+   */
   public GossipKeys gossipKeys() {
     TreeMap<Integer, byte[]> secrets = new TreeMap<>();
     secrets.put(EPOCH, derive("gossip", "", GossipKeys.SECRET_BYTES));
@@ -94,10 +95,9 @@ public final class ClusterSecret {
   }
 
   /**
-   * The identity of the member with this name: the same key on every host and at every start.
-   *
-   * @param now when its certificate begins; it lasts for {@link ClusterCa#NODE_VALIDITY}
-   * @throws IllegalArgumentException when the name is none
+   * Derives a member's identity. A name always yields the same key.
+   * @param now the issue time; the certificate lasts for {@link ClusterCa#NODE_VALIDITY}
+   * @throws IllegalArgumentException if the name is invalid
    */
   public NodeIdentity identity(String name, Instant now) {
     Names.check("member name", name);
@@ -113,7 +113,9 @@ public final class ClusterSecret {
     return KeyPairs.derive(derive(purpose, name, KeyPairs.SEED_BYTES));
   }
 
-  /** Purpose, cluster and name hold no zero byte, so no two uses have one input. */
+  /**
+   * No component contains a zero byte, so the HKDF info is unambiguous.
+   */
   private byte[] derive(String purpose, String name, int bytes) {
     byte[] info = (purpose + "\0" + cluster + "\0" + name).getBytes(StandardCharsets.UTF_8);
     try {
@@ -128,7 +130,9 @@ public final class ClusterSecret {
     }
   }
 
-  /** Shows the cluster and never the secret. */
+  /**
+   * Omits the secret.
+   */
   @Override
   public String toString() {
     return "ClusterSecret[" + cluster + "]";

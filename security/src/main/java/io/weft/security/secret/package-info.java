@@ -1,4 +1,6 @@
-/** Clusters whose members share one secret, and have no CA that anybody keeps. */
+/**
+ * Clusters secured by a shared secret instead of a managed CA.
+ */
 @NullMarked
 package io.weft.security.secret;
 

@@ -9,15 +9,13 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * A key exchange that takes microseconds and gives the same from the same seed. Its keys are hashes
- * of what was sent in clear: for simulations only.
+ * A fast, deterministic and insecure key exchange for simulations. Keys are hashes of public data.
  */
 public final class SeededKeyExchange implements KeyExchange {
   private static final int SHARE_BYTES = 16;
 
   private final RandomGenerator random;
 
-  /** Draws its shares from the given generator. */
   public SeededKeyExchange(RandomGenerator random) {
     this.random = random;
   }

@@ -18,15 +18,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes a peer's certificate good: signed by a CA that is believed, valid now within a
- * tolerance, of the expected cluster, id and key in accord, and not revoked. Host names play no
- * part: the id is what counts.
- *
- * <p>The CA is either known (a member's) or known by its fingerprint only (a joiner's), and then
- * taken from the server's own chain.
+ * Accepts a certificate that is signed by a trusted CA, currently valid, for this cluster,
+ * consistent with its key, and not revoked. Peers are identified by ID, not host name.
+ * <p>A joining host knows only the CA's fingerprint, and takes the CA from the server's chain.
  */
 final class ClusterTrust extends X509ExtendedTrustManager {
-  /** How far two hosts' clocks may differ before certificates are held invalid. */
+  /**
+   * Clock skew allowed in validity checks.
+   */
   static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
   /** The node's certificate, and the CA's if the peer sends it. */
@@ -185,7 +184,9 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     check(chain);
   }
 
-  /** Whom a server names when it asks for a certificate: all of a cluster's CAs have one name. */
+  /**
+   * One issuer suffices, since all of a cluster's CAs have the same subject.
+   */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return knownCa == null ? new X509Certificate[0] : new X509Certificate[] {knownCa};

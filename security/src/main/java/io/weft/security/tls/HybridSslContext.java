@@ -7,14 +7,16 @@ import org.bouncycastle.jsse.BCSSLEngine;
 import org.bouncycastle.jsse.BCSSLParameters;
 
 /**
- * A context whose engines agree on their keys by the hybrid group first; neither Netty nor the JDK
- * has a setting for that on a context.
+ * Makes each engine prefer hybrid key exchange. Neither Netty nor the JDK can set this on a
+ * context.
  */
 final class HybridSslContext extends DelegatingSslContext {
   /** X25519 and ML-KEM-768 together (draft-ietf-tls-ecdhe-mlkem), group 0x11EC. */
   static final String HYBRID = "X25519MLKEM768";
 
-  /** What is offered. P-256 has to be there, for the certificates' keys are on it. */
+  /**
+   * P-256 is required because the certificates use it.
+   */
   private static final String[] GROUPS = {HYBRID, "x25519", "secp256r1"};
 
   /** Sent with the first flight, so that the hybrid costs no second round trip. */

@@ -3,12 +3,13 @@ package io.weft.security.tls;
 import io.weft.security.identity.NodeId;
 
 /**
- * Whether a node, though its certificate is good, is not to be let in any more. Called on the
- * threads that shake hands.
+ * Authorizes peers beyond certificate validation. Called on handshake threads.
  */
 @FunctionalInterface
 public interface PeerCheck {
-  /** Refuses nobody. */
+  /**
+   * Revokes no node.
+   */
   PeerCheck NONE = id -> false;
 
   /** Whether the node with this id has been revoked. */

@@ -10,23 +10,29 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Who is at the other end of a link, once the handshake is complete. Whether it is the one that was
- * meant to be reached, the caller compares.
+ * Reads the peer's identity from a completed handshake. The caller must check that it is the
+ * intended peer.
  */
 public final class PeerIdentity {
   private PeerIdentity() {}
 
-  /** The peer's id; empty when it showed no certificate, as a host that is about to join. */
+  /**
+   * The peer's ID; empty if it presented no certificate, like a joining host.
+   */
   public static Optional<NodeId> of(SSLSession session) {
     return certificateOf(session).map(NodeCertificate::id);
   }
 
-  /** The peer's name, as its certificate says; empty when it showed none. */
+  /**
+   * The peer's name; empty if it presented no certificate.
+   */
   public static Optional<String> nameOf(SSLSession session) {
     return certificateOf(session).map(NodeCertificate::name);
   }
 
-  /** What the peer's certificate binds: id, name and cluster; empty when it showed none. */
+  /**
+   * The peer's certificate subject; empty if it presented none.
+   */
   public static Optional<NodeCertificate> certificateOf(SSLSession session) {
     return leaf(session)
         .map(
@@ -41,8 +47,7 @@ public final class PeerIdentity {
   }
 
   /**
-   * The CA certificate that the server's chain ended with: what a joiner, whose token pinned it,
-   * may from now on believe. Empty when the peer sent none.
+   * The CA in the peer's chain, if any. A joining host may trust it, since its token pinned it.
    */
   public static Optional<X509Certificate> caOf(SSLSession session) {
     try {

@@ -23,9 +23,8 @@ import org.bouncycastle.jsse.provider.BouncyCastleJsseProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS contexts for Netty: TLS 1.3 only (RFC 8446), keys agreed by X25519 and ML-KEM-768 together
- * where both ends can, certificates of the cluster's CA. The implementation is Bouncy Castle's,
- * held as objects of its own: the platform's list of security providers stays as it is.
+ * Netty contexts for TLS 1.3 (RFC 8446) with cluster certificates, preferring hybrid X25519 and
+ * ML-KEM-768 key exchange. Uses private Bouncy Castle providers, without registering them globally.
  */
 public final class TlsContexts {
   private static final Provider CRYPTO = new BouncyCastleProvider();
@@ -38,24 +37,30 @@ public final class TlsContexts {
   private TlsContexts() {}
 
   /**
-   * For the end that is dialled. It asks for a certificate: a good one makes the peer a member, a
-   * bad one ends the handshake, none makes it an anonymous joiner.
+   * Creates a server context. A client with a valid certificate is a member, one without a
+   * certificate is an anonymous joiner, and one with an invalid certificate is rejected.
    */
   public static SslContext server(NodeIdentity identity, PeerCheck peerCheck) {
     return server(identity, peerCheck, InstantSource.system());
   }
 
-  /** As the other, with a clock for the certificates' validity. */
+  /**
+   * Creates a server context that checks validity against the given clock.
+   */
   public static SslContext server(NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
     return context(keys(identity), trust(identity, peerCheck, clock), false);
   }
 
-  /** For a member that dials: shows its certificate, and believes members of its cluster only. */
+  /**
+   * Creates a client context that presents its certificate and trusts only cluster members.
+   */
   public static SslContext client(NodeIdentity identity, PeerCheck peerCheck) {
     return client(identity, peerCheck, InstantSource.system());
   }
 
-  /** As the other, with a clock for the certificates' validity. */
+  /**
+   * Creates a client context that checks validity against the given clock.
+   */
   public static SslContext client(NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
     return context(keys(identity), trust(identity, peerCheck, clock), true);
   }
@@ -66,11 +71,10 @@ public final class TlsContexts {
   }
 
   /**
-   * For a host that is about to join: it has no certificate and knows its CA by the fingerprint
-   * only. The server must show a chain that ends in the CA with that fingerprint, and verify.
-   *
-   * @param caFingerprint as in a join token: 64 lowercase hexadecimal digits
-   * @param cluster the name the cluster must have, or null for any
+   * Creates a client context for a joining host, which has no certificate. The server's chain must
+   * end in the pinned CA.
+   * @param caFingerprint from the join token: 64 lowercase hexadecimal digits
+   * @param cluster the required cluster name, or null for any
    */
   public static SslContext joiner(String caFingerprint, @Nullable String cluster) {
     return context(
@@ -89,7 +93,9 @@ public final class TlsContexts {
     return ClusterTrust.ofMember(identity.believed(), identity.cluster(), peerCheck, clock);
   }
 
-  /** Not by Netty's builder, which first tries the JDK's own TLS out with an RSA key. */
+  /**
+   * Avoids Netty's builder, which first probes the JDK's TLS with an RSA key.
+   */
   private static SslContext context(KeyManager[] keys, ClusterTrust trust, boolean dials) {
     try {
       SSLContext context = SSLContext.getInstance("TLS", JSSE);
@@ -110,7 +116,7 @@ public final class TlsContexts {
   }
 
   private static KeyManager[] keys(NodeIdentity identity) {
-    // The store stays in memory. The format wants a password, and would stretch it 10,000 times.
+    // The store is in memory only. PKCS#12 requires a password; skip its 10,000 iterations.
     char[] password = {'w', 'e', 'f', 't'};
     PBEParameterSpec once = new PBEParameterSpec(new byte[SALT_BYTES], 1);
     try {
@@ -122,7 +128,7 @@ public final class TlsContexts {
               identity.privateKey(),
               new X509Certificate[] {identity.certificate(), identity.caCertificate()}),
           new KeyStore.PasswordProtection(password, "PBEWithHmacSHA256AndAES_256", once));
-      // Bouncy Castle's own: with the JDK's, its engines find no suite they can use.
+      // Bouncy Castle's engines find no usable suite with the JDK's key manager.
       KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX", JSSE);
       factory.init(store, password);
       return factory.getKeyManagers();

@@ -9,8 +9,7 @@ import org.bouncycastle.jcajce.util.ProviderJcaJceHelper;
 import org.bouncycastle.tls.crypto.impl.jcajce.JcaTlsCryptoProvider;
 
 /**
- * What TLS encrypts and signs with: Bouncy Castle, but for AES-GCM, which the JDK does with the
- * processor's own instructions.
+ * Uses Bouncy Castle for TLS, except for the JDK's hardware-accelerated AES-GCM.
  */
 final class TlsCrypto extends JcaTlsCryptoProvider {
   private static final String AES_GCM = "AES/GCM/NoPadding";
@@ -39,7 +38,7 @@ final class TlsCrypto extends JcaTlsCryptoProvider {
         try {
           return Cipher.getInstance(algorithm, JDK);
         } catch (GeneralSecurityException e) {
-          // A platform without it: slower, and as good.
+          // Fall back to the slower implementation.
         }
       }
       return super.createCipher(algorithm);

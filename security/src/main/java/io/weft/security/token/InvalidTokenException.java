@@ -1,8 +1,7 @@
 package io.weft.security.token;
 
 /**
- * A text that is no join token. The message is one line that says what is wrong and what to do; it
- * never repeats the secret.
+ * A malformed join token. The message names the cause and remedy, and never contains the secret.
  */
 public final class InvalidTokenException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -4,23 +4,18 @@ import java.security.SecureRandom;
 import java.util.Locale;
 
 /**
- * What an operator carries to a new host: {@code id.secret.hash}. The id finds the token in the
- * registry, the secret proves that the bearer was given it, and the hash is that of the CA's
- * certificate, so that the new host shows the secret to its cluster and to nobody else. All three
- * are lowercase letters and digits: no shell changes them.
- *
- * @param id 10 base-32 characters (RFC 4648 alphabet, lowercase); not secret
+ * A join token, written as {@code id.secret.hash} in shell-safe characters. The ID locates it in
+ * the registry, the secret authenticates the bearer, and the hash pins the CA, so that the secret
+ * is sent only to the right cluster.
+ * @param id 10 lowercase base-32 characters (RFC 4648); not secret
  * @param secret 32 base-32 characters: 160 random bits
- * @param caFingerprint SHA-256 of the CA certificate's DER, 64 lowercase hexadecimal digits
+ * @param caFingerprint SHA-256 of the CA certificate's DER, as 64 lowercase hexadecimal digits
  */
 public record JoinToken(String id, String secret, String caFingerprint) {
-  /** Characters of an id. */
   public static final int ID_CHARACTERS = 10;
 
-  /** Characters of a secret. */
   public static final int SECRET_CHARACTERS = 32;
 
-  /** Characters of a fingerprint. */
   public static final int FINGERPRINT_CHARACTERS = 64;
 
   private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
@@ -28,9 +23,8 @@ public record JoinToken(String id, String secret, String caFingerprint) {
   private static final String MEND = "; copy the whole line that 'weft token create' printed";
 
   /**
-   * Checks the parts.
-   *
-   * @throws InvalidTokenException when one of them cannot be what it should
+   * Validates the parts.
+   * @throws InvalidTokenException if one has the wrong length or alphabet
    */
   public JoinToken {
     check("first part (the id)", id, ID_CHARACTERS, BASE32, "a-z and 2-7");
@@ -38,16 +32,17 @@ public record JoinToken(String id, String secret, String caFingerprint) {
     check("third part (the CA's hash)", caFingerprint, FINGERPRINT_CHARACTERS, HEX, "0-9 and a-f");
   }
 
-  /** A fresh token for the cluster whose CA has this fingerprint. */
+  /**
+   * Generates a token that pins this CA.
+   */
   public static JoinToken create(String caFingerprint, SecureRandom random) {
     return new JoinToken(
         randomText(ID_CHARACTERS, random), randomText(SECRET_CHARACTERS, random), caFingerprint);
   }
 
   /**
-   * Reads a token as an operator gives it; white space around it and capitals do no harm.
-   *
-   * @throws InvalidTokenException when it is none
+   * Parses a token, ignoring case and surrounding whitespace.
+   * @throws InvalidTokenException if it is malformed
    */
   public static JoinToken parse(String text) {
     String token = text.strip().toLowerCase(Locale.ROOT);
@@ -64,17 +59,23 @@ public record JoinToken(String id, String secret, String caFingerprint) {
     return new JoinToken(parts[0], parts[1], parts[2]);
   }
 
-  /** The text form, which {@link #parse} reads. It holds the secret. */
+  /**
+   * Returns the text form, which contains the secret.
+   */
   public String format() {
     return id + "." + secret + "." + caFingerprint;
   }
 
-  /** What the registry keeps of the secret. */
+  /**
+   * The hash that the registry stores instead of the secret.
+   */
   public byte[] secretHash() {
     return TokenSecrets.hash(secret);
   }
 
-  /** Shows the id and never the secret. */
+  /**
+   * Omits the secret.
+   */
   @Override
   public String toString() {
     return "JoinToken[" + id + "]";

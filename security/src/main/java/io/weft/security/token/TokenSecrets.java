@@ -5,8 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * What the cluster keeps of a token's secret: a hash. The secret has 160 bits of randomness, so one
- * plain SHA-256 is enough; there is nothing to guess that a slower hash would protect.
+ * Hashes token secrets for storage. They have 160 random bits, so SHA-256 needs no key stretching.
  */
 public final class TokenSecrets {
   private static final byte[] PURPOSE =
@@ -26,8 +25,7 @@ public final class TokenSecrets {
   }
 
   /**
-   * Whether a secret is the one with this hash, in a time that does not depend on where they
-   * differ.
+   * Checks a secret against a hash in constant time.
    */
   public static boolean matches(byte[] hash, String secret) {
     return MessageDigest.isEqual(hash, hash(secret));

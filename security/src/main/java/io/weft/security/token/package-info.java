@@ -1,4 +1,6 @@
-/** Join tokens: what lets a new host in, once, and tells it which cluster to believe. */
+/**
+ * Join tokens, which admit a new host and pin the cluster's CA.
+ */
 @NullMarked
 package io.weft.security.token;
 

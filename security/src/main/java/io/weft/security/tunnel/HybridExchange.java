@@ -22,12 +22,11 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * X25519 (RFC 7748) and ML-KEM-768 (FIPS 203) side by side: whoever wants the keys has to break
- * both. Their secrets, ML-KEM's first, go through HKDF-SHA256 (RFC 5869); a hash of all that was
- * said, and of both ids, is bound in.
- *
- * <p>The shares are raw keys: an offer has 32 + 1184 bytes, an answer 32 + 1088. Who sent them is
- * known from the link they come by; it is not proved here.
+ * Hybrid X25519 (RFC 7748) and ML-KEM-768 (FIPS 203) key exchange; an attacker must break both.
+ * HKDF-SHA256 (RFC 5869) combines the secrets, ML-KEM's first, with a hash of the transcript and
+ * both IDs.
+ * <p>Shares are raw keys: 32 + 1184 bytes in an offer, 32 + 1088 in an answer. The exchange is
+ * unauthenticated, and relies on the link.
  */
 public final class HybridExchange implements KeyExchange {
   /** Bytes of an offer's share. */
@@ -39,21 +38,22 @@ public final class HybridExchange implements KeyExchange {
   private static final int X25519_BYTES = 32;
   private static final byte[] LABEL = "weft tunnel keys 1".getBytes(StandardCharsets.US_ASCII);
 
-  // A raw key is the end of its SubjectPublicKeyInfo; what stands before it is the same for all
-  // keys of the kind.
+  // A SubjectPublicKeyInfo is a fixed prefix followed by the raw key.
   private static final byte[] X25519_PREFIX = HexFormat.of().parseHex("302a300506032b656e032100");
   private static final byte[] ML_KEM_PREFIX =
       HexFormat.of().parseHex("308204b2300b0609608648016503040402038204a100");
 
   private final SecureRandom random;
 
-  /** With the platform's secure randomness. */
+  /**
+   * Uses the platform's default random source.
+   */
   public HybridExchange() {
     this(new SecureRandom());
   }
 
   /**
-   * With the given randomness; a seeded one makes the exchange repeatable, for simulations only.
+   * A seeded source makes the exchange repeatable, for simulations only.
    */
   public HybridExchange(SecureRandom random) {
     this.random = random;
@@ -131,7 +131,7 @@ public final class HybridExchange implements KeyExchange {
   }
 
   /**
-   * X25519 of RFC 7748, section 6.1; refuses, as it says, peers' keys that make the secret zero.
+   * Rejects keys that yield an all-zero secret (RFC 7748, section 6.1).
    */
   private static byte[] agree(PrivateKey mine, PublicKey theirs) throws GeneralSecurityException {
     KeyAgreement agreement = KeyAgreement.getInstance("X25519");
@@ -152,7 +152,7 @@ public final class HybridExchange implements KeyExchange {
             .putLong(transcript.instance())
             .putLong(transcript.number())
             .array());
-    digest.update(offer); // fixed lengths throughout: nothing can be read in two ways
+    digest.update(offer); // all lengths are fixed, so the input is unambiguous
     digest.update(answer);
     byte[] info = digest.digest();
     byte[] input = concat(kemSecret, xSecret);

@@ -6,14 +6,12 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The inbound associations with one peer, in the order in which they were installed. A peer only
- * ever goes on to newer ones, so once it is known to use one, the older ones drain and are removed;
- * newer ones, of an exchange that is not confirmed, stay.
+ * A peer's inbound SAs in installation order. The peer only moves to newer SAs, so once it uses
+ * one, the older ones drain and are removed. Newer, unconfirmed ones stay.
  */
 final class InboundKeys {
   /**
-   * Most associations with a peer at a time; reached only if links break again and again in
-   * mid-exchange.
+   * Reached only if links repeatedly break during an exchange.
    */
   static final int MAX = 8;
 
@@ -25,9 +23,8 @@ final class InboundKeys {
   private int confirmed;
 
   /**
-   * An association.
-   *
-   * @param doubtful the peer has said since that it sends on an older one: it can hardly use this
+   * An inbound SA.
+   * @param doubtful the peer has since reported sending on an older SA
    */
   private record Inbound(int spi, long removeAtNanos, boolean doubtful) {}
 
@@ -52,9 +49,8 @@ final class InboundKeys {
   }
 
   /**
-   * The one that is given up when there are too many. First one that drains, for the peer has left
-   * it; then the newest of those that the peer cannot have gone on to; one that it may send on only
-   * when there is nothing else.
+   * Prefers a draining SA, then the newest that is probably unused, and only then one that the peer
+   * may be using.
    */
   private Inbound leastMissed() {
     Inbound draining = null;
@@ -75,10 +71,9 @@ final class InboundKeys {
   }
 
   /**
-   * The peer says, as it begins an exchange or answers in one, what it sends on: those before it
-   * drain, and whatever came of the exchanges after it did not reach the peer. It may say 0 when it
-   * has just started and its kernel still sends on something from before: then only the newest is
-   * known not to have reached it.
+   * Handles the current SPI in the peer's offer or answer. Older SAs drain, and newer ones never
+   * reached the peer. A restarted peer may report 0 while its kernel still uses an old SA, so then
+   * only the newest is marked unused.
    */
   void peerSendsOn(int spi, long removeOlderAtNanos) {
     int from = installed.size() - 1;
@@ -88,7 +83,7 @@ final class InboundKeys {
         at++;
       }
       if (at == installed.size()) {
-        return; // of a former life of this host
+        return; // from before this host restarted
       }
       confirm(spi, removeOlderAtNanos);
       from = at + 1;
@@ -101,10 +96,12 @@ final class InboundKeys {
     }
   }
 
-  /** The peer is known to send on this association: those before it drain until the given time. */
+  /**
+   * Confirms that the peer sends on this SA, and schedules the removal of older ones.
+   */
   void confirm(int spi, long removeOlderAtNanos) {
     if (installed.stream().noneMatch(inbound -> inbound.spi == spi)) {
-      return; // Pushed out since; those that are left are newer and have to stay.
+      return; // already evicted; the remaining SAs are newer and must stay
     }
     confirmed = spi;
     int i = 0;

@@ -4,64 +4,66 @@ import io.weft.security.identity.NodeId;
 import java.security.GeneralSecurityException;
 
 /**
- * How two hosts agree on a secret with one message each way. The core does not care how; {@link
- * HybridExchange} is the real one, and simulations may bring a cheap one.
+ * A one-round-trip key agreement. Production uses {@link HybridExchange}; simulations use a cheaper
+ * one.
  */
 public interface KeyExchange {
-  /** Begins an exchange: a fresh ephemeral key, used once. */
+  /**
+   * Starts an exchange with a new ephemeral key.
+   */
   Offer offer();
 
   /**
-   * Answers an offer.
-   *
-   * @param share what the offer's maker sent
-   * @param transcript who is who and which exchange this is
-   * @throws GeneralSecurityException when the share is malformed
+   * Responds to an offer.
+   * @param share the initiator's key share
+   * @param transcript identifies the exchange
+   * @throws GeneralSecurityException if the share is malformed
    */
   Answer answer(byte[] share, Transcript transcript) throws GeneralSecurityException;
 
-  /** An exchange that was begun here. */
+  /**
+   * The initiator's state.
+   */
   interface Offer {
-    /** What the other host needs to answer. */
+    /**
+     * The key share to send.
+     */
     byte[] share();
 
     /**
-     * Ends the exchange with the answer.
-     *
-     * @throws GeneralSecurityException when the answer is malformed
+     * Derives the secrets from the responder's share.
+     * @throws GeneralSecurityException if the share is malformed
      */
     Secrets complete(byte[] answerShare, Transcript transcript) throws GeneralSecurityException;
   }
 
   /**
-   * An answered exchange.
-   *
-   * @param share what the one who offered needs
-   * @param secrets what both then have
+   * The responder's result.
+   * @param share the key share to send back
+   * @param secrets the shared secrets
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Answer(byte[] share, Secrets secrets) {}
 
   /**
-   * What the keys are bound to beside the shares, so that an exchange between two hosts can be
-   * passed off for no other.
-   *
-   * @param offerer who offered
-   * @param answerer who answered
-   * @param instance which life of the offerer
-   * @param number which of its exchanges
+   * Context bound into the keys, so that one exchange cannot be substituted for another.
+   * @param offerer the initiator
+   * @param answerer the responder
+   * @param instance identifies the initiator's process
+   * @param number the initiator's exchange counter
    */
   record Transcript(NodeId offerer, NodeId answerer, long instance, long number) {}
 
   /**
-   * What both hosts have in the end: key (32 bytes) and salt (4 bytes) for each direction.
-   *
-   * @param toAnswerer 36 bytes for what the offerer sends
-   * @param toOfferer 36 bytes for what the answerer sends
+   * A 32-byte key and a 4-byte salt for each direction.
+   * @param toAnswerer for traffic from the initiator
+   * @param toOfferer for traffic from the responder
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Secrets(byte[] toAnswerer, byte[] toOfferer) {
-    /** Bytes for a direction. */
+    /**
+     * Key material per direction.
+     */
     public static final int DIRECTION_BYTES = SaKeys.KEY_BYTES + SaKeys.SALT_BYTES;
 
     @Override

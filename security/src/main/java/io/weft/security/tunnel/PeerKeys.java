@@ -14,8 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchange with one peer. What passes between offerer O and answerer A:
- *
+ * The key exchange with one peer, between offerer O and answerer A: 
  * <pre>
  *   O  offer(SPI o, share)  ─────►  A   makes the keys, installs inbound a
  *   O  ◄─────  answer(SPI a, share)  A
@@ -25,20 +24,18 @@ import org.jspecify.annotations.Nullable;
  *   O  older inbounds drain
  * </pre>
  *
- * <p>So neither sends on an association before it has heard that it is installed, and neither
- * removes one before it has heard that the other has left it (INV-SEC-3). A lost message is made
- * good by its sender: the offer is repeated until answered, ready until done; both are answered
- * each time. An exchange that gets nowhere is given up for a fresh one, and no key is ever used in
- * two exchanges.
- *
- * <p>Three exchanges may be open at a time, one in each place: {@code offering} (ours, unanswered),
- * {@code answering} (theirs, not yet ready), {@code confirming} (ours, not yet done). Where two
- * offers cross, the lower id's is answered and the other's dropped. An association made in a newer
- * exchange is never left for an older one's, by either side: each place is cleared by what
- * supersedes it. Offers are numbered, so that a late one is known for what it is.
+ * <p>Neither side sends on an SA until the peer has installed it, or removes one until the peer has
+ * stopped using it (INV-SEC-3). The offerer retransmits offer and ready, and every copy gets a
+ * response. A stalled exchange is replaced by a new one with new keys.
+ * <p>Up to three exchanges can be open: {@code offering} (local, awaiting answer), {@code
+ * answering} (remote, awaiting ready) and {@code confirming} (local, awaiting done). If offers
+ * cross, the lower ID's wins. A newer exchange clears the slots of older ones, so neither side
+ * reverts to an older SA. Sequence numbers identify stale offers.
  */
 final class PeerKeys {
-  /** Times that one message is sent before its exchange is given up for a fresh one. */
+  /**
+   * Transmissions of one message before the exchange restarts.
+   */
   static final int MAX_SENDS = 5;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -58,7 +55,9 @@ final class PeerKeys {
   private @Nullable Confirming confirming;
   private @Nullable ExchangeId newestAnswered;
 
-  /** Our answer in it was given up, as nothing came back; its offer may still be repeated. */
+  /**
+   * An exchange whose answer was abandoned unconfirmed; its offer may still be retransmitted.
+   */
   private @Nullable ExchangeId unheard;
 
   private @Nullable Ready lastReady;
@@ -84,7 +83,9 @@ final class PeerKeys {
 
   private record Confirming(ExchangeId exchange, long rotation, int inboundSpi, Retry retry) {}
 
-  /** A message that is sent until something comes back. */
+  /**
+   * A message awaiting a response.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Retry(byte[] message, int sends, long atNanos) {}
 
@@ -119,7 +120,9 @@ final class PeerKeys {
     }
   }
 
-  /** Somebody wants keys that are agreed on from now on. */
+  /**
+   * Requests keys from an exchange that starts after this call.
+   */
   void renew(long nowNanos, TunnelKeyEffects out) {
     if (isExchanging()) {
       renewal.neededAgain();
@@ -127,7 +130,9 @@ final class PeerKeys {
     rekey(nowNanos, out);
   }
 
-  /** The same without haste. */
+  /**
+   * Like {@link #renew}, but rate-limited.
+   */
   void rotate(long nowNanos, TunnelKeyEffects out) {
     if (isExchanging()) {
       renewal.askedAgain(nowNanos);
@@ -169,8 +174,7 @@ final class PeerKeys {
         case Done done -> done(nowNanos, done.exchange());
       }
     } catch (GeneralSecurityException e) {
-      // A share that is no key. Nothing has been changed by then; the exchange is tried again as if
-      // it had been lost.
+      // An invalid share. No state has changed, so the exchange retries as after a loss.
       malformed++;
     }
   }
@@ -187,7 +191,7 @@ final class PeerKeys {
       if (failures > 1) {
         out.send(peer, offering.retry.message); // the link works again, so skip the backoff
       }
-      return; // Ours reaches the peer, now or repeated, and makes it drop its own.
+      return; // the peer drops its offer when ours arrives
     }
     KeyExchange.Answer made =
         shared.exchange().answer(offer.share(), transcript(peer, shared.self(), offer.exchange()));
@@ -237,12 +241,12 @@ final class PeerKeys {
 
   private void ready(long nowNanos, Ready ready, TunnelKeyEffects out) {
     Answering theirs = answering;
-    // With another SPI it took an answer of ours that we know no more: it has other keys than we.
+    // A different SPI means that the peer used a forgotten answer, so its keys differ.
     if (theirs != null
         && theirs.exchange.equals(ready.exchange())
         && theirs.inboundSpi == ready.spi()) {
       answering = null;
-      confirming = null; // of an older exchange, or this one's offer would have been dropped for it
+      confirming = null; // older, or this exchange's offer would have been dropped
       lastReady = ready;
       sendOn(nowNanos, theirs.outbound, out);
       complete(nowNanos, theirs.rotation, theirs.inboundSpi);
@@ -260,13 +264,15 @@ final class PeerKeys {
     }
   }
 
-  /** The peer is known to send on this association of ours. */
+  /**
+   * Called once the peer is known to send on this inbound SA.
+   */
   private void complete(long nowNanos, long begunInRotation, int spi) {
     rotation = begunInRotation;
     failures = 0;
     inbound.confirm(spi, drainedAt(nowNanos));
     if (isExchanging()) {
-      return; // What was asked for meanwhile may be newer than that other exchange too.
+      return; // pending rekey requests may also be newer than that exchange
     }
     long age = shared.config().rekeyMillis() * NANOS_PER_MILLI;
     renewal.completed(nowNanos, nowNanos + age - shared.random().nextLong(age / 10 + 1));
@@ -360,7 +366,7 @@ final class PeerKeys {
     ExchangeId exchange = shared.nextExchange();
     int spi = shared.spis().take();
     KeyExchange.Offer secret = shared.exchange().offer();
-    // A build that knows nothing of processors drops an offer with them unread.
+    // Older releases drop offers with a CPU count, so eventually retry without one.
     int processors = failures < MAX_SENDS ? shared.config().processors() : 0;
     byte[] message = new Offer(exchange, spi, outboundSpi, processors, secret.share()).encode();
     failures++;
@@ -374,7 +380,9 @@ final class PeerKeys {
     out.send(peer, message);
   }
 
-  /** Sends once more, or returns null when it has been sent often enough. */
+  /**
+   * Retransmits, or returns null at the limit.
+   */
   private @Nullable Retry again(long nowNanos, Retry retry, TunnelKeyEffects out) {
     if (retry.sends >= MAX_SENDS) {
       return null;
@@ -385,8 +393,7 @@ final class PeerKeys {
   }
 
   /**
-   * Exponential backoff; the second half of each wait is random, so that hosts do not fall into
-   * step.
+   * Exponential backoff with equal jitter, so that hosts do not synchronize.
    */
   private long retryAt(long nowNanos, int sends) {
     long doubled = shared.config().retryMillis() << Math.min(Math.max(0, sends - 1), MAX_DOUBLINGS);

@@ -1,12 +1,10 @@
 package io.weft.security.tunnel;
 
 /**
- * When the keys with one peer are to be replaced next.
- *
- * <p>Rotations that are asked for faster than they are done would follow each other without a
- * pause, and on a host that is short of processor time leave none for gossip and the registry. So
- * one that has had to wait for an exchange waits several times as long again, and serves all who
- * ask meanwhile (docs/internals/keys.md).
+ * Schedules the next rekey with one peer.
+ * <p>Back-to-back rotations could starve gossip and the registry of CPU. A request that waited for
+ * an exchange is therefore delayed by a multiple of that wait, and coalesces with later ones
+ * (docs/internals/keys.md).
  */
 final class Renewal {
   private static final long NEVER = Long.MAX_VALUE;
@@ -18,33 +16,42 @@ final class Renewal {
   private boolean needed;
   private boolean resting;
 
-  /** {@link Long#MAX_VALUE} while an exchange is under way for it. */
+  /**
+   * {@link Long#MAX_VALUE} while the rekey is in progress.
+   */
   long dueNanos() {
     return dueNanos;
   }
 
-  /** Whether a rotation waits for its time. */
+  /**
+   * Whether a rotation is being delayed.
+   */
   boolean isResting() {
     return resting;
   }
 
-  /** Another exchange must follow at once on the one that is under way. */
+  /**
+   * Requests another exchange immediately after the current one.
+   */
   void neededAgain() {
     needed = true;
   }
 
-  /** Another exchange is to follow the one that is under way, without haste. */
+  /**
+   * Requests another exchange after the current one and a cooldown.
+   */
   void askedAgain(long nowNanos) {
     askedNanos = Math.min(askedNanos, nowNanos);
   }
 
-  /** An exchange is under way, or will be with the next link. */
+  /**
+   * An exchange has started, or will when the link is up.
+   */
   void begun() {
     dueNanos = NEVER;
     resting = false;
   }
 
-  /** An exchange is complete; its keys are old at that time. */
   void completed(long nowNanos, long oldAtNanos) {
     resting = !needed && askedNanos != NEVER;
     dueNanos = needed ? nowNanos : oldAtNanos;
@@ -55,7 +62,9 @@ final class Renewal {
     forgetWishes();
   }
 
-  /** The next exchange begins after all that was asked so far. */
+  /**
+   * Called when the next exchange will satisfy all pending requests.
+   */
   void forgetWishes() {
     needed = false;
     askedNanos = NEVER;

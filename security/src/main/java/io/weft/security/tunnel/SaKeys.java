@@ -3,33 +3,31 @@ package io.weft.security.tunnel;
 import java.util.Arrays;
 
 /**
- * The keys of one direction of a tunnel: what an ESP security association needs (RFC 4106: AES-GCM
- * with a 32-byte key and a 4-byte salt).
- *
- * @param spi the association's number, chosen by the receiver; 256 and above (RFC 4303, section
- *     2.1)
+ * The keys of a one-way ESP security association (SA), for AES-GCM (RFC 4106).
+ * @param spi chosen by the receiver; at least 256 (RFC 4303, section 2.1)
  * @param key32 32 bytes
  * @param salt4 4 bytes
- * @param processors for so many of the sender's processors both ends derive a further association
+ * @param processors number of per-CPU SAs that both ends derive from this one
  */
 @SuppressWarnings("ArrayRecordComponent") // copied in and out, and compared by content below
 public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
-  /** The most processors that have associations of their own; their SPIs follow this one. */
+  /**
+   * Maximum number of per-CPU SAs. Their SPIs follow the base SPI.
+   */
   public static final int MAX_PROCESSORS = 64;
 
-  /** Bytes of a key. */
   public static final int KEY_BYTES = 32;
 
-  /** Bytes of a salt. */
   public static final int SALT_BYTES = 4;
 
-  /** The lowest number that is free to use; those below are reserved (RFC 4303, section 2.1). */
+  /**
+   * Lower SPIs are reserved (RFC 4303, section 2.1).
+   */
   public static final int MIN_SPI = 256;
 
   /**
-   * Copies and checks.
-   *
-   * @throws IllegalArgumentException when a length or the number is wrong
+   * Copies and validates the keys.
+   * @throws IllegalArgumentException if a length or the SPI is invalid
    */
   public SaKeys {
     if (key32.length != KEY_BYTES || salt4.length != SALT_BYTES || spi < MIN_SPI) {
@@ -45,7 +43,9 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
     salt4 = salt4.clone();
   }
 
-  /** One that serves all processors. */
+  /**
+   * Creates an SA shared by all CPUs.
+   */
   public SaKeys(int spi, byte[] key32, byte[] salt4) {
     this(spi, key32, salt4, 0);
   }
@@ -74,7 +74,9 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
     return spi;
   }
 
-  /** Shows the number and never the keys. */
+  /**
+   * Omits the keys.
+   */
   @Override
   public String toString() {
     return "SaKeys[spi " + spi + "]";

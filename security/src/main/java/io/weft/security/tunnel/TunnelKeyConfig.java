@@ -1,22 +1,17 @@
 package io.weft.security.tunnel;
 
 /**
- * When keys are replaced, and how patient the exchange is.
- *
- * @param rekeyPackets packets sent under one key before it is replaced
- * @param rekeyBytes bytes sent under one key before it is replaced
- * @param rekeyMillis age of a key before it is replaced; up to a tenth is taken off at random, so
- *     that hosts do not do it together
- * @param retryMillis wait before a message is sent again the first time; doubles with each
- * @param maxRetryMillis longest such wait
- * @param offerGraceMillis how long the host with the higher id waits for the other's offer when a
- *     link comes up
- * @param answerPatienceMillis how long an answered offer may stay unconfirmed before this host
- *     makes one of its own
- * @param drainMillis how long an inbound association stays after the peer has left it, for packets
- *     still under way
- * @param processors how many this host would give associations of their own (RFC 9611); two hosts
- *     take the lesser number
+ * Rekey limits and key exchange timeouts.
+ * @param rekeyPackets packets sent before a rekey
+ * @param rekeyBytes bytes sent before a rekey
+ * @param rekeyMillis maximum key age, reduced by up to 10% of jitter
+ * @param retryMillis initial retransmission delay; doubles each time
+ * @param maxRetryMillis maximum retransmission delay
+ * @param offerGraceMillis how long the higher ID waits for the peer's offer on a new link
+ * @param answerPatienceMillis how long an answer may stay unconfirmed before this host starts its
+ * own exchange
+ * @param drainMillis how long a replaced inbound SA still accepts packets in flight
+ * @param processors number of per-CPU SAs to offer (RFC 9611); the smaller side's count applies
  */
 public record TunnelKeyConfig(
     long rekeyPackets,
@@ -30,10 +25,9 @@ public record TunnelKeyConfig(
     int processors) {
 
   /**
-   * Checks the values.
-   *
-   * @throws IllegalArgumentException when one is not positive, or the longest wait is shorter than
-   *     the first
+   * Validates the settings.
+   * @throws IllegalArgumentException if one is out of range, or the maximum delay is below the
+   * initial one
    */
   public TunnelKeyConfig {
     positive("rekeyPackets", rekeyPackets);
@@ -53,14 +47,16 @@ public record TunnelKeyConfig(
   }
 
   /**
-   * An hour, a thousand million packets, or 2^40 bytes a key: far inside what AES-GCM bears with a
-   * counter nonce and 64-bit sequence numbers (RFC 4106, RFC 4303).
+   * Rekeys after an hour, 2^30 packets or 2^40 bytes: well within AES-GCM's limits with a counter
+   * nonce and 64-bit sequence numbers (RFC 4106, RFC 4303).
    */
   public static TunnelKeyConfig defaults() {
     return forProcessors(0);
   }
 
-  /** The defaults, with associations for so many processors. */
+  /**
+   * The defaults, with this many per-CPU SAs.
+   */
   public static TunnelKeyConfig forProcessors(int processors) {
     return new TunnelKeyConfig(
         1L << 30, 1L << 40, 3_600_000, 1_000, 30_000, 500, 20_000, 10_000, processors);

@@ -7,11 +7,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Agrees on the keys of the tunnels to all peers and replaces them in time, without losing a
- * packet. Sans-I/O: it has no clock, no sockets and no threads; {@link #step} is called by one
- * thread with the time and what happened, and does what it wants through the effects. The messages
- * it sends must go by links on which the peer has proved its id, for they do not prove it
- * themselves.
+ * Negotiates and rotates the keys of all tunnels without packet loss. A single-threaded state
+ * machine without a clock or I/O. Its messages are unauthenticated, and must travel over
+ * authenticated links.
  */
 public final class TunnelKeyCore {
   private final Shared shared;
@@ -19,7 +17,9 @@ public final class TunnelKeyCore {
   private boolean deadlineStale = true;
   private long deadlineNanos;
 
-  /** What the exchanges with all peers have in common. */
+  /**
+   * State shared by all peers' exchanges.
+   */
   static final class Shared {
     private final NodeId self;
     private final TunnelKeyConfig config;
@@ -69,11 +69,10 @@ public final class TunnelKeyCore {
   }
 
   /**
-   * A core without peers.
-   *
-   * @param self this host
-   * @param config when and how patiently
-   * @param exchange how secrets are agreed on; {@link HybridExchange} where it counts
+   * Creates a core without peers.
+   * @param self this host's ID
+   * @param config rekey limits and timeouts
+   * @param exchange {@link HybridExchange} in production
    * @param random for SPIs and jitter, not for keys
    */
   public TunnelKeyCore(
@@ -82,11 +81,8 @@ public final class TunnelKeyCore {
   }
 
   /**
-   * Takes in what happened, and does what follows from it.
-   *
-   * @param nowNanos a clock that never goes back; its zero does not matter
-   * @param in what happened
-   * @param out what does what this core wants
+   * Processes one input.
+   * @param nowNanos a monotonic time with any origin
    */
   public void step(long nowNanos, TunnelKeyInput in, TunnelKeyEffects out) {
     try {
@@ -147,8 +143,7 @@ public final class TunnelKeyCore {
   }
 
   /**
-   * When a {@link TunnelKeyInput.Timer} is due at the latest; {@link Long#MAX_VALUE} when nothing
-   * is waited for.
+   * When the next {@link TunnelKeyInput.Timer} is due; {@link Long#MAX_VALUE} for never.
    */
   public long nextDeadlineNanos() {
     if (deadlineStale) {
@@ -163,14 +158,16 @@ public final class TunnelKeyCore {
   }
 
   /**
-   * How often new keys with all peers were asked for. The last such wish is fulfilled with a peer
-   * once its {@link TunnelKeyStatus#rotation} is no less.
+   * Counts requests to rekey all peers. A peer is up to date once its {@link
+   * TunnelKeyStatus#rotation} reaches this.
    */
   public long rotations() {
     return shared.rotations;
   }
 
-  /** How things stand with each peer, in the order of their ids. */
+  /**
+   * Returns each peer's status, sorted by ID.
+   */
   public List<TunnelKeyStatus> statuses() {
     return peers.values().stream().map(PeerKeys::status).toList();
   }

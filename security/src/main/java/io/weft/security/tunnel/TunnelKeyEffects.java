@@ -3,31 +3,32 @@ package io.weft.security.tunnel;
 import io.weft.security.identity.NodeId;
 
 /**
- * What {@link TunnelKeyCore} wants done. Each has to have taken effect before the next is begun:
- * INV-SEC-3 rests on an inbound association being installed before the message that allows the peer
- * to send on it goes out.
+ * The I/O that {@link TunnelKeyCore} requests. Effects must complete in order: INV-SEC-3 requires
+ * installing an inbound SA before sending the message that lets the peer use it.
  */
 public interface TunnelKeyEffects {
-  /** Sends a message to the peer's core, by its link. It may be lost. */
+  /**
+   * Sends a best-effort message over the peer's link.
+   */
   void send(NodeId peer, byte[] payload);
 
   /**
-   * Makes packets of this association from the peer be accepted, beside those that are accepted
-   * already.
+   * Adds an inbound SA, keeping the existing ones.
    */
   void installInbound(NodeId peer, SaKeys keys);
 
   /**
-   * Makes packets to the peer go out under this association from now on, in place of the one
-   * before.
+   * Switches outbound traffic to this SA.
    */
   void useOutbound(NodeId peer, SaKeys keys);
 
-  /** Makes packets of this association be dropped from now on. */
+  /**
+   * Removes an inbound SA, so that its packets are dropped.
+   */
   void removeInbound(NodeId peer, int spi);
 
   /**
-   * Forgets an outbound association: one that was replaced, or the last one of a peer that is gone.
+   * Removes an outbound SA that was replaced, or whose peer is gone.
    */
   void removeOutbound(NodeId peer, int spi);
 }

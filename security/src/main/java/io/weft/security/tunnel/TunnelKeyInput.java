@@ -3,36 +3,49 @@ package io.weft.security.tunnel;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** What can happen to {@link TunnelKeyCore}. */
+/**
+ * An input to {@link TunnelKeyCore}.
+ */
 public sealed interface TunnelKeyInput {
-  /** An authenticated link to the peer is there: leads to a fresh exchange, whatever was before. */
+  /**
+   * An authenticated link opened. Always starts a new exchange.
+   */
   record PeerUp(NodeId peer) implements TunnelKeyInput {}
 
-  /** The link is lost. The keys stay in use: a lost link says nothing about the tunnel. */
+  /**
+   * The link closed. The keys stay, since the tunnel may still work.
+   */
   record PeerDown(NodeId peer) implements TunnelKeyInput {}
 
-  /** The peer is a peer no more (left, revoked): all its keys go. */
+  /**
+   * The peer left or was revoked. Removes all its keys.
+   */
   record PeerGone(NodeId peer) implements TunnelKeyInput {}
 
-  /** A message of the peer's core came by its link. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+  /**
+   * A message arrived on the peer's link.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Message(NodeId peer, byte[] payload) implements TunnelKeyInput {}
 
   /**
-   * Fresh keys are wanted, with one peer or with all (null). Where an exchange is under way another
-   * follows it: its keys may have been agreed on before this was asked.
+   * Rekeys one peer, or all if null. An exchange in progress may predate the request, so another
+   * follows it.
    */
   record Rekey(@Nullable NodeId peer) implements TunnelKeyInput {}
 
   /**
-   * As {@link Rekey} with all peers, where nothing is wrong with the keys in use: if this comes
-   * faster than exchanges end, they pause in between, for 20 s at most.
+   * A routine {@link Rekey} of all peers. Overlapping requests are delayed by up to 20 s.
    */
   record Rotate() implements TunnelKeyInput {}
 
-  /** What has gone out to a peer since this was last told. */
+  /**
+   * Traffic sent to a peer since the last report.
+   */
   record Sent(NodeId peer, long packets, long bytes) implements TunnelKeyInput {}
 
-  /** The deadline has come. */
+  /**
+   * The core's deadline has passed.
+   */
   record Timer() implements TunnelKeyInput {}
 }

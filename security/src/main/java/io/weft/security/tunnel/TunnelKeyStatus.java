@@ -3,20 +3,19 @@ package io.weft.security.tunnel;
 import io.weft.security.identity.NodeId;
 
 /**
- * How things stand with a peer.
- *
- * @param peer the peer
- * @param linked whether there is a link to it
- * @param spiIn of the newest inbound association that the peer is known to use; 0 for none
- * @param spiOut of the outbound association; 0 for none
- * @param exchanging whether an exchange is under way
- * @param keyedAtNanos when the outbound association came into use, on the core's clock; meaningless
- *     when spiOut is 0
- * @param rotation {@link TunnelKeyCore#rotations} when this host made its share of the newest keys
- *     that both ends send with
- * @param packets sent under it
- * @param bytes sent under it
- * @param malformed messages of the peer that were dropped because they made no sense
+ * The key state of one tunnel.
+ * @param peer the remote host
+ * @param linked whether its link is up
+ * @param spiIn the newest inbound SA that the peer is known to use; 0 for none
+ * @param spiOut the outbound SA; 0 for none
+ * @param exchanging whether an exchange is in progress
+ * @param keyedAtNanos when the outbound SA became active, on the core's clock; undefined without
+ * one
+ * @param rotation the value of {@link TunnelKeyCore#rotations} when this host generated its share
+ * of the keys that both ends now use
+ * @param packets sent on the outbound SA
+ * @param bytes sent on the outbound SA
+ * @param malformed number of malformed messages dropped
  */
 public record TunnelKeyStatus(
     NodeId peer,

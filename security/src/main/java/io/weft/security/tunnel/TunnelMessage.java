@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What two cores say to each other, by an authenticated link. On the wire, big-endian: version (1
- * byte), kind (1), the exchange's instance (8) and number (8); an offer and an answer go on with
- * the sender's inbound SPI (4), the SPI that the sender sends on until now (4, 0 for none), and its
- * share (the rest); "ready" with the SPI (4) of the answer that it took. Kinds 5 and 6 are an offer
- * and an answer with a number of processors (1) before the share.
+ * A key exchange message, sent over an authenticated link.
+ * <p>The big-endian header has the version (1 byte), kind (1), exchange instance (8) and number
+ * (8). Offer and answer add the sender's new inbound SPI (4), its current outbound SPI or 0 (4),
+ * and its share. Ready adds the accepted answer's SPI (4). Kinds 5 and 6 are offer and answer with
+ * a CPU count (1) before the share.
  */
 sealed interface TunnelMessage {
   /** Longer messages are dropped unread. */
@@ -17,48 +17,43 @@ sealed interface TunnelMessage {
   byte VERSION = 3;
 
   /**
-   * Names an exchange.
-   *
-   * @param instance which life of the one who offered; random
-   * @param number counts its offers
+   * Identifies an exchange.
+   * @param instance random for each run of the offerer
+   * @param number the offerer's sequence number
    */
   record ExchangeId(long instance, long number) {}
 
-  /** The exchange that it belongs to. */
   ExchangeId exchange();
 
   /**
-   * "Here is my share; send to me on this SPI once I say so."
-   *
-   * @param sendsOn the receiver's SPI that the sender sends on until now, 0 for none
-   * @param processors as {@link TunnelKeyConfig#processors}
+   * The offerer's share and new inbound SPI, which is usable only after {@link Ready}.
+   * @param sendsOn the sender's current outbound SPI; 0 for none
+   * @param processors see {@link TunnelKeyConfig#processors}
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Offer(ExchangeId exchange, int spi, int sendsOn, int processors, byte[] share)
       implements TunnelMessage {}
 
   /**
-   * "Here is mine. Packets to me on this SPI are accepted as of now."
-   *
+   * The answerer's share and new inbound SPI, which is already installed.
    * @param sendsOn as in an offer
-   * @param processors the number that counts: no more than was offered
+   * @param processors the negotiated count; at most the offered one
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Answer(ExchangeId exchange, int spi, int sendsOn, int processors, byte[] share)
       implements TunnelMessage {}
 
   /**
-   * "I send on your new SPI; packets to me on mine are accepted as of now."
-   *
-   * @param spi that new SPI: an offer that is repeated may have been answered more than once, when
-   *     the one who answers has forgotten all about its peer in between
+   * The offerer has installed its inbound SA and sends on the new outbound one.
+   * @param spi identifies the answer, since a peer that lost its state can answer one offer twice
    */
   record Ready(ExchangeId exchange, int spi) implements TunnelMessage {}
 
-  /** "So do I, now." */
+  /**
+   * The answerer also sends on the new SA.
+   */
   record Done(ExchangeId exchange) implements TunnelMessage {}
 
-  /** The bytes of a message. */
   default byte[] encode() {
     return switch (this) {
       case Offer offer ->
@@ -70,7 +65,9 @@ sealed interface TunnelMessage {
     };
   }
 
-  /** The message in some bytes from the network; empty when there is none. */
+  /**
+   * Returns empty for malformed input.
+   */
   static Optional<TunnelMessage> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (bytes.length < HEAD_BYTES || bytes.length > MAX_BYTES || in.get() != VERSION) {
@@ -105,7 +102,6 @@ sealed interface TunnelMessage {
             : new Answer(exchange, spi, sendsOn, processors, share));
   }
 
-  /** Bytes that every message begins with. */
   int HEAD_BYTES = 2 + 2 * Long.BYTES;
 
   private static byte[] encode(

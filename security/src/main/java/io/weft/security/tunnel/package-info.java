@@ -1,6 +1,5 @@
 /**
- * Session keys for the tunnels between two hosts, agreed by the two alone and replaced without
- * loss.
+ * Pairwise negotiation and lossless rotation of tunnel keys.
  */
 @NullMarked
 package io.weft.security.tunnel;

@@ -13,7 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** Child processes that get a descriptor of this one, which {@link ProcessBuilder} cannot give. */
+/**
+ * Spawns child processes that inherit a descriptor, which {@link ProcessBuilder} cannot do.
+ */
 public final class Children {
   private static final MethodHandle SPAWN =
       handle(
@@ -39,23 +41,26 @@ public final class Children {
 
   private static final short POSIX_SPAWN_SETSID = 0x80;
 
-  /** More than posix_spawnattr_t (336) and posix_spawn_file_actions_t (80) take. */
+  /**
+   * Fits posix_spawnattr_t (336 bytes) and posix_spawn_file_actions_t (80).
+   */
   private static final int OPAQUE_BYTES = 512;
 
-  /** Other threads may open so many descriptors between the look at them and the start. */
+  /**
+   * Margin for descriptors that other threads open just before the spawn.
+   */
   private static final int SPARE_DESCRIPTORS = 1024;
 
   private Children() {}
 
   /**
-   * posix_spawnp(3): starts a program of the PATH in a session of its own, with this environment.
-   * It has that descriptor as its standard input, and no other. Says its process id.
-   *
-   * @param arguments the first is the name that it shows
-   * @throws LibcException when there is no such program, or it cannot be run
+   * posix_spawnp(3): starts a program in a new session with this process's environment, and returns
+   * its PID. Its only descriptor is {@code input}, as standard input.
+   * @param arguments includes argv[0]
+   * @throws LibcException if the program is not on the PATH or cannot run
    */
   public static int spawn(String program, List<String> arguments, int input) {
-    // The JDK's descriptors are not closed on exec, and only new C libraries close "all from".
+    // The JDK's descriptors lack O_CLOEXEC, and only recent C libraries have closefrom.
     int last = highestDescriptor() + SPARE_DESCRIPTORS;
     int[] child = new int[1];
     int errno =
@@ -92,11 +97,13 @@ public final class Children {
     return child[0];
   }
 
-  /** A child that has ended stays in the kernel's table until its parent takes note. */
+  /**
+   * Prevents a zombie.
+   */
   private static void reap(int pid) {
     Downcall.Body wait = (state, _) -> (int) WAITPID.invokeExact(state, pid, MemorySegment.NULL, 0);
     while (Downcall.call(wait) == -Errno.EINTR) {
-      // Once more.
+      // Retry.
     }
   }
 

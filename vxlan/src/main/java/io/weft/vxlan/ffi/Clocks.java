@@ -7,7 +7,9 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/** What the kernel says of its own clock. */
+/**
+ * The kernel's clock status.
+ */
 public final class Clocks {
   private static final MethodHandle ADJTIMEX =
       Downcall.handle("adjtimex", FunctionDescriptor.of(JAVA_INT, ADDRESS));
@@ -20,8 +22,7 @@ public final class Clocks {
   private Clocks() {}
 
   /**
-   * Whether somebody keeps the system's clock right, such as chrony or systemd-timesyncd
-   * (adjtimex(2) without changes). True where the kernel does not say.
+   * Whether a service such as chrony synchronizes the clock, per adjtimex(2). True if unknown.
    */
   public static boolean isSynchronised() {
     return Downcall.call(

@@ -15,7 +15,9 @@ import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
 import java.util.Objects;
 
-/** The system calls on file descriptors of any kind. */
+/**
+ * System calls on file descriptors.
+ */
 public final class Descriptors {
   private static final MethodHandle OPEN =
       variadic("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT), 2);
@@ -44,7 +46,9 @@ public final class Descriptors {
 
   private Descriptors() {}
 
-  /** open(2) with mode 0600 for files it creates; a new descriptor, closed on exec if asked. */
+  /**
+   * open(2); creates files with mode 0600.
+   */
   public static int open(String path, int flags) {
     return checked(
         "open " + path,
@@ -53,7 +57,9 @@ public final class Descriptors {
                 (int) OPEN.invokeExact(state, memory.allocateFrom(path), flags, OWNER_ONLY)));
   }
 
-  /** close(2). An error of it can be answered by nothing, so it is not reported. */
+  /**
+   * close(2). Errors are ignored, since the caller cannot recover from them.
+   */
   public static void close(int fd) {
     int _ = Downcall.call((state, memory) -> (int) CLOSE.invokeExact(state, fd));
   }
@@ -73,7 +79,9 @@ public final class Descriptors {
     return tryWrite(fd, from, 0, length);
   }
 
-  /** The same from an offset on, without the object that a slice is; the memory must stay open. */
+  /**
+   * Writes from an offset without allocating a slice. The segment must stay alive.
+   */
   public static long tryWrite(int fd, MemorySegment from, long at, long length) {
     long address = from.address() + Objects.checkFromIndexSize(at, length, from.byteSize());
     if (!from.isNative() || !from.scope().isAlive()) {
@@ -93,7 +101,9 @@ public final class Descriptors {
     return checked("write", tryWrite(fd, from, length));
   }
 
-  /** ioctl(2) with a pointer (or a number disguised as one, {@link MemorySegment#ofAddress}). */
+  /**
+   * ioctl(2). Pass an integer argument with {@link MemorySegment#ofAddress}.
+   */
   public static int tryIoctl(int fd, long request, MemorySegment argument) {
     return Downcall.call((state, memory) -> (int) IOCTL.invokeExact(state, fd, request, argument));
   }
@@ -103,10 +113,9 @@ public final class Descriptors {
   }
 
   /**
-   * poll(2) over an array of {@code struct pollfd} (int fd, short events, short revents): how many
-   * are ready, 0 at the time limit, or -errno.
-   *
-   * @param timeoutMillis -1 waits for ever
+   * poll(2) on an array of {@code struct pollfd} (int fd, short events, short revents). Returns the
+   * number ready, 0 on timeout, or -errno.
+   * @param timeoutMillis -1 waits indefinitely
    */
   public static int tryPoll(MemorySegment pollfds, int count, int timeoutMillis) {
     MemorySegment state = Downcall.state();
@@ -118,7 +127,6 @@ public final class Descriptors {
     }
   }
 
-  /** eventfd(2): a new descriptor that counts. */
   public static int eventfd(int initial, int flags) {
     return checked(
         "eventfd",

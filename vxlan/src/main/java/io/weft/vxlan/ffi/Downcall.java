@@ -12,11 +12,8 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /**
- * How the classes of this package call the C library: a handle each function, errno taken in the
- * call itself.
- *
- * <p>{@link #call} is for what is done now and then. Calls that are made for every packet invoke
- * their handle themselves, because a lambda that captures arguments is an object each time.
+ * Creates and invokes libc downcall handles that capture errno.
+ * <p>Per-packet calls invoke their handles directly, because {@link #call} allocates a lambda.
  */
 @SuppressWarnings("restricted")
 final class Downcall {
@@ -25,7 +22,6 @@ final class Downcall {
   private static final VarHandle ERRNO_FIELD =
       Linker.Option.captureStateLayout().varHandle(PathElement.groupElement("errno"));
 
-  /** Where the call state goes; one a thread, as long-lived as the thread needs it. */
   private static final ThreadLocal<MemorySegment> STATE =
       ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
 
@@ -37,7 +33,9 @@ final class Downcall {
 
   private Downcall() {}
 
-  /** One call; it is given where the call state goes, and memory that is freed after it. */
+  /**
+   * Receives the call state buffer, and an arena that is freed after the call.
+   */
   interface Body {
     int run(MemorySegment state, Arena memory) throws Throwable;
   }
@@ -58,17 +56,23 @@ final class Downcall {
         Linker.Option.firstVariadicArg(fixedArguments));
   }
 
-  /** This thread's place for the call state. */
+  /**
+   * This thread's call state buffer.
+   */
   static MemorySegment state() {
     return STATE.get();
   }
 
-  /** What a call came to: its result, or the error number negated. */
+  /**
+   * Returns the result, or -errno.
+   */
   static long outcome(MemorySegment state, long result) {
     return result < 0 ? -(int) ERRNO_FIELD.get(state, 0L) : result;
   }
 
-  /** Makes a call: its result, or the error number negated. */
+  /**
+   * Returns the call's result, or -errno.
+   */
   static int call(Body body) {
     MemorySegment state = STATE.get();
     try (Arena memory = Arena.ofConfined()) {
@@ -78,7 +82,9 @@ final class Downcall {
     }
   }
 
-  /** The outcome of the call of that name, if it is not an error. */
+  /**
+   * Throws if the outcome is -errno.
+   */
   static int checked(String name, int outcome) {
     return (int) checked(name, (long) outcome);
   }
@@ -90,12 +96,13 @@ final class Downcall {
     return outcome;
   }
 
-  /** A downcall handle itself throws nothing; only a fault of these classes' own can come here. */
+  /**
+   * Downcall handles do not throw, so this indicates a bug in this package.
+   */
   static AssertionError broken(Throwable cause) {
     return new AssertionError("a downcall failed outside the call", cause);
   }
 
-  /** The C library's text for an error number. */
   static String errorText(int errno) {
     try {
       MemorySegment text = (MemorySegment) STRERROR.invokeExact(errno);

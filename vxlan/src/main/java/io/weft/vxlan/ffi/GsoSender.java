@@ -43,7 +43,7 @@ public final class GsoSender {
     header.putHost32(8, (int) sockaddr.byteSize());
     if (segmentation && length > segmentBytes) {
       int sent = sendmsg(from, at, length, segmentBytes);
-      // EIO: the link has no checksum offload. EINVAL: too big on Linux 6.1; single packets say so.
+      // EIO: no checksum offload. EINVAL: too big, on Linux 6.1; single sends report the cause.
       if (sent > 0 || (errno != Errno.EIO && errno != Errno.EINVAL)) {
         return sent;
       }

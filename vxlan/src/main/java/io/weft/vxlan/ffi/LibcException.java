@@ -1,6 +1,8 @@
 package io.weft.vxlan.ffi;
 
-/** A system call that failed: which one, with what error number and its text. */
+/**
+ * A failed system call.
+ */
 public final class LibcException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +10,7 @@ public final class LibcException extends RuntimeException {
   private final int errno;
 
   /**
-   * @param call what was called, and on what if that helps ({@code "open /dev/net/tun"})
+   * @param call the function and optionally its target, such as {@code "open /dev/net/tun"}
    * @param errno positive error number
    */
   public LibcException(String call, int errno) {
@@ -25,7 +27,9 @@ public final class LibcException extends RuntimeException {
     return errno;
   }
 
-  /** Whether the kernel refused for want of a privilege (EPERM or EACCES). */
+  /**
+   * Whether the process lacks a privilege.
+   */
   public boolean notPermitted() {
     return errno == Errno.EPERM || errno == Errno.EACCES;
   }

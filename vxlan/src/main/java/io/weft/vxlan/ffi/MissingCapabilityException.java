@@ -1,16 +1,17 @@
 package io.weft.vxlan.ffi;
 
-/** A privilege that the process lacks: which one, for what, and how to give it. */
+/**
+ * The process lacks a privilege. The message names it and the remedy.
+ */
 public final class MissingCapabilityException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String capability;
 
   /**
-   * @param capability what is missing: {@code "CAP_NET_ADMIN"}, {@code "CAP_SYS_ADMIN"}, {@code
-   *     "/dev/net/tun"}
-   * @param doing what needed it, as in "cannot ...": {@code "create a network namespace"}
-   * @param mend what to do about it, one sentence
+   * @param capability such as {@code "CAP_NET_ADMIN"} or {@code "/dev/net/tun"}
+   * @param doing completes "cannot ...", such as {@code "create a network namespace"}
+   * @param mend one sentence
    */
   public MissingCapabilityException(String capability, String doing, String mend, Throwable cause) {
     super("cannot " + doing + ": " + capability + " is missing; " + mend, cause);

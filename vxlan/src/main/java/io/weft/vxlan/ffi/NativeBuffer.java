@@ -6,19 +6,15 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 
 /**
- * Native memory that is read and written for each packet; it is freed once this is unreachable.
- * Offsets and lengths are in bytes. Whatever would reach outside throws {@link
- * IndexOutOfBoundsException}.
- *
- * <p>Numbers are in network order; those with {@code host} in their name are in the machine's, as
- * in the kernel's structures.
- *
- * <p>A {@link MemorySegment} does the same, but each access to one unfolds into dozens of methods:
- * it is slow until the optimising compiler has been at it, and that takes long
- * (docs/internals/runtime.md).
+ * Bounds-checked native memory for the packet path, freed when unreachable. Offsets and lengths are
+ * in bytes. Accessors use network byte order, unless their name contains {@code host}.
+ * <p>{@link MemorySegment} access goes through dozens of methods, and is slow until C2 has compiled
+ * it (docs/internals/runtime.md).
  */
 public final class NativeBuffer {
-  /** A line of the cache, and the widest vector. */
+  /**
+   * A cache line, and the widest vector register.
+   */
   private static final int ALIGNMENT_BYTES = 64;
 
   private static final boolean SWAPPED = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
@@ -28,7 +24,9 @@ public final class NativeBuffer {
   private final long address;
   private final int size;
 
-  /** So many zeros, at an address that is a multiple of 64. */
+  /**
+   * Allocates zeroed, 64-byte-aligned memory.
+   */
   public NativeBuffer(int size) {
     this.size = size;
     bytes =
@@ -40,7 +38,6 @@ public final class NativeBuffer {
     address = segment.address();
   }
 
-  /** A copy of these. */
   public static NativeBuffer of(byte[] content) {
     NativeBuffer buffer = new NativeBuffer(content.length);
     buffer.put(0, content);
@@ -56,12 +53,16 @@ public final class NativeBuffer {
     return segment;
   }
 
-  /** Where it begins. This must stay reachable for as long as native code uses the address. */
+  /**
+   * This buffer must stay reachable while native code uses the address.
+   */
   public long address() {
     return address;
   }
 
-  /** The same of a part that native code is to read or write, which checks no bounds itself. */
+  /**
+   * Checks a range's bounds on behalf of native code, and returns its address.
+   */
   public long address(int at, int length) {
     return address + Objects.checkFromIndexSize(at, /* size= */ length, /* length= */ size);
   }
@@ -130,14 +131,12 @@ public final class NativeBuffer {
     bytes.put(at, from.bytes, fromAt, length);
   }
 
-  /** A copy of a part. */
   public byte[] toArray(int at, int length) {
     byte[] copy = new byte[length];
     bytes.get(at, copy);
     return copy;
   }
 
-  /** A copy of all. */
   public byte[] toArray() {
     return toArray(0, size);
   }

@@ -5,23 +5,26 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 
-/** The C library's heap, in which the JVM's compilers work (docs/internals/runtime.md). */
+/**
+ * Tunes the malloc heap, which the JIT compilers use (docs/internals/runtime.md).
+ */
 public final class NativeHeap {
   /** From malloc.h. */
   private static final int M_TRIM_THRESHOLD = -1;
 
   private static final int M_MMAP_THRESHOLD = -3;
 
-  /** Where glibc has both thresholds at the start of a process. */
+  /**
+   * The initial value of both thresholds in glibc.
+   */
   private static final int THRESHOLD_BYTES = 128 << 10;
 
   private NativeHeap() {}
 
   /**
-   * mallopt(3), for the whole process: what is freed at the end of an arena goes back to the
-   * system. Left alone, glibc raises its thresholds with each large block that is freed, until
-   * every arena may keep 64 MiB there, which malloc_trim(3) takes from none but the first. Nothing
-   * happens with a C library that has no such call.
+   * Pins the process's mallopt(3) thresholds, so that freed memory returns to the system. Otherwise
+   * glibc raises them until each arena can retain 64 MiB, and malloc_trim(3) trims only the main
+   * arena's top. Does nothing if the C library lacks mallopt.
    */
   public static void keepLittle() {
     if (!Downcall.exists("mallopt")) {

@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The system calls on processes, their namespaces and their mounts. */
+/**
+ * System calls for processes, namespaces and mounts.
+ */
 public final class Processes {
   private static final MethodHandle UNSHARE =
       handle("unshare", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
@@ -42,7 +44,9 @@ public final class Processes {
   private static final MethodHandle SCHED_SETSCHEDULER =
       handle("sched_setscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
 
-  /** SCHED_RR, and not for what the thread starts (SCHED_RESET_ON_FORK). */
+  /**
+   * SCHED_RR | SCHED_RESET_ON_FORK.
+   */
   private static final int ROUND_ROBIN = 2 | 0x40000000;
 
   public static final int CLONE_NEWNET = 0x40000000;
@@ -51,7 +55,9 @@ public final class Processes {
   public static final int MS_SHARED = 1 << 20;
   public static final int MNT_DETACH = 2;
 
-  /** The same number on every architecture that Linux has it on (since 5.9). */
+  /**
+   * Since Linux 5.9; the same on all architectures.
+   */
   private static final long SYS_CLOSE_RANGE = 436;
 
   private static final int CLOSE_RANGE_CLOEXEC = 4;
@@ -63,7 +69,9 @@ public final class Processes {
 
   private Processes() {}
 
-  /** unshare(2) for the calling thread only; CLONE_NEWNET is allowed among many threads. */
+  /**
+   * unshare(2) for the calling thread; CLONE_NEWNET works in a multithreaded process.
+   */
   public static void unshare(int flags) {
     int _ =
         checked(
@@ -71,8 +79,8 @@ public final class Processes {
   }
 
   /**
-   * sched_setscheduler(2): from now on the calling thread comes before all that are not in real
-   * time. 0 or -errno: EPERM without CAP_SYS_NICE or a limit that allows it.
+   * Gives the calling thread the lowest real-time priority. Returns 0 or -errno; EPERM without
+   * CAP_SYS_NICE or a sufficient RLIMIT_RTPRIO.
    */
   public static int tryRealTime() {
     return Downcall.call(
@@ -82,7 +90,9 @@ public final class Processes {
         });
   }
 
-  /** setsid(2); nothing happens to a process that leads a group already. */
+  /**
+   * setsid(2); no effect on a process group leader.
+   */
   public static void leaveSession() {
     int _ = Downcall.call((state, memory) -> (int) SETSID.invokeExact(state));
   }
@@ -121,17 +131,17 @@ public final class Processes {
                         UMOUNT2.invokeExact(state, memory.allocateFrom(target.toString()), flags)));
   }
 
-  /** umask(2), of the whole process: what the files that it makes lack; answers the former one. */
+  /**
+   * Sets the process's umask and returns the previous one.
+   */
   public static int umask(int mask) {
     return Downcall.call((state, memory) -> (int) UMASK.invokeExact(state, mask));
   }
 
   /**
-   * execvpe(3): this process becomes another program, looked for on the PATH, in the calling
-   * thread's namespaces. It keeps the standard streams and nothing else that is open, and no signal
-   * is blocked.
-   *
-   * @throws LibcException when there is no such program, or it cannot be run; else never returns
+   * execvpe(3) in the calling thread's namespaces. The program inherits only the standard streams,
+   * and no blocked signals. Does not return on success.
+   * @throws LibcException if the program is not on the PATH or cannot run
    */
   public static void exec(List<String> command, Map<String, String> environment) {
     int _ =
@@ -143,7 +153,7 @@ public final class Processes {
                       (long)
                           CLOSE_RANGE.invokeExact(
                               state, SYS_CLOSE_RANGE, FIRST_OF_OURS, -1, CLOSE_RANGE_CLOEXEC);
-                  // A JVM's threads block SIGQUIT, and what is blocked stays so.
+                  // JVM threads block SIGQUIT, and the signal mask survives exec.
                   MemorySegment none = memory.allocate(SIGSET_BYTES);
                   int _ =
                       (int)
@@ -157,13 +167,17 @@ public final class Processes {
                 }));
   }
 
-  /** An environment as C has it. */
+  /**
+   * Builds an envp array.
+   */
   static MemorySegment variables(Arena memory, Map<String, String> environment) {
     return strings(
         memory, environment.entrySet().stream().map(v -> v.getKey() + "=" + v.getValue()).toList());
   }
 
-  /** A list of strings as C has it: pointers, and a null behind them. */
+  /**
+   * Builds a null-terminated array of C strings.
+   */
   static MemorySegment strings(Arena memory, List<String> list) {
     MemorySegment pointers = memory.allocate(ADDRESS, list.size() + 1L);
     for (int i = 0; i < list.size(); i++) {

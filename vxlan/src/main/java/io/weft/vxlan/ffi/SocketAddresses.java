@@ -45,9 +45,8 @@ public final class SocketAddresses {
   }
 
   /**
-   * Whether two have the same address; nothing is allocated.
-   *
-   * @param other exactly as long as its family's; {@code one} is at least as long
+   * Compares IP addresses without allocating.
+   * @param other sized exactly for its family; {@code one} must be at least as long
    */
   public static boolean sameAddress(MemorySegment one, MemorySegment other) {
     return other.byteSize() < INET6_BYTES
@@ -55,12 +54,10 @@ public final class SocketAddresses {
         : one.get(WORD, 8) == other.get(WORD, 8) && one.get(WORD, 16) == other.get(WORD, 16);
   }
 
-  /** Whether two have the same address family. */
   public static boolean sameFamily(MemorySegment one, MemorySegment other) {
     return one.get(ValueLayout.JAVA_SHORT, 0) == other.get(ValueLayout.JAVA_SHORT, 0);
   }
 
-  /** Whether two have the same port. */
   public static boolean samePort(MemorySegment one, MemorySegment other) {
     return one.get(PORT, 2) == other.get(PORT, 2);
   }

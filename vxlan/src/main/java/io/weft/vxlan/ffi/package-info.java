@@ -1,6 +1,6 @@
 /**
- * The C library through the foreign function interface: the system calls the data plane needs, each
- * with its errno. Nothing here knows of tunnels, netlink messages or packets.
+ * Bindings to libc through the foreign function API, with errno. Independent of tunnels, netlink
+ * and packet formats.
  */
 @NullMarked
 package io.weft.vxlan.ffi;

@@ -10,7 +10,6 @@ import java.util.Comparator;
  */
 public final class AddressOrder {
 
-  /** The order. */
   public static final Comparator<InetAddress> BY_OCTETS = AddressOrder::compare;
 
   private AddressOrder() {}

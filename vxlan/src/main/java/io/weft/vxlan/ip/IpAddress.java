@@ -6,19 +6,15 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * An IPv4 or IPv6 address as a number that can be counted with. IPv4 sorts before IPv6.
- *
+ * An IPv4 or IPv6 address that supports arithmetic. IPv4 sorts before IPv6.
  * @param bits 32 for IPv4, 128 for IPv6
- * @param value the address as an unsigned number below 2^bits
+ * @param value the address as an unsigned number
  */
 public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddress> {
-  /** Bits of an IPv4 address. */
   public static final int IPV4_BITS = 32;
 
-  /** Bits of an IPv6 address. */
   public static final int IPV6_BITS = 128;
 
-  /** Checks the range. */
   public IpAddress {
     if (bits != IPV4_BITS && bits != IPV6_BITS) {
       throw new InvalidAddressException("an address has 32 or 128 bits, not " + bits);
@@ -36,8 +32,7 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
     } catch (IllegalArgumentException e) {
       throw notAnAddress(text);
     }
-    // The JDK takes 10.1 for 10.0.0.1, and ::ffff:10.0.0.1 for IPv4: whoever writes that has most
-    // likely mistyped something.
+    // The JDK accepts 10.1 and ::ffff:10.0.0.1 as 10.0.0.1, but these are probably typos.
     if (address instanceof Inet4Address && !address.getHostAddress().equals(text)) {
       throw notAnAddress(text);
     }
@@ -49,7 +44,6 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
         "'" + text + "' is not an IP address; use a form such as 10.32.0.1 or fd00::1");
   }
 
-  /** The same address as the JDK holds it. */
   public static IpAddress of(InetAddress address) {
     return ofBytes(address.getAddress());
   }
@@ -68,7 +62,6 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
     return bytes;
   }
 
-  /** The same address as the JDK holds it. */
   public InetAddress toInetAddress() {
     try {
       return InetAddress.getByAddress(toBytes());
@@ -77,17 +70,17 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
     }
   }
 
-  /** Whether this is an IPv6 address. */
   public boolean isIpv6() {
     return bits == IPV6_BITS;
   }
 
-  /** This address and {@code count} further; throws when that leaves the address space. */
+  /**
+   * Throws if the result is outside the address space.
+   */
   public IpAddress plus(BigInteger count) {
     return new IpAddress(bits, value.add(count));
   }
 
-  /** This address and {@code count} further; throws when that leaves the address space. */
   public IpAddress plus(long count) {
     return plus(BigInteger.valueOf(count));
   }

@@ -73,7 +73,9 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return new IpPrefix(address, Integer.parseInt(digits));
   }
 
-  /** The block of this length that holds the address. */
+  /**
+   * The subnet of this length that contains the address.
+   */
   public static IpPrefix around(IpAddress address, int length) {
     return new IpPrefix(new IpAddress(address.bits(), firstOf(address, length)), length);
   }
@@ -83,12 +85,13 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return address.value().shiftRight(free).shiftLeft(free);
   }
 
-  /** Whether this is a block of IPv6 addresses. */
   public boolean isIpv6() {
     return ip.isIpv6();
   }
 
-  /** How many addresses it has. */
+  /**
+   * The number of addresses.
+   */
   public BigInteger size() {
     return BigInteger.ONE.shiftLeft(ip.bits() - length);
   }
@@ -98,17 +101,14 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return base().plus(size().subtract(BigInteger.ONE));
   }
 
-  /** Whether the address lies inside. */
   public boolean contains(IpAddress address) {
     return address.bits() == ip.bits() && firstOf(address, length).equals(base().value());
   }
 
-  /** Whether all of the other block lies inside. */
   public boolean contains(IpPrefix other) {
     return other.length >= length && contains(other.ip);
   }
 
-  /** Whether any address lies in both. */
   public boolean overlaps(IpPrefix other) {
     return contains(other) || other.contains(this);
   }
@@ -118,7 +118,9 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return BigInteger.ONE.shiftLeft(blockLength - length);
   }
 
-  /** The block of this length with this number (0 is the first), of those inside. */
+  /**
+   * Returns a sub-block by its zero-based index.
+   */
   public IpPrefix block(int blockLength, BigInteger number) {
     if (blockLength < length || number.compareTo(blockCount(blockLength)) >= 0) {
       throw new InvalidAddressException(

@@ -13,15 +13,15 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public record MacAddress(long bits) implements Comparable<MacAddress> {
 
-  /** Octets of an Ethernet address. */
   public static final int BYTES = 6;
 
-  /** All zero: in a VXLAN forwarding database, "whatever has no entry of its own". */
+  /**
+   * The default (flood) entry in a VXLAN forwarding database.
+   */
   public static final MacAddress ZERO = new MacAddress(0);
 
   private static final HexFormat COLONS = HexFormat.ofDelimiter(":");
 
-  /** Checks that {@code bits} fits 48 bits. */
   public MacAddress {
     if (bits >>> 48 != 0) {
       throw new IllegalArgumentException(
@@ -29,11 +29,6 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
     }
   }
 
-  /**
-   * Reads six octets.
-   *
-   * @throws IllegalArgumentException when there are not six
-   */
   public static MacAddress of(byte[] octets) {
     if (octets.length != BYTES) {
       throw new IllegalArgumentException("a MAC address has 6 octets, not " + octets.length);
@@ -46,9 +41,8 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
   }
 
   /**
-   * Reads {@code 02:00:5e:10:00:01}.
-   *
-   * @throws IllegalArgumentException one line that says what is wrong
+   * Parses {@code 02:00:5e:10:00:01}.
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static MacAddress parse(String text) {
     try {

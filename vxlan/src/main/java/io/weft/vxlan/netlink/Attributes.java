@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attributes of a netlink message ({@code struct nlattr}), in the order received. Looking one up
- * takes the last of its type, as the kernel itself does.
+ * A netlink message's attributes ({@code struct nlattr}). As in the kernel, a lookup returns the
+ * last attribute of a type.
  */
 public final class Attributes {
 
@@ -24,15 +24,13 @@ public final class Attributes {
 
   private Attributes() {}
 
-  /** No attributes at all. */
   public static Attributes none() {
     return new Attributes();
   }
 
   /**
-   * Reads the attributes from {@code offset} (rounded up to four) to the end.
-   *
-   * @throws MalformedMessageException when lengths do not add up
+   * Parses from {@code offset}, aligned up to four bytes.
+   * @throws MalformedMessageException if the lengths are inconsistent
    */
   static Attributes parse(ByteBuffer payload, int offset) {
     Attributes found = new Attributes();
@@ -71,7 +69,9 @@ public final class Attributes {
     return last;
   }
 
-  /** Octets of the attribute; null when absent. */
+  /**
+   * A copy of the payload; null when absent.
+   */
   public byte @Nullable [] octets(int type) {
     ByteBuffer value = find(type);
     if (value == null) {
@@ -82,13 +82,11 @@ public final class Attributes {
     return octets;
   }
 
-  /** An unsigned octet. */
   public int u8(int type, int absent) {
     ByteBuffer value = find(type);
     return value == null ? absent : Byte.toUnsignedInt(sized(value, 1, type).get(0));
   }
 
-  /** 16 bits in network order. */
   public int be16(int type, int absent) {
     ByteBuffer value = find(type);
     if (value == null) {
@@ -98,13 +96,17 @@ public final class Attributes {
     return Byte.toUnsignedInt(sized.get(0)) << 8 | Byte.toUnsignedInt(sized.get(1));
   }
 
-  /** 32 bits in the host's order. */
+  /**
+   * In host byte order.
+   */
   public int u32(int type, int absent) {
     ByteBuffer value = find(type);
     return value == null ? absent : sized(value, 4, type).getInt(0);
   }
 
-  /** A string up to its zero octet. */
+  /**
+   * Reads a NUL-terminated string.
+   */
   public String string(int type, String absent) {
     byte[] octets = octets(type);
     if (octets == null) {
@@ -117,7 +119,9 @@ public final class Attributes {
     return new String(octets, 0, length, StandardCharsets.UTF_8);
   }
 
-  /** The attributes inside an attribute; none when it is absent. */
+  /**
+   * Empty when absent.
+   */
   public Attributes nested(int type) {
     ByteBuffer value = find(type);
     return value == null ? none() : parse(value, 0);

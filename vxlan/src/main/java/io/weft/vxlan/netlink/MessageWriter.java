@@ -6,15 +6,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Builds one netlink message: the 16-octet header of {@code linux/netlink.h}, a fixed part in the
- * host's byte order, then attributes, each padded to four octets.
+ * Builds a netlink message: the header, a fixed part, and attributes padded to four bytes. Methods
+ * named {@code be} use network byte order, and those named {@code u} use host byte order.
  */
 public final class MessageWriter {
 
   /** Length of {@code struct nlmsghdr}. */
   public static final int HEADER_BYTES = 16;
 
-  /** Longest message this writer builds; no request of Weft's comes near. */
+  /**
+   * Far above any request that Weft sends.
+   */
   public static final int MAX_MESSAGE_BYTES = 16 * 1024;
 
   private static final int FIRST_CAPACITY_BYTES = 512;
@@ -25,74 +27,66 @@ public final class MessageWriter {
       ByteBuffer.allocate(FIRST_CAPACITY_BYTES).order(ByteOrder.nativeOrder());
 
   /**
-   * Begins a message.
-   *
-   * @param type {@code nlmsg_type}
-   * @param flags {@code nlmsg_flags} beside NLM_F_REQUEST, which is always set
+   * Starts a message. NLM_F_REQUEST is always added to the flags.
    */
   public MessageWriter(int type, int flags) {
     buffer.putInt(0).putShort((short) type).putShort((short) (flags | Netlink.REQUEST));
     buffer.putInt(0).putInt(0);
   }
 
-  /** Asks for an acknowledgement, whatever flags it was begun with. */
+  /**
+   * Sets NLM_F_ACK.
+   */
   public MessageWriter acknowledged() {
     buffer.putShort(FLAGS_OFFSET, (short) (buffer.getShort(FLAGS_OFFSET) | Netlink.ACK));
     return this;
   }
 
-  /** Adds one octet. */
   public MessageWriter u8(int value) {
     room(1).put((byte) value);
     return this;
   }
 
-  /** Adds 16 bits in the host's order. */
   public MessageWriter u16(int value) {
     room(2).putShort((short) value);
     return this;
   }
 
-  /** Adds 32 bits in the host's order. */
   public MessageWriter u32(int value) {
     room(4).putInt(value);
     return this;
   }
 
-  /** Adds 64 bits in the host's order. */
   public MessageWriter u64(long value) {
     room(8).putLong(value);
     return this;
   }
 
-  /** Adds 16 bits in network order. */
   public MessageWriter be16(int value) {
     return u8(value >>> 8).u8(value);
   }
 
-  /** Adds 32 bits in network order. */
   public MessageWriter be32(int value) {
     return be16(value >>> 16).be16(value);
   }
 
-  /** Adds octets as they are. */
   public MessageWriter bytes(byte[] value) {
     room(value.length).put(value);
     return this;
   }
 
-  /** Adds octets, then zeros up to {@code width}. */
+  /**
+   * Adds bytes, zero-padded to {@code width}.
+   */
   public MessageWriter padded(byte[] value, int width) {
     return bytes(value).zeros(width - value.length);
   }
 
-  /** Adds zero octets. */
   public MessageWriter zeros(int count) {
     room(count).put(new byte[count]);
     return this;
   }
 
-  /** Adds an attribute with these octets. */
   public MessageWriter attribute(int type, byte[] value) {
     int mark = begin(type);
     bytes(value);
@@ -104,35 +98,30 @@ public final class MessageWriter {
     return end(begin(type));
   }
 
-  /** Adds an attribute of one octet. */
   public MessageWriter attributeU8(int type, int value) {
     int mark = begin(type);
     u8(value);
     return end(mark);
   }
 
-  /** Adds an attribute of 16 bits in the host's order. */
   public MessageWriter attributeU16(int type, int value) {
     int mark = begin(type);
     u16(value);
     return end(mark);
   }
 
-  /** Adds an attribute of 16 bits in network order. */
   public MessageWriter attributeBe16(int type, int value) {
     int mark = begin(type);
     be16(value);
     return end(mark);
   }
 
-  /** Adds an attribute of 32 bits in the host's order. */
   public MessageWriter attributeU32(int type, int value) {
     int mark = begin(type);
     u32(value);
     return end(mark);
   }
 
-  /** Adds an attribute of 32 bits in network order. */
   public MessageWriter attributeBe32(int type, int value) {
     int mark = begin(type);
     be32(value);
@@ -146,7 +135,9 @@ public final class MessageWriter {
     return end(mark);
   }
 
-  /** Begins an attribute; what is written until {@link #end} is its payload, nested ones too. */
+  /**
+   * Starts an attribute whose payload is everything written until {@link #end}. Calls may nest.
+   */
   public int begin(int type) {
     int mark = buffer.position();
     u16(0).u16(type);
@@ -163,7 +154,9 @@ public final class MessageWriter {
     return zeros(-length & 3);
   }
 
-  /** The whole message with its length and this sequence number, padded to four octets. */
+  /**
+   * Fills in the length and sequence number, and returns the padded message.
+   */
   public byte[] finish(int sequence) {
     zeros(-buffer.position() & 3);
     buffer.putInt(0, buffer.position());

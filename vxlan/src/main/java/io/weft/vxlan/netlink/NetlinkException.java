@@ -10,12 +10,6 @@ public final class NetlinkException extends RuntimeException {
   private final int errno;
   private final String explanation;
 
-  /**
-   * Makes one.
-   *
-   * @param errno positive error number
-   * @param explanation the kernel's own words (NLMSGERR_ATTR_MSG); empty when it gave none
-   */
   public NetlinkException(int errno, String explanation) {
     super(
         Errno.text(errno)
@@ -32,7 +26,9 @@ public final class NetlinkException extends RuntimeException {
     return errno;
   }
 
-  /** The kernel's own words; empty when it gave none. */
+  /**
+   * The extended ack message (NLMSGERR_ATTR_MSG); empty if there is none.
+   */
   public String explanation() {
     return explanation;
   }

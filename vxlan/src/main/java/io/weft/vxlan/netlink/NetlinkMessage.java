@@ -7,19 +7,17 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * One netlink message as received.
- *
+ * A received netlink message.
  * @param type {@code nlmsg_type}
  * @param flags {@code nlmsg_flags}
- * @param sequence of the request that it answers
- * @param payload what follows the header, in the host's byte order
+ * @param sequence the request's sequence number
+ * @param payload the bytes after the header, in host byte order
  */
 public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer payload) {
 
   /**
-   * Takes a datagram apart.
-   *
-   * @throws MalformedMessageException when lengths do not add up
+   * Splits a datagram into messages.
+   * @throws MalformedMessageException if the lengths are inconsistent
    */
   public static List<NetlinkMessage> split(byte[] datagram) {
     ByteBuffer all = ByteBuffer.wrap(datagram).order(ByteOrder.nativeOrder());
@@ -45,9 +43,8 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
   }
 
   /**
-   * What a decoder makes of this message.
-   *
-   * @throws MalformedMessageException when it is too short, or says what cannot be
+   * Applies a decoder.
+   * @throws MalformedMessageException if the message is truncated or invalid
    */
   public <T> T read(Function<NetlinkMessage, T> decoder) {
     try {
@@ -59,7 +56,9 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
     }
   }
 
-  /** The attributes after a fixed part of that many octets. */
+  /**
+   * Parses the attributes that follow the fixed part.
+   */
   public Attributes attributes(int fixedBytes) {
     return Attributes.parse(payload, fixedBytes);
   }

@@ -12,13 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the kernel tells a multicast group, kept in a socket until somebody asks. What finds no room
- * there is lost. For one thread at a time.
+ * A polled subscription to netlink multicast groups. Notifications are lost if the socket buffer
+ * overflows. Not thread-safe.
  */
 public final class NetlinkNews implements AutoCloseable {
   private static final int RECEIVE_BYTES = 16_384;
 
-  /** More than the socket holds; a kernel that goes on telling must not keep the asker for ever. */
+  /**
+   * Exceeds the socket's capacity, and stops a steady stream from blocking the caller.
+   */
   private static final int MOST_A_TIME = 8192;
 
   private final MemorySegment buffer = Arena.ofAuto().allocate(RECEIVE_BYTES, 8);
@@ -26,10 +28,9 @@ public final class NetlinkNews implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Hears the calling thread's network namespace from now on.
-   *
-   * @param groups a bit each
-   * @throws LibcException EPROTONOSUPPORT when the kernel lacks the protocol
+   * Subscribes in the calling thread's network namespace.
+   * @param groups a bit mask
+   * @throws LibcException EPROTONOSUPPORT if the kernel lacks the protocol
    */
   public NetlinkNews(int protocol, int groups) {
     fd = NetlinkSocket.bound(protocol, groups, NetlinkSocket.ANSWER_TIMEOUT_SECONDS);
@@ -48,7 +49,9 @@ public final class NetlinkNews implements AutoCloseable {
     }
   }
 
-  /** What has come since the last time, the oldest first. Does not wait. */
+  /**
+   * Returns the pending notifications in order, without blocking.
+   */
   public List<NetlinkMessage> take() {
     return take(() -> {});
   }

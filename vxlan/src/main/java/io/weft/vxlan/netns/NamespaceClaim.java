@@ -13,10 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Says that a network namespace's devices are looked after by this process and by no other: the
- * device names are the same for all, so a second one would take the first one's apart. It is a
- * socket with a name in the kernel's abstract space (unix(7)), which each network namespace has of
- * its own, whatever the processes see of the file system, and which goes with the process.
+ * An exclusive lock on a network namespace, so that two processes cannot fight over the same device
+ * names. It is an abstract Unix socket (unix(7)): scoped to the network namespace, independent of
+ * mounts, and released when the process exits.
  */
 public final class NamespaceClaim implements AutoCloseable {
   private static final int AF_UNIX = 1;
@@ -31,11 +30,10 @@ public final class NamespaceClaim implements AutoCloseable {
   }
 
   /**
-   * Claims the network namespace that the calling thread is in.
-   *
-   * @param name what for, in ASCII, at most 107 characters
-   * @return empty when another has it
-   * @throws LibcException when the kernel refuses for another reason
+   * Claims the calling thread's network namespace.
+   * @param name the lock's name; at most 107 ASCII characters
+   * @return empty if it is already held
+   * @throws LibcException on any other error
    */
   public static Optional<NamespaceClaim> take(String name) {
     int fd = Sockets.socket(AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_CLOEXEC, 0);

@@ -19,11 +19,9 @@ import java.util.function.Supplier;
 
 /**
  * A Linux network namespace, held by a file descriptor (network_namespaces(7)).
- *
- * <p>A namespace belongs to a thread, not to the process. {@link #call} therefore runs its work on
- * a platform thread of its own, which enters the namespace and then ends: no pooled thread is ever
- * left in the wrong namespace. Sockets and devices made in the call stay where they were made,
- * whoever uses their descriptors later.
+ * <p>Namespaces are per thread, so {@link #call} uses a new platform thread and never leaves a
+ * pooled one in the wrong namespace. Sockets and devices stay in the namespace where they were
+ * created, whichever thread uses them later.
  */
 public final class NetworkNamespace implements AutoCloseable {
   private static final String MEND =
@@ -38,10 +36,8 @@ public final class NetworkNamespace implements AutoCloseable {
   }
 
   /**
-   * Opens a namespace by any path that nsenter(1) takes: {@code /run/netns/NAME}, {@code
-   * /proc/PID/ns/net}.
-   *
-   * @throws LibcException when there is none
+   * Opens a path such as {@code /run/netns/NAME} or {@code /proc/PID/ns/net}.
+   * @throws LibcException if it does not exist
    */
   public static NetworkNamespace open(Path path) {
     return new NetworkNamespace(
@@ -54,9 +50,7 @@ public final class NetworkNamespace implements AutoCloseable {
   }
 
   /**
-   * Makes a namespace that has no name: it lives as long as this object, a thread or process in it,
-   * or a socket made in it.
-   *
+   * Creates an anonymous namespace, kept alive by this object and by any thread or socket in it.
    * @throws MissingCapabilityException without CAP_SYS_ADMIN
    */
   public static NetworkNamespace createPrivate() {
@@ -121,7 +115,7 @@ public final class NetworkNamespace implements AutoCloseable {
       try {
         origin.enterForGood();
       } catch (MissingCapabilityException _) {
-        return call(work::get); // there would be no way back
+        return call(work::get); // the thread could not switch back
       }
       enterForGood();
       try {
@@ -132,7 +126,9 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /** Moves the calling thread into this namespace for good: only for threads that own it. */
+  /**
+   * Moves the calling thread permanently. Use only on a dedicated thread.
+   */
   public void enterForGood() {
     enter(fd());
   }
@@ -180,8 +176,7 @@ public final class NetworkNamespace implements AutoCloseable {
   }
 
   /**
-   * The descriptor, for netlink's IFLA_NET_NS_FD. It stays this object's.
-   *
+   * The descriptor, for IFLA_NET_NS_FD. This object keeps ownership.
    * @throws IllegalStateException after {@link #close}
    */
   public int fd() {
@@ -200,15 +195,15 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /** A namespace's inode is its identity; the link's text is not, once it has been bound. */
+  /**
+   * Uses the inode, since a bind mount changes the link's text.
+   */
   private static Object identity(int fd) throws IOException {
     return Files.getAttribute(Path.of("/proc/self/fd/" + fd), "unix:ino");
   }
 
   /**
-   * Gives the namespace a name in the file system, as {@code ip netns add} does: from then on it
-   * outlives this process, until {@link #unbind}.
-   *
+   * Bind-mounts the namespace like {@code ip netns add}, so that it persists until {@link #unbind}.
    * @throws MissingCapabilityException without CAP_SYS_ADMIN over the mount namespace
    */
   public void bindTo(Path path) {
@@ -229,11 +224,9 @@ public final class NetworkNamespace implements AutoCloseable {
   }
 
   /**
-   * Makes a directory of named namespaces a shared mount of its own, as the first {@code ip netns
-   * add} after a boot does. Without that, that first one would mount the directory over itself with
-   * all names in it, each of which would be mounted twice then: {@link #unbind} could undo one of
-   * the two only.
-   *
+   * Makes a namespace directory a shared mount, as the first {@code ip netns add} after boot does.
+   * Otherwise that command would later duplicate every mount in it, and {@link #unbind} could
+   * remove only one of each pair.
    * @throws MissingCapabilityException without CAP_SYS_ADMIN over the mount namespace
    */
   public static void shareNames(Path directory) {
@@ -251,7 +244,9 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /** Makes it shared if it is a mount at all. */
+  /**
+   * Returns false if the directory is not a mount point.
+   */
   private static boolean isShared(Path directory) {
     try {
       share(directory);
@@ -285,7 +280,7 @@ public final class NetworkNamespace implements AutoCloseable {
       if (e.errno() != Errno.EINVAL) {
         throw e;
       }
-      // Not a mount point: a leftover file of a bind that never came about.
+      // Not a mount point: left over from a failed bind.
     }
     deleteQuietly(path);
   }
@@ -298,7 +293,9 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /** Lets go of the descriptor; the namespace itself goes with its last holder. */
+  /**
+   * Closes the descriptor. The kernel destroys the namespace with its last reference.
+   */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
