@@ -144,7 +144,10 @@ final class PlantedFaultsTest {
             Mutant.of(
                 "who lives does not say so when others hold it dead",
                 new DoesNothingWhen(
-                    "io.weft.gossip.core.OwnMember", "refute", PlantedMethods.class, "hasStarted")),
+                    "io.weft.gossip.core.LocalMember",
+                    "refute",
+                    PlantedMethods.class,
+                    "hasStarted")),
             "members",
             "partition:one",
             "--rounds 1 --rate 10 --hold 45s",

@@ -3,15 +3,16 @@ package io.weft.gossip;
 /**
  * Selects the failure detector's extensions to SWIM (Das, Gupta and Motivala 2002). Production
  * enables all of them; experiments disable some to measure their effect.
+ *
  * @param localHealth an unhealthy node probes less often and waits longer (Lifeguard, section IV-A)
  * @param decayingSuspicion the suspicion timeout shrinks with each independent confirmation
- * (Lifeguard, section IV-B)
+ *     (Lifeguard, section IV-B)
  * @param buddy pings and acks to a suspect notify it of the suspicion (Lifeguard, section IV-C)
  * @param witnesses several members probe a suspect, and their agreement shortens the timeout; a
- * single peer's failure report counts only as a suspicion
+ *     single peer's failure report counts only as a suspicion
  * @param measuredTimeouts probe timeouts follow each member's measured round-trip time
  * @param restraint flap damping: an unhealthy node that is repeatedly declared failed stops
- * refuting until it recovers
+ *     refuting until it recovers
  */
 public record Detector(
     boolean localHealth,
@@ -20,18 +21,12 @@ public record Detector(
     boolean witnesses,
     boolean measuredTimeouts,
     boolean restraint) {
-  /**
-   * Plain SWIM.
-   */
+  /** Plain SWIM. */
   public static final Detector SWIM = new Detector(false, false, false, false, false, false);
 
-  /**
-   * SWIM with all Lifeguard extensions.
-   */
+  /** SWIM with all Lifeguard extensions. */
   public static final Detector LIFEGUARD = new Detector(true, true, true, false, false, false);
 
-  /**
-   * All extensions; the default.
-   */
+  /** All extensions; the default. */
   public static final Detector WEFT = new Detector(true, true, true, true, true, true);
 }

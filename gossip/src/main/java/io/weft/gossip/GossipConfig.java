@@ -4,17 +4,18 @@ import java.util.function.Consumer;
 
 /**
  * Settings of the gossip and link cores. Times are in milliseconds.
+ *
  * @param probeIntervalMillis time between probes. A probe still unacknowledged after one interval
- * (longer on slow paths) raises a suspicion. A confirmed silence triggers up to 20 extra probes
+ *     (longer on slow paths) raises a suspicion. A confirmed silence triggers up to 20 extra probes
  * @param probeTimeoutMillis wait for a direct ack before probing indirectly and over the link. Once
- * a member's round-trip time is known, the wait is three round trips: at least the smaller of 100
- * ms and this value, at most the larger of three probe intervals and 2 s
+ *     a member's round-trip time is known, the wait is three round trips: at least the smaller of
+ *     100 ms and this value, at most the larger of three probe intervals and 2 s
  * @param indirectProbes number of members that probe indirectly
  * @param suspicionMultiplier the minimum timeout of an uncorroborated suspicion is this times
- * max(1, log10(members)) probe intervals. With five or more members, three accusers cut it to 2.5
- * intervals, but at least max(1, log10(members) / 2) intervals follow the third accusation
+ *     max(1, log10(members)) probe intervals. With five or more members, three accusers cut it to
+ *     2.5 intervals, but at least max(1, log10(members) / 2) intervals follow the third accusation
  * @param suspicionMaxMultiplier ratio of the initial suspicion timeout to the minimum (Lifeguard,
- * section IV-B)
+ *     section IV-B)
  * @param localHealthMax poor local health multiplies probe times by at most 1 + this
  * @param gossipIntervalMillis time between gossip rounds while updates are queued
  * @param gossipNodes fanout of a round; doubled while records are backlogged
@@ -24,14 +25,14 @@ import java.util.function.Consumer;
  * @param deadRetentionMillis how long a member that left is retained; failed members never expire
  * @param tombstoneMillis how long a deleted record's tombstone is retained
  * @param supersededMillis how long a previous generation's records stay visible after the last
- * republished record arrived
+ *     republished record arrived
  * @param reconnectMinMillis initial reconnect backoff; doubles on each failure, with full jitter
  * @param reconnectMaxMillis maximum backoff for links
  * @param deadProbeMaxMillis maximum backoff for pings to failed members and seeds
  * @param leaveLingerMillis how long a leaving node keeps announcing its departure
  * @param refutationHoldMillis flap damping: how long a flapping node must stay healthy before it
- * refutes again; 0 disables damping. A node is flapping if it is accused repeatedly within minutes
- * while about 40% or more of its own probes get no direct ack
+ *     refutes again; 0 disables damping. A node is flapping if it is accused repeatedly within
+ *     minutes while about 40% or more of its own probes get no direct ack
  * @param detector the enabled failure detector extensions
  */
 public record GossipConfig(
@@ -56,9 +57,7 @@ public record GossipConfig(
     long refutationHoldMillis,
     Detector detector) {
 
-  /**
-   * The smallest budget that fits the largest ping and its two member items.
-   */
+  /** The smallest budget that fits the largest ping and its two member items. */
   public static final int MIN_DATAGRAM_BUDGET_BYTES = 600;
 
   public GossipConfig {
@@ -109,98 +108,82 @@ public record GossipConfig(
     }
   }
 
-  /**
-   * Returns settings for a data centre or campus network.
-   */
+  /** Returns settings for a data centre or campus network. */
   public static GossipConfig defaults() {
-    return new Knobs().config();
+    return new Settings().config();
   }
 
-  /**
-   * Returns a copy with the given probe interval and timeout.
-   */
+  /** Returns a copy with the given probe interval and timeout. */
   public GossipConfig withProbe(long intervalMillis, long timeoutMillis) {
     return with(
-        knobs -> {
-          knobs.probeIntervalMillis = intervalMillis;
-          knobs.probeTimeoutMillis = timeoutMillis;
+        settings -> {
+          settings.probeIntervalMillis = intervalMillis;
+          settings.probeTimeoutMillis = timeoutMillis;
         });
   }
 
-  /**
-   * Returns a copy with the given maximum datagram size.
-   */
+  /** Returns a copy with the given maximum datagram size. */
   public GossipConfig withDatagramBudgetBytes(int bytes) {
-    return with(knobs -> knobs.datagramBudgetBytes = bytes);
+    return with(settings -> settings.datagramBudgetBytes = bytes);
   }
 
-  /**
-   * Returns a copy with the given retention of departed members and tombstones.
-   */
+  /** Returns a copy with the given retention of departed members and tombstones. */
   public GossipConfig withRetention(long deadMillis, long tombstonesMillis) {
     return with(
-        knobs -> {
-          knobs.deadRetentionMillis = deadMillis;
-          knobs.tombstoneMillis = tombstonesMillis;
+        settings -> {
+          settings.deadRetentionMillis = deadMillis;
+          settings.tombstoneMillis = tombstonesMillis;
         });
   }
 
-  /**
-   * Returns a copy with the given suspicion settings.
-   */
+  /** Returns a copy with the given suspicion settings. */
   public GossipConfig withSuspicion(int multiplier, int maxMultiplier, int maxLocalHealth) {
     return with(
-        knobs -> {
-          knobs.suspicionMultiplier = multiplier;
-          knobs.suspicionMaxMultiplier = maxMultiplier;
-          knobs.localHealthMax = maxLocalHealth;
+        settings -> {
+          settings.suspicionMultiplier = multiplier;
+          settings.suspicionMaxMultiplier = maxMultiplier;
+          settings.localHealthMax = maxLocalHealth;
         });
   }
 
-  /**
-   * Returns a copy with the given hold time for flap damping.
-   */
+  /** Returns a copy with the given hold time for flap damping. */
   public GossipConfig withRefutationHoldMillis(long millis) {
-    return with(knobs -> knobs.refutationHoldMillis = millis);
+    return with(settings -> settings.refutationHoldMillis = millis);
   }
 
-  /**
-   * Returns a copy with the given failure detector extensions.
-   */
+  /** Returns a copy with the given failure detector extensions. */
   public GossipConfig withDetector(Detector parts) {
-    return with(knobs -> knobs.detector = parts);
+    return with(settings -> settings.detector = parts);
   }
 
-  private GossipConfig with(Consumer<Knobs> change) {
-    Knobs knobs = new Knobs();
-    knobs.probeIntervalMillis = probeIntervalMillis;
-    knobs.probeTimeoutMillis = probeTimeoutMillis;
-    knobs.indirectProbes = indirectProbes;
-    knobs.suspicionMultiplier = suspicionMultiplier;
-    knobs.suspicionMaxMultiplier = suspicionMaxMultiplier;
-    knobs.localHealthMax = localHealthMax;
-    knobs.gossipIntervalMillis = gossipIntervalMillis;
-    knobs.gossipNodes = gossipNodes;
-    knobs.retransmitMultiplier = retransmitMultiplier;
-    knobs.syncIntervalMillis = syncIntervalMillis;
-    knobs.datagramBudgetBytes = datagramBudgetBytes;
-    knobs.deadRetentionMillis = deadRetentionMillis;
-    knobs.tombstoneMillis = tombstoneMillis;
-    knobs.supersededMillis = supersededMillis;
-    knobs.reconnectMinMillis = reconnectMinMillis;
-    knobs.reconnectMaxMillis = reconnectMaxMillis;
-    knobs.deadProbeMaxMillis = deadProbeMaxMillis;
-    knobs.leaveLingerMillis = leaveLingerMillis;
-    knobs.refutationHoldMillis = refutationHoldMillis;
-    knobs.detector = detector;
-    change.accept(knobs);
-    return knobs.config();
+  private GossipConfig with(Consumer<Settings> change) {
+    Settings settings = new Settings();
+    settings.probeIntervalMillis = probeIntervalMillis;
+    settings.probeTimeoutMillis = probeTimeoutMillis;
+    settings.indirectProbes = indirectProbes;
+    settings.suspicionMultiplier = suspicionMultiplier;
+    settings.suspicionMaxMultiplier = suspicionMaxMultiplier;
+    settings.localHealthMax = localHealthMax;
+    settings.gossipIntervalMillis = gossipIntervalMillis;
+    settings.gossipNodes = gossipNodes;
+    settings.retransmitMultiplier = retransmitMultiplier;
+    settings.syncIntervalMillis = syncIntervalMillis;
+    settings.datagramBudgetBytes = datagramBudgetBytes;
+    settings.deadRetentionMillis = deadRetentionMillis;
+    settings.tombstoneMillis = tombstoneMillis;
+    settings.supersededMillis = supersededMillis;
+    settings.reconnectMinMillis = reconnectMinMillis;
+    settings.reconnectMaxMillis = reconnectMaxMillis;
+    settings.deadProbeMaxMillis = deadProbeMaxMillis;
+    settings.leaveLingerMillis = leaveLingerMillis;
+    settings.refutationHoldMillis = refutationHoldMillis;
+    settings.detector = detector;
+    change.accept(settings);
+    return settings.config();
   }
 
-  /**
-   * Mutable settings, initialized to the defaults.
-   */
-  private static final class Knobs {
+  /** Mutable settings, initialized to the defaults. */
+  private static final class Settings {
     private long probeIntervalMillis = 1_000;
     private long probeTimeoutMillis = 500;
     private int indirectProbes = 3;

@@ -2,18 +2,14 @@ package io.weft.gossip;
 
 import java.net.InetAddress;
 
-/**
- * Formats IP addresses, using the canonical form for IPv6 (RFC 5952).
- */
+/** Formats IP addresses, using the canonical form for IPv6 (RFC 5952). */
 public final class IpText {
   private static final int GROUPS = 8;
   private static final int IPV6_BYTES = 16;
 
   private IpText() {}
 
-  /**
-   * Returns text such as {@code 10.0.0.1} or {@code fd00::1}, without a zone ID.
-   */
+  /** Returns text such as {@code 10.0.0.1} or {@code fd00::1}, without a zone ID. */
   public static String of(InetAddress address) {
     byte[] bytes = address.getAddress();
     return bytes.length == IPV6_BYTES ? ipv6(bytes) : address.getHostAddress();

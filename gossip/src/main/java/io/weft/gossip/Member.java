@@ -7,6 +7,7 @@ import java.util.TreeMap;
 
 /**
  * A snapshot of this node's view of a member.
+ *
  * @param id the hash of its public key
  * @param name a display name; not unique, and may change
  * @param address its address for datagrams and links
@@ -30,9 +31,7 @@ public record Member(
     SortedMap<String, String> labels,
     boolean degraded) {
 
-  /**
-   * The human-readable cause reported for a degraded member.
-   */
+  /** The human-readable cause reported for a degraded member. */
   public static final String DEGRADED_CAUSE = "answers over its link only: its UDP seems blocked";
 
   public Member {
@@ -42,9 +41,7 @@ public record Member(
             : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
-  /**
-   * Whether the member is alive or suspected. Only then are its records visible.
-   */
+  /** Whether the member is alive or suspected. Only then are its records visible. */
   public boolean present() {
     return state == MemberState.ALIVE || state == MemberState.SUSPECT;
   }

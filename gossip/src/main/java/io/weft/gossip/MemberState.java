@@ -5,20 +5,12 @@ package io.weft.gossip;
  * one (SWIM, Das et al. 2002, section 4.2).
  */
 public enum MemberState {
-  /**
-   * Responding to probes, or reported alive by a peer.
-   */
+  /** Responding to probes, or reported alive by a peer. */
   ALIVE,
-  /**
-   * Missed a probe, and can refute until the suspicion times out.
-   */
+  /** Missed a probe, and can refute until the suspicion times out. */
   SUSPECT,
-  /**
-   * The suspicion timed out. Its records are hidden, and reconnection is retried indefinitely.
-   */
+  /** The suspicion timed out. Its records are hidden, and reconnection is retried indefinitely. */
   FAILED,
-  /**
-   * Left gracefully or was forced to leave. It can return only with a higher generation.
-   */
+  /** Left gracefully or was forced to leave. It can return only with a higher generation. */
   LEFT
 }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 
 /**
  * An IP address and port. Callers resolve host names.
+ *
  * @param ip IPv4 or IPv6
  * @param port 0 to 65535; 0 only to bind an ephemeral port
  */
@@ -24,9 +25,7 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
     return new PeerAddress(socket.getAddress(), socket.getPort());
   }
 
-  /**
-   * Creates an address from 4 or 16 raw bytes.
-   */
+  /** Creates an address from 4 or 16 raw bytes. */
   public static PeerAddress of(byte[] ip, int port) {
     try {
       return new PeerAddress(InetAddress.getByAddress(ip), port);
@@ -37,6 +36,7 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
 
   /**
    * Parses {@code 10.0.0.1:7940} or {@code [fd00::1]:7940} without resolving names.
+   *
    * @throws IllegalArgumentException if the text is malformed
    */
   public static PeerAddress parse(String text) {
@@ -73,9 +73,7 @@ public record PeerAddress(InetAddress ip, int port) implements Comparable<PeerAd
         "'" + text + "' is not an address (" + why + "): write 10.0.0.1:7940 or [fd00::1]:7940");
   }
 
-  /**
-   * Whether both addresses are of the same IP version.
-   */
+  /** Whether both addresses are of the same IP version. */
   public boolean hasFamilyOf(InetAddress other) {
     return ip.getClass().equals(other.getClass());
   }

@@ -4,6 +4,7 @@ import io.weft.security.identity.NodeId;
 
 /**
  * A query received by this member.
+ *
  * @param from the originating member
  * @param fromName that member's name
  * @param generation that member's generation

@@ -9,17 +9,17 @@ import java.util.TreeSet;
 
 /**
  * Selects the members that a query targets.
+ *
  * @param nodes the target IDs; empty matches all
  * @param labels labels that a target must all have
  */
 public record QueryFilter(SortedSet<NodeId> nodes, SortedMap<String, String> labels) {
-  /**
-   * Matches every member.
-   */
+  /** Matches every member. */
   public static final QueryFilter ALL = new QueryFilter(new TreeSet<>(), new TreeMap<>());
 
   /**
    * Copies both collections.
+   *
    * @throws IllegalArgumentException if a label has no value
    */
   public QueryFilter {

@@ -9,35 +9,26 @@ import org.jspecify.annotations.Nullable;
  * A network coordinate and its error estimate. Euclidean axes model the network core, and a height
  * models the node's access link, all in milliseconds (Dabek, Cox, Kaashoek and Morris: Vivaldi,
  * SIGCOMM 2004, section 5.4).
+ *
  * <p>The encoding has {@value #BYTES} bytes: axes, height, adjustment and error, each a big-endian
  * IEEE 754 binary16. Its 11 bits of precision resolve 0.05 ms at 100 ms.
  */
 public final class Coordinate {
-  /**
-   * A few dimensions suffice (Ledlie, Gardner and Seltzer, NSDI 2007, section 3.4).
-   */
+  /** A few dimensions suffice (Ledlie, Gardner and Seltzer, NSDI 2007, section 3.4). */
   public static final int AXES = 4;
 
-  /**
-   * The encoded size.
-   */
+  /** The encoded size. */
   public static final int BYTES = (AXES + 3) * Short.BYTES;
 
-  /**
-   * Keeps distances positive.
-   */
+  /** Keeps distances positive. */
   static final double MIN_HEIGHT_MILLIS = 0.01;
 
-  /**
-   * Also the initial error.
-   */
+  /** Also the initial error. */
   static final double MAX_ERROR = 1.5;
 
   static final double MIN_ERROR = 0.01;
 
-  /**
-   * Bounds the axes, height and adjustment; no usable path is slower.
-   */
+  /** Bounds the axes, height and adjustment; no usable path is slower. */
   static final double MAX_MILLIS = 10_000;
 
   private static final Coordinate START =
@@ -48,9 +39,7 @@ public final class Coordinate {
   private final double adjustmentMillis;
   private final double error;
 
-  /**
-   * Takes ownership of the array.
-   */
+  /** Takes ownership of the array. */
   Coordinate(double[] axes, double heightMillis, double adjustmentMillis, double error) {
     this.axes = axes;
     this.heightMillis = heightMillis;
@@ -58,23 +47,17 @@ public final class Coordinate {
     this.error = error;
   }
 
-  /**
-   * Returns the coordinate of a node without samples.
-   */
+  /** Returns the coordinate of a node without samples. */
   public static Coordinate start() {
     return START;
   }
 
-  /**
-   * Whether this coordinate is based on measurements.
-   */
+  /** Whether this coordinate is based on measurements. */
   public boolean found() {
     return error < MAX_ERROR;
   }
 
-  /**
-   * Returns the relative error of estimates, from 0.01 to 1.5.
-   */
+  /** Returns the relative error of estimates, from 0.01 to 1.5. */
   public double error() {
     return error;
   }
@@ -87,25 +70,19 @@ public final class Coordinate {
     return axes[i];
   }
 
-  /**
-   * Estimates the round-trip time to another coordinate. The estimate is symmetric.
-   */
+  /** Estimates the round-trip time to another coordinate. The estimate is symmetric. */
   public double roundTripMillis(Coordinate other) {
     double raw = rawMillis(other);
     double adjusted = raw + adjustmentMillis + other.adjustmentMillis;
     return adjusted > 0 ? adjusted : raw;
   }
 
-  /**
-   * The distance without adjustments.
-   */
+  /** The distance without adjustments. */
   double rawMillis(Coordinate other) {
     return axesMillis(other) + heightMillis + other.heightMillis;
   }
 
-  /**
-   * The Euclidean distance, without heights.
-   */
+  /** The Euclidean distance, without heights. */
   double axesMillis(Coordinate other) {
     double sum = 0;
     for (int i = 0; i < AXES; i++) {
@@ -115,16 +92,12 @@ public final class Coordinate {
     return Math.sqrt(sum);
   }
 
-  /**
-   * Returns the encoded axes, the first in the highest bits.
-   */
+  /** Returns the encoded axes, the first in the highest bits. */
   public long axesBits() {
     return bits(bits(bits(bits(0, axes[0]), axes[1]), axes[2]), axes[3]);
   }
 
-  /**
-   * Returns the encoded height, adjustment and error in the low six bytes; never 0.
-   */
+  /** Returns the encoded height, adjustment and error in the low six bytes; never 0. */
   public long restBits() {
     return bits(bits(bits(0, heightMillis), adjustmentMillis), error);
   }
@@ -133,9 +106,7 @@ public final class Coordinate {
     return before << Short.SIZE | Short.toUnsignedLong(Float.floatToFloat16((float) next));
   }
 
-  /**
-   * Decodes a coordinate; returns null if a component is out of range.
-   */
+  /** Decodes a coordinate; returns null if a component is out of range. */
   public static @Nullable Coordinate ofBits(long axesBits, long restBits) {
     double[] axes = new double[AXES];
     boolean sane = true;
@@ -154,9 +125,7 @@ public final class Coordinate {
     return Float.float16ToFloat((short) (bits >>> (place * Short.SIZE)));
   }
 
-  /**
-   * Returns the wire encoding.
-   */
+  /** Returns the wire encoding. */
   public ByteString bytes() {
     byte[] bytes = new byte[BYTES];
     write(axesBits(), bytes, 0, Long.BYTES);
@@ -170,9 +139,7 @@ public final class Coordinate {
     }
   }
 
-  /**
-   * Decodes a coordinate; returns null if the length is wrong or a component is out of range.
-   */
+  /** Decodes a coordinate; returns null if the length is wrong or a component is out of range. */
   public static @Nullable Coordinate read(ByteString bytes) {
     if (bytes.size() != BYTES) {
       return null;
@@ -188,9 +155,7 @@ public final class Coordinate {
     return bits;
   }
 
-  /**
-   * Also false for NaN.
-   */
+  /** Also false for NaN. */
   private static boolean within(double millis) {
     return Math.abs(millis) <= MAX_MILLIS;
   }

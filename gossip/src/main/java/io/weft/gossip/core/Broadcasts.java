@@ -16,25 +16,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deduplicates and retransmits user events and queries, retains recent ones for catch-up, and keeps
  * the Lamport clock.
+ *
  * <p>Each item is sent O(log n) times, least transmitted first, after member updates. To prevent
- * starvation, one item gets priority after {@link #PATIENCE} messages without room.
- * <p>At most {@link #MAX_KEPT} items are retained, {@link #MAX_KEPT_OF_ONE} per owner. When the
- * buffer is full, the owner with the most items loses its oldest, so a flood cannot evict owners
- * within their fair share. Each member that has sent an item has a {@link FiredBy}.
+ * starvation, one item gets priority after {@link #STARVATION_LIMIT} messages without room.
+ *
+ * <p>At most {@link #MAX_RETAINED} items are retained, {@link #MAX_RETAINED_PER_OWNER} per owner.
+ * When the buffer is full, the owner with the most items loses its oldest, so a flood cannot evict
+ * owners within their fair share. Each member that has sent an item has a {@link DedupWindow}.
  */
 final class Broadcasts {
-  static final int MAX_KEPT = 1_024;
+  static final int MAX_RETAINED = 1_024;
 
-  static final int MAX_KEPT_OF_ONE = 128;
+  static final int MAX_RETAINED_PER_OWNER = 128;
 
-  /**
-   * New local items are rejected while this many await their first transmission.
-   */
-  static final int MAX_UNTOLD = 64;
+  /** New local items are rejected while this many await their first transmission. */
+  static final int MAX_UNSENT = 64;
 
-  /**
-   * How long events are retained for catch-up.
-   */
+  /** How long events are retained for catch-up. */
   static final long RECENT_MILLIS = 300_000;
 
   /**
@@ -43,105 +41,88 @@ final class Broadcasts {
    */
   static final long MAX_LTIME = 1L << 60;
 
-  static final int PATIENCE = 8;
+  static final int STARVATION_LIMIT = 8;
 
-  /**
-   * Datagram overhead around an item, including the sender's member item.
-   */
+  /** Datagram overhead around an item, including the sender's member item. */
   static final int FRAME_BYTES = 320;
 
-  /**
-   * Filling a message stops after this many items did not fit.
-   */
-  private static final int MISFITS = 4;
+  /** Filling a message stops after this many items did not fit. */
+  private static final int MAX_SKIPPED = 4;
 
   enum Verdict {
-    /**
-     * Deliver and forward.
-     */
+    /** Deliver and forward. */
     NEW,
-    /**
-     * A duplicate, or too old to tell.
-     */
-    KNOWN,
-    /**
-     * Sent before this node joined, or expired.
-     */
-    PAST
+    /** A duplicate, or too old to tell. */
+    DUPLICATE,
+    /** Sent before this node joined, or expired. */
+    EXPIRED
   }
 
-  private static final class Kept {
+  private static final class Retained {
     final UserItem item;
     final long firedNanos;
     final long order;
-    int timesTold;
+    int transmits;
 
-    Kept(UserItem item, long firedNanos, long order) {
+    Retained(UserItem item, long firedNanos, long order) {
       this.item = item;
       this.firedNanos = firedNanos;
       this.order = order;
     }
 
     long ageMillis(long nowNanos) {
-      return Math.max(0, (nowNanos - firedNanos) / Turn.NANOS_PER_MILLI);
+      return Math.max(0, (nowNanos - firedNanos) / Step.NANOS_PER_MILLI);
     }
   }
 
-  private static final Comparator<Kept> LEAST_TOLD_FIRST =
-      Comparator.<Kept>comparingInt(k -> k.timesTold).thenComparingLong(k -> k.order);
+  private static final Comparator<Retained> LEAST_SENT_FIRST =
+      Comparator.<Retained>comparingInt(k -> k.transmits).thenComparingLong(k -> k.order);
 
   // Keyed by the owner's ID prefix.
-  private final TreeMap<Long, FiredBy> come = new TreeMap<>();
-  private final TreeMap<Long, Deque<Kept>> kept = new TreeMap<>();
+  private final TreeMap<Long, DedupWindow> seen = new TreeMap<>();
+  private final TreeMap<Long, Deque<Retained>> retained = new TreeMap<>();
 
-  private final TreeSet<Kept> untold = new TreeSet<>(LEAST_TOLD_FIRST);
-  private final Agenda agenda;
+  private final TreeSet<Retained> queued = new TreeSet<>(LEAST_SENT_FIRST);
+  private final Schedule schedule;
   private long clock;
   private long fired;
   private long order;
-  private int keptCount;
+  private int retainedCount;
   private int passedOver;
 
-  /**
-   * When this node joined; undefined until then.
-   */
+  /** When this node joined; undefined until then. */
   private long sinceNanos;
 
-  Broadcasts(Agenda agenda) {
-    this.agenda = agenda;
+  Broadcasts(Schedule schedule) {
+    this.schedule = schedule;
   }
 
-  /**
-   * Records first contact with the cluster. Only items sent after it are delivered.
-   */
+  /** Records first contact with the cluster. Only items sent after it are delivered. */
   void joined() {
-    if (!agenda.joined) {
-      agenda.joined = true;
-      sinceNanos = agenda.nowNanos;
+    if (!schedule.joined) {
+      schedule.joined = true;
+      sinceNanos = schedule.nowNanos;
     }
   }
 
-  /**
-   * Treats this node as having always been a member.
-   */
+  /** Treats this node as having always been a member. */
   void joinedLongAgo() {
-    agenda.joined = true;
+    schedule.joined = true;
     sinceNanos = Long.MIN_VALUE / 2;
   }
 
-  /**
-   * Whether too many local items are unsent.
-   */
+  /** Whether too many local items are unsent. */
   boolean full(NodeId self) {
     long waiting =
-        kept.getOrDefault(mark(self), new ArrayDeque<>()).stream()
-            .filter(k -> k.timesTold == 0 && untold.contains(k))
+        retained.getOrDefault(idPrefix(self), new ArrayDeque<>()).stream()
+            .filter(k -> k.transmits == 0 && queued.contains(k))
             .count();
-    return waiting >= MAX_UNTOLD;
+    return waiting >= MAX_UNSENT;
   }
 
   /**
    * Creates a local item.
+   *
    * @param alone whether no peer is present; returning peers then get it through anti-entropy
    */
   UserItem fire(
@@ -156,25 +137,23 @@ final class Broadcasts {
         new UserItem(
             self, generation, ++fired, clock, 0, name, ByteString.copyFrom(payload), asking);
     remember(item);
-    keep(new Kept(item, agenda.nowNanos, ++order), !alone);
+    retain(new Retained(item, schedule.nowNanos, ++order), !alone);
     return item;
   }
 
-  /**
-   * Processes a received item whose owner is a member.
-   */
-  Verdict take(UserItem item) {
+  /** Processes a received item whose owner is a member. */
+  Verdict receive(UserItem item) {
     witness(item.ltime());
-    FiredBy before = come.get(mark(item.owner()));
-    if (before != null && !before.lacks(item.generation(), item.number())) {
-      return Verdict.KNOWN;
+    DedupWindow before = seen.get(idPrefix(item.owner()));
+    if (before != null && !before.isNew(item.generation(), item.number())) {
+      return Verdict.DUPLICATE;
     }
     remember(item);
-    long firedNanos = agenda.nowNanos - item.ageMillis() * Turn.NANOS_PER_MILLI;
-    if (!agenda.joined || firedNanos < sinceNanos || item.ageMillis() >= lifeMillis(item)) {
-      return Verdict.PAST;
+    long firedNanos = schedule.nowNanos - item.ageMillis() * Step.NANOS_PER_MILLI;
+    if (!schedule.joined || firedNanos < sinceNanos || item.ageMillis() >= ttlMillis(item)) {
+      return Verdict.EXPIRED;
     }
-    keep(new Kept(item, firedNanos, ++order), true);
+    retain(new Retained(item, firedNanos, ++order), true);
     return Verdict.NEW;
   }
 
@@ -190,25 +169,25 @@ final class Broadcasts {
     clock = Math.max(clock, Math.min(ltime, MAX_LTIME));
   }
 
-  private static long lifeMillis(UserItem item) {
+  private static long ttlMillis(UserItem item) {
     UserItem.Asking asking = item.asking();
     return asking == null ? RECENT_MILLIS : Math.min(RECENT_MILLIS, asking.timeoutMillis());
   }
 
   private void remember(UserItem item) {
-    come.computeIfAbsent(mark(item.owner()), o -> new FiredBy())
+    seen.computeIfAbsent(idPrefix(item.owner()), o -> new DedupWindow())
         .add(item.generation(), item.number());
   }
 
-  private void keep(Kept item, boolean tell) {
-    long owner = mark(item.item.owner());
-    int own = kept.getOrDefault(owner, new ArrayDeque<>()).size();
-    if (own >= MAX_KEPT_OF_ONE) {
+  private void retain(Retained item, boolean enqueue) {
+    long owner = idPrefix(item.item.owner());
+    int own = retained.getOrDefault(owner, new ArrayDeque<>()).size();
+    if (own >= MAX_RETAINED_PER_OWNER) {
       drop(owner);
-    } else if (keptCount >= MAX_KEPT) {
+    } else if (retainedCount >= MAX_RETAINED) {
       long most = owner;
       int size = own;
-      for (var other : kept.entrySet()) {
+      for (var other : retained.entrySet()) {
         if (other.getValue().size() > size) {
           most = other.getKey();
           size = other.getValue().size();
@@ -216,129 +195,123 @@ final class Broadcasts {
       }
       drop(most);
     }
-    kept.computeIfAbsent(owner, o -> new ArrayDeque<>()).addLast(item);
-    keptCount++;
-    if (tell) {
-      untold.add(item);
+    retained.computeIfAbsent(owner, o -> new ArrayDeque<>()).addLast(item);
+    retainedCount++;
+    if (enqueue) {
+      queued.add(item);
     }
-    note();
+    updateSchedule();
   }
 
-  private void note() {
-    agenda.untold = !untold.isEmpty();
-    agenda.kept = keptCount > 0;
+  private void updateSchedule() {
+    schedule.broadcastsQueued = !queued.isEmpty();
+    schedule.broadcastsRetained = retainedCount > 0;
   }
 
-  /**
-   * Evicts the owner's oldest item.
-   */
+  /** Evicts the owner's oldest item. */
   private void drop(long owner) {
-    Deque<Kept> items = kept.get(owner);
-    Kept oldest = items == null ? null : items.pollFirst();
+    Deque<Retained> items = retained.get(owner);
+    Retained oldest = items == null ? null : items.pollFirst();
     if (items != null && oldest != null) {
-      keptCount--;
-      untold.remove(oldest);
+      retainedCount--;
+      queued.remove(oldest);
       if (items.isEmpty()) {
-        kept.remove(owner);
+        retained.remove(owner);
       }
     }
   }
 
   void expire() {
-    if (keptCount == 0) {
+    if (retainedCount == 0) {
       return;
     }
-    for (Deque<Kept> items : kept.values()) {
+    for (Deque<Retained> items : retained.values()) {
       items.removeIf(this::expired);
     }
-    kept.values().removeIf(Deque::isEmpty);
-    note();
+    retained.values().removeIf(Deque::isEmpty);
+    updateSchedule();
   }
 
-  private boolean expired(Kept item) {
-    if (item.ageMillis(agenda.nowNanos) < lifeMillis(item.item)) {
+  private boolean expired(Retained item) {
+    if (item.ageMillis(schedule.nowNanos) < ttlMillis(item.item)) {
       return false;
     }
-    untold.remove(item);
-    keptCount--;
+    queued.remove(item);
+    retainedCount--;
     return true;
   }
 
   void forget(NodeId owner) {
-    come.remove(mark(owner));
+    seen.remove(idPrefix(owner));
   }
 
   /**
    * Rejects future generations, or one forged item would silence the owner permanently. Rejects
    * past ones if the owner has no deduplication state, since they may have been delivered before it
    * was forgotten.
+   *
    * @param owner the owner's ID prefix
    */
-  boolean ofARunToTake(long generation, long ownersGeneration, long owner) {
+  boolean acceptsGeneration(long generation, long ownersGeneration, long owner) {
     return generation == ownersGeneration
-        || (generation < ownersGeneration && come.containsKey(owner));
+        || (generation < ownersGeneration && seen.containsKey(owner));
   }
 
-  /**
-   * Whether an item is starving and gets priority.
-   */
+  /** Whether an item is starving and gets priority. */
   boolean overdue() {
-    return passedOver >= PATIENCE;
+    return passedOver >= STARVATION_LIMIT;
   }
 
-  /**
-   * Adds up to {@code atMost} items, and dequeues those sent {@code limit} times.
-   */
-  void fill(Draft draft, @Nullable NodeId receiver, int clusterSize, int limit, int atMost) {
-    if (untold.isEmpty()) {
+  /** Adds up to {@code atMost} items, and dequeues those sent {@code limit} times. */
+  void fill(
+      MessageBuilder draft, @Nullable NodeId receiver, int clusterSize, int limit, int atMost) {
+    if (queued.isEmpty()) {
       return;
     }
-    List<Kept> told = new ArrayList<>();
-    List<Kept> idle = new ArrayList<>();
-    List<Kept> tooLarge = new ArrayList<>();
-    int misfits = 0;
-    for (Kept item : untold) {
-      if (told.size() >= atMost || misfits >= MISFITS) {
+    List<Retained> sent = new ArrayList<>();
+    List<Retained> idle = new ArrayList<>();
+    List<Retained> tooLarge = new ArrayList<>();
+    int skipped = 0;
+    for (Retained item : queued) {
+      if (sent.size() >= atMost || skipped >= MAX_SKIPPED) {
         break;
       }
-      if (draft.tells(item.item)) {
+      if (draft.startsWith(item.item)) {
         continue;
       }
       if (item.item.owner().equals(receiver)) {
         idle.add(item);
-      } else if (draft.add(now(item))) {
-        told.add(item);
-      } else if (draft.mayFit(now(item), FRAME_BYTES)) {
-        misfits++;
+      } else if (draft.add(withCurrentAge(item))) {
+        sent.add(item);
+      } else if (draft.mayFit(withCurrentAge(item), FRAME_BYTES)) {
+        skipped++;
       } else {
         tooLarge.add(item);
       }
     }
-    tooLarge.forEach(untold::remove); // still available through catch-up over a link
+    tooLarge.forEach(queued::remove); // still available through catch-up over a link
     if (clusterSize <= 2) {
-      idle.forEach(untold::remove); // no other peer to send them to
+      idle.forEach(queued::remove); // no other peer to send them to
     }
-    for (Kept item : told) {
-      untold.remove(item);
-      if (++item.timesTold < limit) {
-        untold.add(item);
+    for (Retained item : sent) {
+      queued.remove(item);
+      if (++item.transmits < limit) {
+        queued.add(item);
       }
     }
-    if (!told.isEmpty()) {
+    if (!sent.isEmpty()) {
       passedOver = 0;
-    } else if (misfits > 0) {
+    } else if (skipped > 0) {
       passedOver++;
     }
-    note();
+    updateSchedule();
   }
 
-  private UserItem now(Kept item) {
-    return item.item.aged(item.ageMillis(agenda.nowNanos));
+  private UserItem withCurrentAge(Retained item) {
+    return item.item.aged(item.ageMillis(schedule.nowNanos));
   }
 
-  /**
-   * Returns the requested items that are retained, without duplicates.
-   */
+  /** Returns the requested items that are retained, without duplicates. */
   List<UserItem> find(List<Body.Holdings.Held> wanted) {
     TreeMap<Long, TreeMap<Long, TreeSet<Long>>> numbers = new TreeMap<>(); // owner, generation
     for (Body.Holdings.Held held : wanted) {
@@ -350,22 +323,20 @@ final class Broadcasts {
     List<UserItem> found = new ArrayList<>();
     numbers.forEach(
         (owner, byGeneration) -> {
-          for (Kept item : kept.getOrDefault(owner, new ArrayDeque<>())) {
+          for (Retained item : retained.getOrDefault(owner, new ArrayDeque<>())) {
             TreeSet<Long> of = byGeneration.get(item.item.generation());
             if (of != null && of.contains(item.item.number())) {
-              found.add(now(item));
+              found.add(withCurrentAge(item));
             }
           }
         });
     return found;
   }
 
-  /**
-   * Lists the retained items by owner, newest first.
-   */
+  /** Lists the retained items by owner, newest first. */
   List<Body.Holdings.Held> holdings() {
     List<Body.Holdings.Held> all = new ArrayList<>();
-    kept.forEach(
+    retained.forEach(
         (owner, items) -> {
           TreeMap<Long, List<Long>> byGeneration = new TreeMap<>();
           items.forEach(
@@ -379,29 +350,27 @@ final class Broadcasts {
     return all;
   }
 
-  /**
-   * Returns those not yet received.
-   */
-  List<Body.Holdings.Held> lacking(List<Body.Holdings.Held> others) {
-    List<Body.Holdings.Held> lacking = new ArrayList<>();
+  /** Returns those not yet received. */
+  List<Body.Holdings.Held> missing(List<Body.Holdings.Held> others) {
+    List<Body.Holdings.Held> missing = new ArrayList<>();
     for (Body.Holdings.Held held : others) {
-      FiredBy here = come.get(held.owner());
+      DedupWindow here = seen.get(held.owner());
       List<Long> numbers =
           held.numbers().stream()
-              .filter(n -> here == null || here.lacks(held.generation(), n))
+              .filter(n -> here == null || here.isNew(held.generation(), n))
               .toList();
       if (!numbers.isEmpty()) {
-        lacking.add(new Body.Holdings.Held(held.owner(), held.generation(), numbers));
+        missing.add(new Body.Holdings.Held(held.owner(), held.generation(), numbers));
       }
     }
-    return lacking;
+    return missing;
   }
 
-  int keptCount() {
-    return keptCount;
+  int retainedCount() {
+    return retainedCount;
   }
 
-  private static long mark(NodeId id) {
+  private static long idPrefix(NodeId id) {
     return Body.Ping.mark(id);
   }
 }

@@ -47,9 +47,7 @@ final class Buckets {
     return mix(mix(mix(1, digest.generation()), digest.head()), digest.content());
   }
 
-  /**
-   * Tombstones hash to 0, because nodes collect them at different times.
-   */
+  /** Tombstones hash to 0, because nodes collect them at different times. */
   static long hash(RecordItem item) {
     byte[] value = item.value();
     return value == null
@@ -65,9 +63,7 @@ final class Buckets {
     return Arrays.stream(sums).boxed().toList();
   }
 
-  /**
-   * Returns a bit mask of the buckets that differ.
-   */
+  /** Returns a bit mask of the buckets that differ. */
   long differing(List<Long> theirs) {
     long mask = 0;
     for (int i = 0; i < sums.length; i++) {
@@ -76,9 +72,7 @@ final class Buckets {
     return mask;
   }
 
-  /**
-   * Based on SplitMix64's finalizer (Steele, Lea and Flood, 2014).
-   */
+  /** Based on SplitMix64's finalizer (Steele, Lea and Flood, 2014). */
   private static long mix(long hash, long value) {
     long z = (hash ^ value) + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

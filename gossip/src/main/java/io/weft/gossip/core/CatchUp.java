@@ -14,9 +14,7 @@ import java.util.random.RandomGenerator;
  * missed.
  */
 final class CatchUp {
-  /**
-   * Limit per response; the rest waits for the next exchange.
-   */
+  /** Limit per response; the rest waits for the next exchange. */
   private static final int MAX_MESSAGES = 8;
 
   private final GossipConfig config;
@@ -25,14 +23,10 @@ final class CatchUp {
   private final Broadcasts broadcasts;
   private final RandomGenerator random;
 
-  /**
-   * Peers that received an offer since the last periodic exchange.
-   */
+  /** Peers that received an offer since the last periodic exchange. */
   private final TreeSet<NodeId> offered = new TreeSet<>();
 
-  /**
-   * When each peer's last request was served.
-   */
+  /** When each peer's last request was served. */
   private final TreeMap<NodeId, Long> servedNanos = new TreeMap<>();
 
   CatchUp(
@@ -48,102 +42,98 @@ final class CatchUp {
     this.random = random;
   }
 
-  void periodic(Turn turn, MemberEntry peer) {
+  void periodic(Step step, MemberEntry peer) {
     offered.clear();
-    servedNanos.values().removeIf(last -> !recent(turn, last));
-    if (broadcasts.keptCount() > 0) {
-      offer(turn, peer.id());
+    servedNanos.values().removeIf(last -> !recent(step, last));
+    if (broadcasts.retainedCount() > 0) {
+      offer(step, peer.id());
     }
   }
 
   /**
    * Sends the list of recent items and the Lamport time, at most once per peer and sync interval.
    */
-  void offer(Turn turn, NodeId to) {
+  void offer(Step step, NodeId to) {
     MemberEntry peer = members.get(to);
     if (peer == null || broadcasts.clock() == 0 || !offered.add(to)) {
       return;
     }
-    sendHoldings(turn, peer, Shuffle.rotated(broadcasts.holdings(), random), false);
+    sendHoldings(step, peer, Shuffle.rotated(broadcasts.holdings(), random), false);
   }
 
   private void sendHoldings(
-      Turn turn, MemberEntry peer, List<Body.Holdings.Held> all, boolean wanted) {
+      Step step, MemberEntry peer, List<Body.Holdings.Held> all, boolean wanted) {
     Body frame = new Body.Holdings(List.of(), wanted, broadcasts.clock());
-    Draft draft = outbox.draft(peer.id(), frame);
+    MessageBuilder draft = outbox.draft(peer.id(), frame);
     List<Body.Holdings.Held> fitting = draft.fitting(all);
     Body body = new Body.Holdings(fitting, wanted, broadcasts.clock());
-    outbox.sendDraft(turn, peer.id(), peer.item.address(), draft, body);
+    outbox.sendDraft(step, peer.id(), peer.item.address(), draft, body);
   }
 
-  void onHoldings(Turn turn, NodeId sender, Body.Holdings holdings) {
+  void onHoldings(Step step, NodeId sender, Body.Holdings holdings) {
     MemberEntry peer = members.get(sender);
     if (peer == null) {
       return;
     }
     broadcasts.witness(holdings.ltime());
     if (!holdings.wanted()) {
-      List<Body.Holdings.Held> lacking = possible(broadcasts.lacking(holdings.held()));
-      if (!lacking.isEmpty()) {
-        sendHoldings(turn, peer, lacking, true);
+      List<Body.Holdings.Held> missing = acceptable(broadcasts.missing(holdings.held()));
+      if (!missing.isEmpty()) {
+        sendHoldings(step, peer, missing, true);
       }
-      if (broadcasts.keptCount() > 0) {
-        offer(turn, sender); // so that one exchange repairs both sides
+      if (broadcasts.retainedCount() > 0) {
+        offer(step, sender); // so that one exchange repairs both sides
       }
       return;
     }
     Long last = servedNanos.get(sender);
-    if (last == null || !recent(turn, last)) {
-      servedNanos.put(sender, turn.nowNanos());
-      sendWanted(turn, peer, broadcasts.find(holdings.held()));
+    if (last == null || !recent(step, last)) {
+      servedNanos.put(sender, step.nowNanos());
+      sendWanted(step, peer, broadcasts.find(holdings.held()));
     }
   }
 
-  /**
-   * Limits responses to one per gossip interval, since the requester may be spoofed.
-   */
-  private boolean recent(Turn turn, long lastNanos) {
-    return turn.nowNanos() - lastNanos < config.gossipIntervalMillis() * Turn.NANOS_PER_MILLI;
+  /** Limits responses to one per gossip interval, since the requester may be spoofed. */
+  private boolean recent(Step step, long lastNanos) {
+    return step.nowNanos() - lastNanos < config.gossipIntervalMillis() * Step.NANOS_PER_MILLI;
   }
 
-  private void sendWanted(Turn turn, MemberEntry peer, List<UserItem> items) {
+  private void sendWanted(Step step, MemberEntry peer, List<UserItem> items) {
     int next = 0;
     for (int sent = 0; sent < MAX_MESSAGES && next < items.size(); sent++) {
-      Body news = new Body.News();
-      Draft draft = outbox.draft(peer.id(), news);
+      Body updates = new Body.News();
+      MessageBuilder draft = outbox.draft(peer.id(), updates);
       while (next < items.size() && (draft.add(items.get(next)) || draft.isEmpty())) {
         next++; // skips an item too large for an empty message
       }
       if (!draft.isEmpty()) {
-        outbox.sendDraft(turn, peer.id(), peer.item.address(), draft, news);
+        outbox.sendDraft(step, peer.id(), peer.item.address(), draft, updates);
       }
     }
   }
 
-  /**
-   * Filters out local items and those that {@link UserTraffic#take} would reject.
-   */
-  private List<Body.Holdings.Held> possible(List<Body.Holdings.Held> lacking) {
-    if (lacking.isEmpty()) {
-      return lacking;
+  /** Filters out local items and those that {@link UserTraffic#receive} would reject. */
+  private List<Body.Holdings.Held> acceptable(List<Body.Holdings.Held> missing) {
+    if (missing.isEmpty()) {
+      return missing;
     }
     TreeMap<Long, Long> generations = new TreeMap<>();
-    members.roster().present().forEach(e -> generations.put(mark(e.id()), e.item.generation()));
-    members.roster().gone().forEach(e -> generations.put(mark(e.id()), e.item.generation()));
-    long self = mark(members.self().id());
-    return lacking.stream()
+    members.index().present().forEach(e -> generations.put(idPrefix(e.id()), e.item.generation()));
+    members.index().gone().forEach(e -> generations.put(idPrefix(e.id()), e.item.generation()));
+    long self = idPrefix(members.self().id());
+    return missing.stream()
         .filter(
             h -> {
               Long generation = generations.get(h.owner());
               // An unknown owner may be known by the time the response arrives.
               return h.owner() != self
                   && (generation == null
-                      || broadcasts.ofARunToTake(h.generation(), generation, h.owner()));
+                      || broadcasts.acceptsGeneration(h.generation(), generation, h.owner()));
             })
         .toList();
   }
 
-  private static long mark(NodeId id) {
+  private static long idPrefix(NodeId id) {
     return Body.Ping.mark(id);
   }
 }

@@ -25,42 +25,42 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node's membership and record replication, as a deterministic state machine.
+ *
  * <p>Liveness follows SWIM: {@link Prober} probes, {@link Members} holds the table and suspicions,
- * {@link News} piggybacks updates, and {@link Contacts} retries lost members. Records replicate
- * separately: {@link OwnerRecords} holds a prefix of each owner's history, and {@link Sync} repairs
- * differences. {@link Outbox} keeps datagrams within budget.
+ * {@link Disseminator} piggybacks updates, and {@link Reconnector} retries lost members. Records
+ * replicate separately: {@link OwnerRecords} holds a prefix of each owner's history, and {@link
+ * AntiEntropy} repairs differences. {@link Outbox} keeps datagrams within budget.
+ *
  * <p>Not thread-safe. The caller supplies I/O, randomness and a time that never decreases. Write
  * the initial records before joining, so that peers see them together.
  */
 public final class GossipCore {
   private final GossipConfig config;
   private final RandomGenerator random;
-  private final Agenda agenda = new Agenda();
+  private final Schedule schedule = new Schedule();
   private final Buckets buckets = new Buckets();
   private final RecordStore store;
-  private final Broadcasts broadcasts = new Broadcasts(agenda);
-  private final News news;
+  private final Broadcasts broadcasts = new Broadcasts(schedule);
+  private final Disseminator updates;
   private final Members members;
   private final Outbox outbox;
-  private final Locator locator;
+  private final CoordinateTracker coordinates;
   private final Prober prober;
-  private final Contacts contacts;
+  private final Reconnector reconnector;
   private final Pulls pulls;
-  private final Sync sync;
-  private final Reunions reunions;
+  private final AntiEntropy sync;
+  private final SyncThrottle syncThrottle;
   private final UserTraffic users;
   private final CatchUp catchUp;
   private final Receiver receiver;
 
-  /**
-   * Cached result of {@link #members()}.
-   */
-  private @Nullable List<Member> listed;
+  /** Cached result of {@link #members()}. */
+  private @Nullable List<Member> cachedMembers;
 
   private boolean stepping;
 
   private boolean started;
-  private boolean silent;
+  private boolean stopped;
   private boolean leaving;
   private long nextGossipNanos;
   private long nextSyncNanos;
@@ -68,6 +68,7 @@ public final class GossipCore {
 
   /**
    * Creates a node that knows only itself.
+   *
    * @param self its ID
    * @param name at most {@link MemberItem#MAX_NAME_BYTES} bytes
    * @param address its advertised address
@@ -87,9 +88,7 @@ public final class GossipCore {
     this(config, self, name, address, labels, generation, signer, random, new GossipCodec());
   }
 
-  /**
-   * Creates a node with a shared codec, so that simulated nodes on one thread share its caches.
-   */
+  /** Creates a node with a shared codec, so that simulated nodes on one thread share its caches. */
   public GossipCore(
       GossipConfig config,
       NodeId self,
@@ -106,89 +105,89 @@ public final class GossipCore {
     }
     this.config = config;
     this.random = random;
-    Notary notary = new Notary(signer);
-    long patienceNanos = config.supersededMillis() * Turn.NANOS_PER_MILLI;
-    this.store = new RecordStore(signer, patienceNanos, buckets, agenda);
-    this.news = new News(config, self, store, broadcasts, agenda);
+    SignatureVerifier verifier = new SignatureVerifier(signer);
+    long staleTimeoutNanos = config.supersededMillis() * Step.NANOS_PER_MILLI;
+    this.store = new RecordStore(signer, staleTimeoutNanos, buckets, schedule);
+    this.updates = new Disseminator(config, self, store, broadcasts, schedule);
     LocalHealth health =
         new LocalHealth(config.detector().localHealth() ? config.localHealthMax() : 0);
     MemberItem item = new MemberItem(self, name, address, MemberState.ALIVE, 0, generation, null);
-    Tips tips = new Tips(agenda);
-    Restraint restraint =
-        new Restraint(config.detector().restraint() ? config.refutationHoldMillis() : 0);
-    this.members = new Members(config, item, store, buckets, news, health, restraint, tips, agenda);
-    this.outbox = new Outbox(config, codec, members, news, agenda);
-    this.locator = new Locator(members, random);
+    ProbeHints hints = new ProbeHints(schedule);
+    FlapDamper damper =
+        new FlapDamper(config.detector().restraint() ? config.refutationHoldMillis() : 0);
+    this.members =
+        new Members(config, item, store, buckets, updates, health, damper, hints, schedule);
+    this.outbox = new Outbox(config, codec, members, updates, schedule);
+    this.coordinates = new CoordinateTracker(members, random);
     this.prober =
-        new Prober(config, members, tips, outbox, health, restraint, locator, agenda, random);
-    this.contacts = new Contacts(config, members, prober, random);
-    this.pulls = new Pulls(config, members, store, outbox, notary, random);
-    this.sync = new Sync(config, members, store, buckets, news, outbox, notary, pulls, random);
-    this.reunions = new Reunions(config, sync, agenda, random);
-    this.users = new UserTraffic(config, members, outbox, broadcasts, agenda);
+        new Prober(config, members, hints, outbox, health, damper, coordinates, schedule, random);
+    this.reconnector = new Reconnector(config, members, prober, random);
+    this.pulls = new Pulls(config, members, store, outbox, verifier, random);
+    this.sync =
+        new AntiEntropy(config, members, store, buckets, updates, outbox, verifier, pulls, random);
+    this.syncThrottle = new SyncThrottle(config, sync, schedule, random);
+    this.users = new UserTraffic(config, members, outbox, broadcasts, schedule);
     this.catchUp = new CatchUp(config, members, outbox, broadcasts, random);
     this.receiver =
         new Receiver(
             codec,
             members,
             prober,
-            contacts,
+            reconnector,
             sync,
-            reunions,
+            syncThrottle,
             users,
             catchUp,
             broadcasts,
-            notary,
-            restraint,
-            agenda);
+            verifier,
+            damper,
+            schedule);
     SortedMap<String, String> checked = new GossipInput.SetLabels(labels).labels();
     own().write(0, Labels.KEY, Labels.encode(checked));
-    news.records(self, 0);
+    updates.records(self, 0);
   }
 
-  /**
-   * Processes one input, then runs due timers. Input from peers never causes an exception.
-   */
+  /** Processes one input, then runs due timers. Input from peers never causes an exception. */
   public void step(long nowNanos, GossipInput input, GossipEffects out) {
-    if (silent) {
+    if (stopped) {
       return;
     }
-    Turn turn = new Turn(nowNanos, out);
-    agenda.nowNanos = nowNanos;
+    Step step = new Step(nowNanos, out);
+    schedule.nowNanos = nowNanos;
     stepping = true;
     if (!started) {
       started = true;
       nextGossipNanos = nowNanos;
       nextSyncNanos =
-          nowNanos + random.nextLong(config.syncIntervalMillis() * Turn.NANOS_PER_MILLI) + 1;
-      prober.start(turn);
+          nowNanos + random.nextLong(config.syncIntervalMillis() * Step.NANOS_PER_MILLI) + 1;
+      prober.start(step);
     }
     switch (input) {
       case GossipInput.Timer t -> {}
       case GossipInput.DatagramReceived d ->
-          receiver.receive(turn, new Route.Datagram(d.from()), d.payload(), d.sender(), leaving);
+          receiver.receive(step, new Route.Datagram(d.from()), d.payload(), d.sender(), leaving);
       case GossipInput.LinkMessage m ->
-          receiver.receive(turn, new Route.Link(m.peer()), m.payload(), m.peer(), leaving);
-      case GossipInput.LinkUp l -> linkUp(turn, l.peer());
+          receiver.receive(step, new Route.Link(m.peer()), m.payload(), m.peer(), leaving);
+      case GossipInput.LinkUp l -> linkUp(step, l.peer());
       case GossipInput.LinkDown l -> outbox.linkDown(l.peer());
-      case GossipInput.Join j -> contacts.join(turn, j.seeds());
-      case GossipInput.Leave l -> leave(turn);
-      case GossipInput.ForceLeave f -> members.forceLeave(turn, f.peer());
-      case GossipInput.BeginAnew b -> members.own().beginAnew(turn);
-      case GossipInput.PutRecord p -> write(turn, p.key(), p.value());
-      case GossipInput.RemoveRecord r -> remove(turn, r.key());
+      case GossipInput.Join j -> reconnector.join(step, j.seeds());
+      case GossipInput.Leave l -> leave(step);
+      case GossipInput.ForceLeave f -> members.forceLeave(step, f.peer());
+      case GossipInput.BeginAnew b -> members.local().rejoin(step);
+      case GossipInput.PutRecord p -> write(step, p.key(), p.value());
+      case GossipInput.RemoveRecord r -> remove(step, r.key());
       case GossipInput.SetLabels s -> {
-        write(turn, Labels.KEY, Labels.encode(s.labels()));
+        write(step, Labels.KEY, Labels.encode(s.labels()));
         out.emit(new GossipEvent.MemberUpdated(members.selfView(), "this node's labels were set"));
       }
-      case GossipInput.AddressChanged a -> members.own().moved(turn, a.address());
-      case GossipInput.FireEvent e -> users.fire(turn, e);
-      case GossipInput.Ask a -> users.ask(turn, a);
-      case GossipInput.Answer a -> users.answer(turn, a);
+      case GossipInput.AddressChanged a -> members.local().moved(step, a.address());
+      case GossipInput.FireEvent e -> users.fire(step, e);
+      case GossipInput.Ask a -> users.query(step, a);
+      case GossipInput.Answer a -> users.respond(step, a);
     }
-    runDue(turn);
+    runDue(step);
     stepping = false;
-    listed = null;
+    cachedMembers = null;
   }
 
   /**
@@ -196,14 +195,12 @@ public final class GossipCore {
    * converged. Call before the first step.
    */
   public void assume(List<Known> others) {
-    others.forEach(members::assume);
-    listed = null;
+    others.forEach(members::preload);
+    cachedMembers = null;
     broadcasts.joinedLongAgo();
   }
 
-  /**
-   * Returns a snapshot of this node for {@link #assume}.
-   */
+  /** Returns a snapshot of this node for {@link #assume}. */
   public Known known() {
     return new Known(members.self(), new OwnerRecords(own(), null));
   }
@@ -213,38 +210,34 @@ public final class GossipCore {
    * immediately (as before the first step), {@link Long#MAX_VALUE} for never.
    */
   public long nextDeadlineNanos() {
-    if (silent) {
+    if (stopped) {
       return Long.MAX_VALUE;
     }
     if (!started) {
       return Long.MIN_VALUE / 2; // overdue, but safe from overflow
     }
-    long next = Math.min(agenda.nextNanos(), Math.min(leaveNanos, nextSyncNanos));
+    long next = Math.min(schedule.nextNanos(), Math.min(leaveNanos, nextSyncNanos));
     if (!leaving) {
-      next = Math.min(next, agenda.nextProberNanos());
+      next = Math.min(next, schedule.nextProberNanos());
     }
-    return hasNews() ? Math.min(next, nextGossipNanos) : next;
+    return hasGossip() ? Math.min(next, nextGossipNanos) : next;
   }
 
-  /**
-   * Returns the local member.
-   */
+  /** Returns the local member. */
   public Member self() {
     return members.selfView();
   }
 
-  /**
-   * Returns all members sorted by ID, including this node and those that failed or left.
-   */
+  /** Returns all members sorted by ID, including this node and those that failed or left. */
   public List<Member> members() {
-    if (listed == null || stepping) {
+    if (cachedMembers == null || stepping) {
       List<Member> all = new ArrayList<>();
       members.others().forEach(entry -> all.add(members.view(entry)));
       all.add(members.selfView());
       all.sort(Comparator.comparing(Member::id));
-      listed = List.copyOf(all);
+      cachedMembers = List.copyOf(all);
     }
-    return listed;
+    return cachedMembers;
   }
 
   public Optional<Member> member(NodeId id) {
@@ -268,9 +261,7 @@ public final class GossipCore {
     return result;
   }
 
-  /**
-   * Like {@link #records} for one owner, even a failed one. Empty if the owner left.
-   */
+  /** Like {@link #records} for one owner, even a failed one. Empty if the owner left. */
   public SortedMap<String, byte[]> lastRecords(NodeId owner, String keyPrefix) {
     OwnerRecords records = store.get(owner);
     SortedMap<String, byte[]> values =
@@ -287,9 +278,7 @@ public final class GossipCore {
     store.all().forEach(records -> each.accept(records.owner, records.revision));
   }
 
-  /**
-   * Returns a copy of one value from {@link #records}.
-   */
+  /** Returns a copy of one value from {@link #records}. */
   public Optional<byte[]> record(NodeId owner, String key) {
     OwnerRecords records = store.get(owner);
     return records != null && counts(owner) && key.charAt(0) != '@'
@@ -297,9 +286,7 @@ public final class GossipCore {
         : Optional.empty();
   }
 
-  /**
-   * Whether this node holds everything that the owner is known to have written.
-   */
+  /** Whether this node holds everything that the owner is known to have written. */
   public boolean isWhole(NodeId owner) {
     OwnerRecords records = store.get(owner);
     return records != null && !records.behind();
@@ -316,33 +303,27 @@ public final class GossipCore {
    * acknowledged a probe yet. Probing all members takes one interval per member.
    */
   public Optional<RoundTrip> roundTrip(NodeId a, NodeId b) {
-    return locator.roundTrip(a, b);
+    return coordinates.roundTrip(a, b);
   }
 
-  /**
-   * Returns the number of invalid coordinates received in acks.
-   */
+  /** Returns the number of invalid coordinates received in acks. */
   public long refusedCoordinates() {
-    return locator.refused();
+    return coordinates.refused();
   }
 
-  /**
-   * Returns counters of rare conditions.
-   */
+  /** Returns counters of rare conditions. */
   public GossipCounts counts() {
-    return new GossipCounts(sync.cutShort(), members.own().withheld());
+    return new GossipCounts(sync.truncated(), members.local().withheld());
   }
 
-  /**
-   * Returns the number of malformed messages or items dropped, by cause.
-   */
+  /** Returns the number of malformed messages or items dropped, by cause. */
   public Map<Decoded.Cause, Long> malformed() {
     return receiver.malformed();
   }
 
   /** The address of another live process with this node's identity, if this one has yielded. */
   public Optional<PeerAddress> yieldedTo() {
-    return Optional.ofNullable(members.own().yieldedTo());
+    return Optional.ofNullable(members.local().yieldedTo());
   }
 
   private OwnerRecords own() {
@@ -353,119 +334,117 @@ public final class GossipCore {
     return own;
   }
 
-  private void write(Turn turn, String key, byte @Nullable [] value) {
+  private void write(Step step, String key, byte @Nullable [] value) {
     OwnerRecords own = own();
     long before = own.head();
-    own.write(turn.nowNanos(), key, value);
-    news.records(own.owner, before);
+    own.write(step.nowNanos(), key, value);
+    updates.records(own.owner, before);
   }
 
-  private void remove(Turn turn, String key) {
+  private void remove(Step step, String key) {
     if (own().value(key) != null) {
-      write(turn, key, null);
+      write(step, key, null);
     }
   }
 
-  private void linkUp(Turn turn, NodeId peer) {
+  private void linkUp(Step step, NodeId peer) {
     outbox.linkUp(peer);
     MemberEntry entry = members.get(peer);
     if (leaving) {
       return;
     }
     if (entry == null) {
-      contacts.greetStranger(turn, peer);
+      reconnector.pingUnknown(step, peer);
     } else if (!entry.present()) {
-      contacts.greet(turn, entry);
+      reconnector.ping(step, entry);
     } else if (members.self().id().compareTo(peer) < 0) {
-      reunions.met(turn, entry);
+      syncThrottle.onReconnect(step, entry);
     }
   }
 
-  private void leave(Turn turn) {
+  private void leave(Step step) {
     if (leaving) {
       return;
     }
     leaving = true;
-    members.own().leave();
+    members.local().leave();
     leaveNanos =
-        members.roster().presentCount() == 0
-            ? turn.nowNanos()
-            : turn.in(config.leaveLingerMillis());
-    for (MemberEntry peer : members.roster().present()) {
+        members.index().presentCount() == 0 ? step.nowNanos() : step.in(config.leaveLingerMillis());
+    for (MemberEntry peer : members.index().present()) {
       Body body = new Body.News();
-      outbox.sendDraft(turn, peer.id(), peer.item.address(), outbox.draft(peer.id(), body), body);
+      outbox.sendDraft(step, peer.id(), peer.item.address(), outbox.draft(peer.id(), body), body);
     }
   }
 
-  private boolean hasNews() {
-    return (agenda.tidings() && members.roster().presentCount() > 0)
-        || (agenda.behind && pulls.any());
+  private boolean hasGossip() {
+    return (schedule.hasGossip() && members.index().presentCount() > 0)
+        || (schedule.behind && pulls.any());
   }
 
-  private void runDue(Turn turn) {
-    if (agenda.suspicionNanos <= turn.nowNanos()) {
-      members.runDue(turn);
+  private void runDue(Step step) {
+    if (schedule.suspicionNanos <= step.nowNanos()) {
+      members.runDue(step);
     }
-    if (!leaving && prober.tick(turn)) {
-      eachInterval(turn);
+    if (!leaving && prober.tick(step)) {
+      eachInterval(step);
     }
-    if (agenda.questionNanos <= turn.nowNanos()) {
-      users.runDue(turn);
+    if (schedule.queryNanos <= step.nowNanos()) {
+      users.runDue(step);
     }
-    if (agenda.leftoverNanos <= turn.nowNanos()) {
-      sync.collect(turn);
+    if (schedule.staleRecordsNanos <= step.nowNanos()) {
+      sync.collect(step);
     }
-    if (agenda.reunionNanos <= turn.nowNanos()) {
-      reunions.runDue(turn);
+    if (schedule.deferredSyncNanos <= step.nowNanos()) {
+      syncThrottle.runDue(step);
     }
-    if (nextSyncNanos <= turn.nowNanos()) {
-      nextSyncNanos = turn.in(config.syncIntervalMillis());
+    if (nextSyncNanos <= step.nowNanos()) {
+      nextSyncNanos = step.in(config.syncIntervalMillis());
       if (!leaving) {
-        MemberEntry peer = sync.periodic(turn);
+        MemberEntry peer = sync.periodic(step);
         if (peer != null) {
-          catchUp.periodic(turn, peer);
+          catchUp.periodic(step, peer);
         }
       }
     }
-    if (nextGossipNanos <= turn.nowNanos() && hasNews()) {
-      nextGossipNanos = turn.in(config.gossipIntervalMillis());
-      gossip(turn);
+    if (nextGossipNanos <= step.nowNanos() && hasGossip()) {
+      nextGossipNanos = step.in(config.gossipIntervalMillis());
+      gossip(step);
     }
-    if (leaveNanos <= turn.nowNanos()) {
-      silent = true;
-      turn.out().emit(new GossipEvent.LeaveComplete(members.selfView(), "departure announced"));
+    if (leaveNanos <= step.nowNanos()) {
+      stopped = true;
+      step.out().emit(new GossipEvent.LeaveComplete(members.selfView(), "departure announced"));
     }
   }
 
-  private void eachInterval(Turn turn) {
-    contacts.tick(turn);
-    if (agenda.gone) {
-      members.forgetDeparted(turn);
+  private void eachInterval(Step step) {
+    reconnector.tick(step);
+    if (schedule.gone) {
+      members.forgetDeparted(step);
     }
-    if (agenda.aging) {
-      sync.collect(turn);
+    if (schedule.aging) {
+      sync.collect(step);
     }
-    if (agenda.kept) {
+    if (schedule.broadcastsRetained) {
       broadcasts.expire();
     }
   }
 
-  private void gossip(Turn turn) {
-    tellSome(turn);
+  private void gossip(Step step) {
+    gossipToSample(step);
     // A datagram holds about four signed records. Without extra fanout, churn would replace them
     // before they spread, and missed peers would wait for the owner's next change.
-    if (news.recordsQueueUp()) {
-      tellSome(turn);
+    if (updates.recordsBacklogged()) {
+      gossipToSample(step);
     }
     if (!leaving) {
-      pulls.send(turn);
+      pulls.send(step);
     }
   }
 
-  private void tellSome(Turn turn) {
-    for (MemberEntry peer : members.roster().sample(config.gossipNodes(), random, e -> true)) {
-      if (agenda.tidings()) {
-        outbox.datagram(turn, peer, new Body.News(), null);
+  private void gossipToSample(Step step) {
+    for (MemberEntry peer : members.index().sample(config.gossipNodes(), random, e -> true)) {
+      if (schedule.hasGossip()) {
+        outbox.datagram(step, peer, new Body.News(), null);
       }
     }
   }

@@ -14,80 +14,55 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An input to {@link GossipCore}.
- */
+/** An input to {@link GossipCore}. */
 @SuppressWarnings("ArrayRecordComponent") // never compared or modified
 public sealed interface GossipInput {
 
-  /**
-   * Maximum size of a record key in UTF-8.
-   */
+  /** Maximum size of a record key in UTF-8. */
   int MAX_KEY_BYTES = 256;
 
-  /**
-   * Maximum size of a record value.
-   */
+  /** Maximum size of a record value. */
   int MAX_VALUE_BYTES = 65_536;
 
-  /**
-   * Maximum number of labels per member.
-   */
+  /** Maximum number of labels per member. */
   int MAX_LABELS = 64;
 
-  /**
-   * Maximum size of a label's key or value in UTF-8.
-   */
+  /** Maximum size of a label's key or value in UTF-8. */
   int MAX_LABEL_BYTES = 256;
 
-  /**
-   * Maximum query timeout.
-   */
+  /** Maximum query timeout. */
   long MAX_QUERY_MILLIS = 60_000;
 
-  /**
-   * The core's deadline has passed. Early or duplicate timers are harmless.
-   */
+  /** The core's deadline has passed. Early or duplicate timers are harmless. */
   record Timer() implements GossipInput {}
 
   /**
    * A decrypted datagram. Malformed ones are counted and dropped.
+   *
    * @param sender the node that encrypted it; must match the sender named in the message
    */
   record DatagramReceived(PeerAddress from, NodeId sender, byte[] payload) implements GossipInput {}
 
-  /**
-   * An authenticated link to the peer opened.
-   */
+  /** An authenticated link to the peer opened. */
   record LinkUp(NodeId peer) implements GossipInput {}
 
-  /**
-   * The link to the peer closed.
-   */
+  /** The link to the peer closed. */
   record LinkDown(NodeId peer, String cause) implements GossipInput {}
 
-  /**
-   * A message on a link's gossip channel.
-   */
+  /** A message on a link's gossip channel. */
   record LinkMessage(NodeId peer, byte[] payload) implements GossipInput {}
 
-  /**
-   * Adds seeds. Each is retried indefinitely while no live member has its address.
-   */
+  /** Adds seeds. Each is retried indefinitely while no live member has its address. */
   record Join(List<PeerAddress> seeds) implements GossipInput {
     public Join {
       seeds = List.copyOf(seeds);
     }
   }
 
-  /**
-   * Leaves gracefully. After {@link GossipEvent.LeaveComplete}, the core ignores all input.
-   */
+  /** Leaves gracefully. After {@link GossipEvent.LeaveComplete}, the core ignores all input. */
   record Leave() implements GossipInput {}
 
-  /**
-   * Marks a failed member as left, cluster-wide. A live member refutes this.
-   */
+  /** Marks a failed member as left, cluster-wide. A live member refutes this. */
   record ForceLeave(NodeId peer) implements GossipInput {}
 
   /**
@@ -96,9 +71,7 @@ public sealed interface GossipInput {
    */
   record BeginAnew() implements GossipInput {}
 
-  /**
-   * Writes a local record. Keys that begin with '@' are reserved.
-   */
+  /** Writes a local record. Keys that begin with '@' are reserved. */
   record PutRecord(String key, byte[] value) implements GossipInput {
     public PutRecord {
       checkKey(key);
@@ -115,18 +88,14 @@ public sealed interface GossipInput {
     }
   }
 
-  /**
-   * Deletes a local record if it exists.
-   */
+  /** Deletes a local record if it exists. */
   record RemoveRecord(String key) implements GossipInput {
     public RemoveRecord {
       checkKey(key);
     }
   }
 
-  /**
-   * Replaces this node's labels.
-   */
+  /** Replaces this node's labels. */
   record SetLabels(SortedMap<String, String> labels) implements GossipInput {
     public SetLabels {
       if (labels.size() > MAX_LABELS) {
@@ -148,9 +117,10 @@ public sealed interface GossipInput {
   /**
    * Broadcasts a user event to the current members. Results in {@link GossipEvent.Fired} or {@link
    * GossipEvent.NotFired}.
+   *
    * @param ticket the caller's correlation ID
    * @param name 1 to 128 bytes of UTF-8 without control characters; at most 512 bytes together with
-   * the payload
+   *     the payload
    */
   record FireEvent(long ticket, String name, byte[] payload) implements GossipInput {
     public FireEvent {
@@ -161,9 +131,10 @@ public sealed interface GossipInput {
 
   /**
    * Sends a query. Results in {@link GossipEvent.QueryEnded} or {@link GossipEvent.NotFired}.
+   *
    * @param ticket the caller's correlation ID
    * @param name as for an event; at most 512 bytes together with the payload and filter (8 bytes
-   * per node, and 8 of overhead per label)
+   *     per node, and 8 of overhead per label)
    * @param timeoutMillis at most {@link #MAX_QUERY_MILLIS}; 0 for a default based on cluster size
    */
   record Ask(long ticket, String name, byte[] payload, QueryFilter whom, long timeoutMillis)
@@ -200,16 +171,12 @@ public sealed interface GossipInput {
       }
     }
 
-    /**
-     * Acknowledges receipt; a response may follow.
-     */
+    /** Acknowledges receipt; a response may follow. */
     public static Answer acknowledges(Query query) {
       return new Answer(query, Body.Reply.Kind.ACK, null);
     }
 
-    /**
-     * Creates the final reply; a null payload means no response.
-     */
+    /** Creates the final reply; a null payload means no response. */
     public static Answer of(Query query, byte @Nullable [] answer) {
       return new Answer(
           query,
@@ -218,9 +185,7 @@ public sealed interface GossipInput {
     }
   }
 
-  /**
-   * This node's advertised address changed.
-   */
+  /** This node's advertised address changed. */
   record AddressChanged(PeerAddress address) implements GossipInput {}
 
   private static void checkUserItem(

@@ -13,29 +13,25 @@ import org.jspecify.annotations.Nullable;
  * most are small, so this is an array, indexed only when large.
  */
 final class History {
-  private static final int INDEXED = 16;
+  private static final int INDEX_THRESHOLD = 16;
 
-  private static final Held[] NONE = {};
+  private static final Entry[] NONE = {};
 
-  /**
-   * A change and its timestamp: the deletion time for a tombstone, otherwise the arrival time.
-   */
-  record Held(RecordItem item, long sinceNanos) {
-    /**
-     * Adds a tombstone's age, so that forwarding does not extend its lifetime.
-     */
+  /** A change and its timestamp: the deletion time for a tombstone, otherwise the arrival time. */
+  record Entry(RecordItem item, long sinceNanos) {
+    /** Adds a tombstone's age, so that forwarding does not extend its lifetime. */
     RecordItem aged(long nowNanos) {
-      int age = Math.clamp((nowNanos - sinceNanos) / Turn.NANOS_PER_SECOND, 0, Integer.MAX_VALUE);
+      int age = Math.clamp((nowNanos - sinceNanos) / Step.NANOS_PER_SECOND, 0, Integer.MAX_VALUE);
       return item.value() != null
           ? item
           : new RecordItem(item.key(), item.version(), null, item.signature(), age);
     }
   }
 
-  private Held[] held = NONE;
+  private Entry[] held = NONE;
   private int size;
   private int bytes;
-  private @Nullable TreeMap<String, Held> byKey;
+  private @Nullable TreeMap<String, Entry> byKey;
 
   History() {}
 
@@ -50,9 +46,7 @@ final class History {
     return size;
   }
 
-  /**
-   * The total size of the values after adding this change.
-   */
+  /** The total size of the values after adding this change. */
   int bytesWith(RecordItem item) {
     return bytes + bytes(item) - bytes(get(item.key()));
   }
@@ -66,31 +60,29 @@ final class History {
     return size == 0 ? null : held[size - 1].item();
   }
 
-  /**
-   * Like the other lists, a view that is valid until the next change.
-   */
-  List<Held> all() {
+  /** Like the other lists, a view that is valid until the next change. */
+  List<Entry> all() {
     return from(0);
   }
 
-  List<Held> above(long version) {
-    return from(upTo(version));
+  List<Entry> above(long version) {
+    return from(countUpTo(version));
   }
 
-  private List<Held> from(int index) {
+  private List<Entry> from(int index) {
     return Arrays.asList(held).subList(index, size);
   }
 
-  List<Held> upToAndAt(long version) {
-    return Arrays.asList(held).subList(0, upTo(version));
+  List<Entry> atOrBelow(long version) {
+    return Arrays.asList(held).subList(0, countUpTo(version));
   }
 
   @Nullable RecordItem get(String key) {
-    Held found = find(key);
+    Entry found = find(key);
     return found == null ? null : found.item();
   }
 
-  private @Nullable Held find(String key) {
+  private @Nullable Entry find(String key) {
     if (byKey != null) {
       return byKey.get(key);
     }
@@ -102,24 +94,22 @@ final class History {
     return null;
   }
 
-  /**
-   * Appends the highest version, and returns the change that it replaces.
-   */
+  /** Appends the highest version, and returns the change that it replaces. */
   @Nullable RecordItem add(RecordItem item, long sinceNanos) {
     bytes = bytesWith(item);
-    Held before = find(item.key());
+    Entry before = find(item.key());
     if (before != null) {
-      int index = upTo(before.item().version()) - 1;
+      int index = countUpTo(before.item().version()) - 1;
       System.arraycopy(held, index + 1, held, index, --size - index);
     }
     if (size == held.length) {
       held = Arrays.copyOf(held, size + 1 + size / 2);
     }
-    Held added = new Held(item, sinceNanos);
+    Entry added = new Entry(item, sinceNanos);
     held[size++] = added;
     if (byKey != null) {
       byKey.put(item.key(), added);
-    } else if (size >= INDEXED) {
+    } else if (size >= INDEX_THRESHOLD) {
       byKey = new TreeMap<>();
       for (int i = 0; i < size; i++) {
         byKey.put(held[i].item().key(), held[i]);
@@ -128,12 +118,10 @@ final class History {
     return before == null ? null : before.item();
   }
 
-  /**
-   * Removes and returns the first {@code atMost} matches at or below a version.
-   */
-  List<RecordItem> removeUpTo(long version, int atMost, Predicate<Held> filter) {
+  /** Removes and returns the first {@code atMost} matches at or below a version. */
+  List<RecordItem> removeUpTo(long version, int atMost, Predicate<Entry> filter) {
     List<RecordItem> removed = new ArrayList<>();
-    int end = upTo(version);
+    int end = countUpTo(version);
     int kept = 0;
     for (int i = 0; i < size; i++) {
       if (i < end && removed.size() < atMost && filter.test(held[i])) {
@@ -158,10 +146,8 @@ final class History {
     byKey = null;
   }
 
-  /**
-   * Counts the changes at or below a version.
-   */
-  private int upTo(long version) {
+  /** Counts the changes at or below a version. */
+  private int countUpTo(long version) {
     int low = 0;
     int high = size;
     while (low < high) {

@@ -13,35 +13,25 @@ import org.jspecify.annotations.Nullable;
  * Keys and values are adjacent, so a lookup costs one cache miss.
  */
 final class IdTable<V> {
-  private static final int SMALLEST = 8;
+  private static final int MIN_SLOTS = 8;
   private static final int GOLDEN = 0x9E3779B9;
-  private static final Object[] NO_PAIRS = new Object[2 * SMALLEST];
-  private static final int[] NO_PLACES = {};
+  private static final Object[] NO_PAIRS = new Object[2 * MIN_SLOTS];
+  private static final int[] NO_POSITIONS = {};
 
-  /**
-   * Interleaved keys and values. The slot count is a power of two, at most 75% full.
-   */
+  /** Interleaved keys and values. The slot count is a power of two, at most 75% full. */
   private Object[] pairs = NO_PAIRS;
 
-  /**
-   * Cached, like the shift, because reading the array's length would be a second cache miss.
-   */
-  private int mask = SMALLEST - 1;
+  /** Cached, like the shift, because reading the array's length would be a second cache miss. */
+  private int mask = MIN_SLOTS - 1;
 
-  /**
-   * Right shift that maps a hash to a slot.
-   */
-  private int shift = shift(SMALLEST);
+  /** Right shift that maps a hash to a slot. */
+  private int shift = shift(MIN_SLOTS);
 
-  /**
-   * Each occupied slot's index in {@link #order}.
-   */
-  private int[] places = NO_PLACES;
+  /** Each occupied slot's index in {@link #order}. */
+  private int[] positions = NO_POSITIONS;
 
-  /**
-   * Occupied slots in iteration order.
-   */
-  private int[] order = NO_PLACES;
+  /** Occupied slots in iteration order. */
+  private int[] order = NO_POSITIONS;
 
   private int size;
 
@@ -53,9 +43,7 @@ final class IdTable<V> {
     return size == 0;
   }
 
-  /**
-   * A read-only view, valid until the next change.
-   */
+  /** A read-only view, valid until the next change. */
   List<V> values() {
     return new Values();
   }
@@ -72,9 +60,7 @@ final class IdTable<V> {
     }
   }
 
-  /**
-   * Null for a free slot.
-   */
+  /** Null for a free slot. */
   private @Nullable NodeId id(int slot) {
     return (NodeId) pairs[2 * slot];
   }
@@ -89,9 +75,7 @@ final class IdTable<V> {
     return (V) pairs[2 * slot(id) + 1];
   }
 
-  /**
-   * Returns true if the key is new.
-   */
+  /** Returns true if the key is new. */
   boolean put(NodeId id, V value) {
     int slot = slot(id);
     if (id(slot) != null) {
@@ -99,10 +83,10 @@ final class IdTable<V> {
       return false;
     }
     if (size == order.length) {
-      order = Arrays.copyOf(order, Math.max(SMALLEST / 2, size + size / 2));
+      order = Arrays.copyOf(order, Math.max(MIN_SLOTS / 2, size + size / 2));
     }
-    if (places == NO_PLACES || 4 * (size + 1) > 3 * places.length) {
-      grow(places == NO_PLACES ? SMALLEST : 2 * places.length);
+    if (positions == NO_POSITIONS || 4 * (size + 1) > 3 * positions.length) {
+      grow(positions == NO_POSITIONS ? MIN_SLOTS : 2 * positions.length);
       slot = slot(id);
     }
     fill(slot, id, value, size);
@@ -115,16 +99,14 @@ final class IdTable<V> {
     pairs = new Object[2 * slots];
     mask = slots - 1;
     shift = shift(slots);
-    places = new int[slots];
-    for (int place = 0; place < size; place++) {
-      NodeId id = (NodeId) before[2 * order[place]];
-      fill(slot(id), id, before[2 * order[place] + 1], place);
+    positions = new int[slots];
+    for (int position = 0; position < size; position++) {
+      NodeId id = (NodeId) before[2 * order[position]];
+      fill(slot(id), id, before[2 * order[position] + 1], position);
     }
   }
 
-  /**
-   * Moves the last entry into the removed one's position in the iteration order.
-   */
+  /** Moves the last entry into the removed one's position in the iteration order. */
   @Nullable V remove(NodeId id) {
     int slot = slot(id);
     if (id(slot) == null) {
@@ -133,21 +115,19 @@ final class IdTable<V> {
     V removed = value(slot);
     size--;
     int last = order[size];
-    order[places[slot]] = last;
-    places[last] = places[slot];
-    close(slot);
+    order[positions[slot]] = last;
+    positions[last] = positions[slot];
+    closeGap(slot);
     return removed;
   }
 
-  /**
-   * Backward-shift deletion.
-   */
-  private void close(int hole) {
+  /** Backward-shift deletion. */
+  private void closeGap(int hole) {
     int free = hole;
     int next = (free + 1) & mask;
     for (NodeId id = id(next); id != null; id = id(next)) {
-      if (((next - home(id)) & mask) >= ((next - free) & mask)) {
-        fill(free, id, pairs[2 * next + 1], places[next]);
+      if (((next - homeSlot(id)) & mask) >= ((next - free) & mask)) {
+        fill(free, id, pairs[2 * next + 1], positions[next]);
         free = next;
       }
       next = (next + 1) & mask;
@@ -155,25 +135,23 @@ final class IdTable<V> {
     Arrays.fill(pairs, 2 * free, 2 * free + 2, null);
   }
 
-  /**
-   * Returns the ID's slot, or the free slot where it belongs.
-   */
+  /** Returns the ID's slot, or the free slot where it belongs. */
   private int slot(NodeId id) {
-    int slot = home(id);
+    int slot = homeSlot(id);
     for (NodeId there = id(slot); there != null && !there.equals(id); there = id(slot)) {
       slot = (slot + 1) & mask;
     }
     return slot;
   }
 
-  private void fill(int slot, NodeId id, Object value, int place) {
+  private void fill(int slot, NodeId id, Object value, int position) {
     pairs[2 * slot] = id;
     pairs[2 * slot + 1] = value;
-    places[slot] = place;
-    order[place] = slot;
+    positions[slot] = position;
+    order[position] = slot;
   }
 
-  private int home(NodeId id) {
+  private int homeSlot(NodeId id) {
     return (id.hashCode() * GOLDEN) >>> shift;
   }
 

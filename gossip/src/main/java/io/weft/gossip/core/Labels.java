@@ -39,9 +39,7 @@ final class Labels {
     out.write(bytes);
   }
 
-  /**
-   * Truncates malformed input instead of throwing.
-   */
+  /** Truncates malformed input instead of throwing. */
   static SortedMap<String, String> decode(byte[] value) {
     TreeMap<String, String> labels = new TreeMap<>();
     ByteBuffer in = ByteBuffer.wrap(value);
@@ -56,9 +54,7 @@ final class Labels {
     return labels;
   }
 
-  /**
-   * Returns -1 at the end of input.
-   */
+  /** Returns -1 at the end of input. */
   private static int number(ByteBuffer in) {
     return in.remaining() < Short.BYTES ? -1 : Short.toUnsignedInt(in.getShort());
   }

@@ -20,9 +20,7 @@ final class LocalHealth {
     score = Math.max(0, score - 1);
   }
 
-  /**
-   * The timeout multiplier; 1 when healthy.
-   */
+  /** The timeout multiplier; 1 when healthy. */
   int factor() {
     return 1 + score;
   }

@@ -16,16 +16,14 @@ final class MemberEntry {
 
   private static final float NONE = -1;
 
-  /**
-   * EWMA weight of a new RTT sample.
-   */
+  /** EWMA weight of a new RTT sample. */
   private static final float WEIGHT = 0.2f;
 
   MemberItem item;
 
   // Maintained by MemberIndex.
-  @Nullable Plight plight;
-  int place = -1;
+  @Nullable FailureState failureState;
+  int position = -1;
 
   long heardNanos = NEVER;
 
@@ -40,16 +38,12 @@ final class MemberEntry {
 
   // Whether UDP seems blocked, and how many consecutive acks contradict that.
   boolean linkOnly;
-  byte contrary;
+  byte contraryAcks;
 
-  /**
-   * Whether it has acknowledged this node's current item, so messages can omit it.
-   */
+  /** Whether it has acknowledged this node's current item, so messages can omit it. */
   boolean introduced;
 
-  /**
-   * Whether it is queued in the current probe round.
-   */
+  /** Whether it is queued in the current probe round. */
   boolean inRound;
 
   MemberEntry(MemberItem item) {
@@ -65,36 +59,33 @@ final class MemberEntry {
   }
 
   @Nullable Suspicion suspicion() {
-    return plight instanceof Suspicion suspicion ? suspicion : null;
+    return failureState instanceof Suspicion suspicion ? suspicion : null;
   }
 
-  Gone gone() {
-    if (plight instanceof Gone gone) {
-      return gone;
+  Absence absence() {
+    if (failureState instanceof Absence absence) {
+      return absence;
     }
     throw new IllegalStateException(id() + " is not gone but " + item.state());
   }
 
-  /**
-   * The smoothed RTT, including outliers; -1 if unknown.
-   */
+  /** The smoothed RTT, including outliers; -1 if unknown. */
   float rttMillis() {
     return smoothedMillis;
   }
 
-  /**
-   * The smaller of the last two samples, since a new process responds slowly; -1 if unknown.
-   */
-  float wayMillis() {
+  /** The smaller of the last two samples, since a new process responds slowly; -1 if unknown. */
+  float pathRttMillis() {
     return secondLastMillis < 0 ? lastMillis : Math.min(lastMillis, secondLastMillis);
   }
 
   /**
    * Records an RTT sample.
+   *
    * @return the value for coordinates: the median of the last three samples, or the smaller of two,
-   * which filters out delay spikes (Ledlie et al., 2007)
+   *     which filters out delay spikes (Ledlie et al., 2007)
    */
-  double measured(double millis) {
+  double addSample(double millis) {
     float newest = (float) millis;
     smoothedMillis =
         smoothedMillis < 0 ? newest : smoothedMillis + WEIGHT * (newest - smoothedMillis);
@@ -110,7 +101,7 @@ final class MemberEntry {
         : Math.max(Math.min(newest, a), Math.min(Math.max(newest, a), b));
   }
 
-  void told(Coordinate coordinate) {
+  void setCoordinate(Coordinate coordinate) {
     axesBits = coordinate.axesBits();
     restBits = coordinate.restBits();
   }
@@ -119,17 +110,15 @@ final class MemberEntry {
     return restBits == 0 ? null : Coordinate.ofBits(axesBits, restBits);
   }
 
-  /**
-   * Discards measurements after a move or restart.
-   */
-  void forgetWay() {
+  /** Discards measurements after a move or restart. */
+  void resetPath() {
     smoothedMillis = NONE;
     lastMillis = NONE;
     secondLastMillis = NONE;
     axesBits = 0;
     restBits = 0;
     linkOnly = false;
-    contrary = 0;
+    contraryAcks = 0;
   }
 
   boolean heardWithin(long nowNanos, long nanos) {

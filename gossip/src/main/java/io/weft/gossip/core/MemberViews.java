@@ -5,9 +5,7 @@ import io.weft.gossip.wire.MemberItem;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Builds public {@link Member} snapshots, adding labels and record versions.
- */
+/** Builds public {@link Member} snapshots, adding labels and record versions. */
 final class MemberViews {
   private static final double MICROS = 1_000;
 
@@ -17,20 +15,16 @@ final class MemberViews {
     this.store = store;
   }
 
-  /**
-   * Rounds to whole microseconds.
-   */
+  /** Rounds to whole microseconds. */
   static double micros(double millis) {
     return Math.round(millis * MICROS) / MICROS;
   }
 
   Member of(MemberEntry entry) {
-    return of(entry.item, micros(entry.wayMillis()), entry.linkOnly && entry.present());
+    return of(entry.item, micros(entry.pathRttMillis()), entry.linkOnly && entry.present());
   }
 
-  /**
-   * Pass -1 for an unknown RTT.
-   */
+  /** Pass -1 for an unknown RTT. */
   Member of(MemberItem item, double rttMillis, boolean degraded) {
     OwnerRecords records = store.get(item.id());
     long version = records == null ? 0 : records.head();

@@ -9,27 +9,23 @@ import org.jspecify.annotations.Nullable;
  * misses per ack.
  */
 final class OpenProbes {
-  /**
-   * Late acks still give an RTT sample for this many probe intervals.
-   */
+  /** Late acks still give an RTT sample for this many probe intervals. */
   private static final int LATE_INTERVALS = 4;
 
   /** A round trip this long is measured and awaited, however short the probe interval. */
   static final long LONG_PATH_MILLIS = 2_000;
 
   private final long lateNanos;
-  private final Agenda agenda;
+  private final Schedule schedule;
   private @Nullable Probe first;
 
-  OpenProbes(long probeIntervalMillis, Agenda agenda) {
+  OpenProbes(long probeIntervalMillis, Schedule schedule) {
     this.lateNanos =
-        Math.max(LATE_INTERVALS * probeIntervalMillis, LONG_PATH_MILLIS) * Turn.NANOS_PER_MILLI;
-    this.agenda = agenda;
+        Math.max(LATE_INTERVALS * probeIntervalMillis, LONG_PATH_MILLIS) * Step.NANOS_PER_MILLI;
+    this.schedule = schedule;
   }
 
-  /**
-   * The sequence number must be the highest so far.
-   */
+  /** The sequence number must be the highest so far. */
   void add(Probe probe) {
     Probe last = first;
     if (last == null) {
@@ -40,7 +36,7 @@ final class OpenProbes {
       }
       last.next = probe;
     }
-    agenda.openProbesNanos = Math.min(agenda.openProbesNanos, probe.directNanos);
+    schedule.openProbesNanos = Math.min(schedule.openProbesNanos, probe.directNanos);
   }
 
   @Nullable Probe find(long sequence) {
@@ -63,43 +59,37 @@ final class OpenProbes {
         before.next = probe.next;
       }
     }
-    reckon();
+    updateDeadline();
   }
 
-  /**
-   * Whether an active probe targets the suspect's current incarnation.
-   */
-  boolean ask(MemberEntry suspect) {
+  /** Whether an active probe targets the suspect's current incarnation. */
+  boolean isProbing(MemberEntry suspect) {
     for (Probe p = first; p != null; p = p.next) {
-      if (p.asks(suspect)) {
+      if (p.isProbing(suspect)) {
         return true;
       }
     }
     return false;
   }
 
-  /**
-   * Returns the probes that are due for indirect probing.
-   */
+  /** Returns the probes that are due for indirect probing. */
   List<Probe> indirect(long nowNanos) {
     List<Probe> found = new ArrayList<>();
     for (Probe p = first; p != null; p = p.next) {
-      if (!p.asked && p.directNanos <= nowNanos) {
+      if (!p.indirectSent && p.directNanos <= nowNanos) {
         found.add(p);
       }
     }
     return found;
   }
 
-  /**
-   * Marks and returns newly timed-out probes, and drops those too old even for a late ack.
-   */
+  /** Marks and returns newly timed-out probes, and drops those too old even for a late ack. */
   List<Probe> expire(long nowNanos) {
     List<Probe> found = new ArrayList<>();
     Probe kept = null;
     for (Probe p = first; p != null; p = p.next) {
-      if (!p.over && p.finalNanos <= nowNanos) {
-        p.over = true;
+      if (!p.timedOut && p.finalNanos <= nowNanos) {
+        p.timedOut = true;
         found.add(p);
       }
       if (p.finalNanos + lateNanos > nowNanos) {
@@ -110,16 +100,20 @@ final class OpenProbes {
         kept.next = p.next;
       }
     }
-    reckon();
+    updateDeadline();
     return found;
   }
 
-  private void reckon() {
+  private void updateDeadline() {
     long due = Long.MAX_VALUE;
     for (Probe p = first; p != null; p = p.next) {
       due =
-          Math.min(due, p.over ? p.finalNanos + lateNanos : p.asked ? p.finalNanos : p.directNanos);
+          Math.min(
+              due,
+              p.timedOut
+                  ? p.finalNanos + lateNanos
+                  : p.indirectSent ? p.finalNanos : p.directNanos);
     }
-    agenda.openProbesNanos = due;
+    schedule.openProbesNanos = due;
   }
 }

@@ -2,7 +2,7 @@ package io.weft.gossip.core;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import io.weft.gossip.core.History.Held;
+import io.weft.gossip.core.History.Entry;
 import io.weft.gossip.signing.OwnerKey;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.gossip.wire.GossipCodec;
@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  * #gcVersion} may have been collected, so a peer behind that point also receives the list of live
  * versions. Thus deleted records never linger or return (INV-SYN-2), and versions never decrease
  * (INV-SYN-1).
+ *
  * <p>The owner signs every change. The newest is kept even if it is a tombstone, so the head is
  * always a signed version.
+ *
  * <p>An instance either belongs to a store, which it notifies of changes, or is a shared read-only
  * snapshot.
  */
 final class OwnerRecords {
-  /**
-   * Includes tombstones.
-   */
+  /** Includes tombstones. */
   static final int MAX_RECORDS = 16_384;
 
   /**
@@ -43,34 +43,22 @@ final class OwnerRecords {
    */
   static final int MAX_HELD_BYTES = 64 * OwnerQuota.MAX_BYTES;
 
-  /**
-   * About a minute of pulls.
-   */
-  private static final int MAX_ASKED_IN_VAIN = 100;
+  /** About a minute of pulls. */
+  private static final int MAX_FAILED_PULLS = 100;
 
-  /**
-   * Tombstones evicted at once when full, to amortize the scan.
-   */
-  private static final int ROOM = 1_024;
+  /** Tombstones evicted at once when full, to amortize the scan. */
+  private static final int EVICTION_BATCH = 1_024;
 
-  /**
-   * Upper bound on a delta's size without records and live versions.
-   */
+  /** Upper bound on a delta's size without records and live versions. */
   private static final int DELTA_BYTES = 110;
 
-  /**
-   * Upper bound on the tag and length of the owner's key.
-   */
+  /** Upper bound on the tag and length of the owner's key. */
   private static final int KEY_FRAME_BYTES = 4;
 
-  /**
-   * Upper bound on the tags and lengths of the live versions.
-   */
+  /** Upper bound on the tags and lengths of the live versions. */
   private static final int SWEEP_FRAME_BYTES = 8;
 
-  /**
-   * Receives each visible change; the value is null for a deletion.
-   */
+  /** Receives each visible change; the value is null for a deletion. */
   interface Changes {
     void changed(String key, byte @Nullable [] value);
   }
@@ -80,34 +68,26 @@ final class OwnerRecords {
   private long head;
   private long gcVersion;
   private final History history;
-  private final Leftovers leftovers;
+  private final StaleRecords stale;
   private long knownHead;
 
-  private int askedInVain;
+  private int failedPulls;
   private int tombstones;
 
-  /**
-   * The same for all generations; null until the first record arrives.
-   */
+  /** The same for all generations; null until the first record arrives. */
   private @Nullable OwnerKey ownerKey;
 
-  /**
-   * Sum of the hashes of this generation's live records; equal on replicas with the same head.
-   */
-  private long content;
+  /** Sum of the hashes of this generation's live records; equal on replicas with the same head. */
+  private long contentHash;
 
   private final @Nullable RecordStore store;
 
-  /**
-   * Contribution to the bucket hash. The store maintains this and the next two fields.
-   */
-  long summed;
+  /** Contribution to the bucket hash. The store maintains this and the next two fields. */
+  long bucketHash;
 
   int tracked;
 
-  /**
-   * Increases on each change, and is unique within the store.
-   */
+  /** Increases on each change, and is unique within the store. */
   long revision;
 
   OwnerRecords(NodeId owner, long generation, RecordStore store) {
@@ -115,12 +95,10 @@ final class OwnerRecords {
     this.generation = generation;
     this.store = store;
     this.history = new History();
-    this.leftovers = new Leftovers();
+    this.stale = new StaleRecords();
   }
 
-  /**
-   * Copies into a store, or into a read-only snapshot if {@code store} is null.
-   */
+  /** Copies into a store, or into a read-only snapshot if {@code store} is null. */
   OwnerRecords(OwnerRecords other, @Nullable RecordStore store) {
     this.owner = other.owner;
     this.store = store;
@@ -128,16 +106,16 @@ final class OwnerRecords {
     head = other.head;
     gcVersion = other.gcVersion;
     history = new History(other.history);
-    leftovers = new Leftovers(other.leftovers);
+    stale = new StaleRecords(other.stale);
     knownHead = other.knownHead;
     tombstones = other.tombstones;
     ownerKey = other.ownerKey;
-    content = other.content;
-    summed = other.summed;
+    contentHash = other.contentHash;
+    bucketHash = other.bucketHash;
   }
 
-  boolean belongsTo(RecordStore asked) {
-    return store == asked;
+  boolean belongsTo(RecordStore candidate) {
+    return store == candidate;
   }
 
   private RecordStore store() {
@@ -159,57 +137,49 @@ final class OwnerRecords {
     return head;
   }
 
-  long leftoverDeadlineNanos() {
-    return leftovers.deadlineNanos();
+  long staleDeadlineNanos() {
+    return stale.deadlineNanos();
   }
 
   @Nullable OwnerKey ownerKey() {
     return ownerKey;
   }
 
-  /**
-   * Excludes the newest change, which is never collected.
-   */
-  int passingTombstones() {
+  /** Excludes the newest change, which is never collected. */
+  int collectableTombstones() {
     RecordItem last = history.last();
     return tombstones - (last != null && last.value() == null ? 1 : 0);
   }
 
   OwnerDigest digest() {
-    return new OwnerDigest(owner, generation, head, gcVersion, content);
+    return new OwnerDigest(owner, generation, head, gcVersion, contentHash);
   }
 
-  /**
-   * Whether records are missing. Every owner has at least one, so an empty replica is behind.
-   */
+  /** Whether records are missing. Every owner has at least one, so an empty replica is behind. */
   boolean behind() {
     return head == 0 || head < knownHead;
   }
 
-  /**
-   * Whether a peer has the same generation and head, but different content.
-   */
+  /** Whether a peer has the same generation and head, but different content. */
   boolean differs(OwnerDigest other) {
     return other.generation() == generation
         && other.head() == head
         && other.content() != 0
-        && other.content() != content;
+        && other.content() != contentHash;
   }
 
-  /**
-   * On the owner: whether a peer claims state that the owner did not write.
-   */
-  boolean disputedBy(OwnerDigest other) {
+  /** On the owner: whether a peer claims state that the owner did not write. */
+  boolean conflictsWith(OwnerDigest other) {
     boolean ahead = other.head() > head || other.gcVersion() > head;
     return other.generation() == generation && (ahead || differs(other));
   }
 
   /** Whether a delta of this generation can change anything. */
-  boolean newsIn(OwnerDelta delta) {
+  boolean advancedBy(OwnerDelta delta) {
     return delta.head() > head || delta.gcVersion() > gcVersion;
   }
 
-  void heardOf(long otherGeneration, long otherHead) {
+  void observeHead(long otherGeneration, long otherHead) {
     if (otherGeneration == generation) {
       knownHead = Math.max(knownHead, otherHead);
       changed();
@@ -219,9 +189,9 @@ final class OwnerRecords {
   /**
    * Counts a pull. Advertised heads are unsigned, so one is discarded after many fruitless pulls.
    */
-  void asked() {
-    if (++askedInVain > MAX_ASKED_IN_VAIN) {
-      askedInVain = 0;
+  void countPull() {
+    if (++failedPulls > MAX_FAILED_PULLS) {
+      failedPulls = 0;
       knownHead = head;
       changed();
     }
@@ -229,7 +199,7 @@ final class OwnerRecords {
 
   NavigableMap<String, byte[]> visible(String keyPrefix) {
     TreeMap<String, byte[]> values = new TreeMap<>();
-    leftovers.items().forEach(item -> collect(item, keyPrefix, values));
+    stale.items().forEach(item -> collect(item, keyPrefix, values));
     history.all().forEach(held -> collect(held.item(), keyPrefix, values));
     return values;
   }
@@ -249,13 +219,14 @@ final class OwnerRecords {
   byte @Nullable [] value(String key) {
     RecordItem item = history.get(key);
     if (item == null) {
-      item = leftovers.get(key);
+      item = stale.get(key);
     }
     return item == null ? null : item.value();
   }
 
   /**
    * Writes a local record, evicting the oldest tombstones early if necessary.
+   *
    * @throws IllegalStateException if there are too many live records
    */
   void write(long nowNanos, String key, byte @Nullable [] value) {
@@ -267,7 +238,7 @@ final class OwnerRecords {
       throw new IllegalStateException(
           "this node already has " + MAX_RECORDS + " records; cannot add '" + key + "'");
     }
-    hold(nowNanos, item);
+    append(nowNanos, item);
     knownHead = head;
     changed();
   }
@@ -276,34 +247,33 @@ final class OwnerRecords {
    * Rewrites the local records in a new generation. Recent deletions are repeated, or a peer that
    * missed one would keep showing the stale value.
    */
-  void rebirth(long nowNanos, long newGeneration) {
-    List<Held> before = List.copyOf(history.all());
+  void republish(long nowNanos, long newGeneration) {
+    List<Entry> before = List.copyOf(history.all());
     clear(newGeneration);
-    leftovers.clear();
-    for (Held held : before) {
+    stale.clear();
+    for (Entry held : before) {
       RecordItem item = held.item();
       if (item.value() != null) {
         write(nowNanos, item.key(), item.value());
       }
     }
-    for (Held held : before) {
-      if (held.item().value() == null && nowNanos - held.sinceNanos() < store().patienceNanos()) {
+    for (Entry held : before) {
+      if (held.item().value() == null
+          && nowNanos - held.sinceNanos() < store().staleTimeoutNanos()) {
         write(held.sinceNanos(), held.item().key(), null); // keeps the tombstone's age
       }
     }
     changed();
   }
 
-  /**
-   * Moves to the owner's new generation; the current records become stale.
-   */
+  /** Moves to the owner's new generation; the current records become stale. */
   void supersede(long newGeneration, long deadlineNanos) {
     if (newGeneration <= generation) {
       return;
     }
-    leftovers.add(history.all().stream().map(Held::item).toList());
+    stale.add(history.all().stream().map(Entry::item).toList());
     clear(newGeneration);
-    leftovers.supersededUntil(deadlineNanos);
+    stale.supersededUntil(deadlineNanos);
     changed();
   }
 
@@ -313,17 +283,17 @@ final class OwnerRecords {
     gcVersion = 0;
     knownHead = 0;
     tombstones = 0;
-    content = 0;
+    contentHash = 0;
     history.clear();
   }
 
-  private void hold(long nowNanos, RecordItem item) {
-    askedInVain = 0;
-    RecordItem before = history.add(item, nowNanos - item.ageSeconds() * Turn.NANOS_PER_SECOND);
+  private void append(long nowNanos, RecordItem item) {
+    failedPulls = 0;
+    RecordItem before = history.add(item, nowNanos - item.ageSeconds() * Step.NANOS_PER_SECOND);
     tombstones -= before != null && before.value() == null ? 1 : 0;
     tombstones += item.value() == null ? 1 : 0;
-    content += Buckets.hash(item) - (before == null ? 0 : Buckets.hash(before));
-    leftovers.replaced(item.key());
+    contentHash += Buckets.hash(item) - (before == null ? 0 : Buckets.hash(before));
+    stale.replaced(item.key());
     head = Math.max(head, item.version());
   }
 
@@ -333,34 +303,31 @@ final class OwnerRecords {
    * change, since only changes are signed.
    */
   boolean continuedBy(OwnerDelta delta) {
-    return delta.base() <= head && (!sweptBy(delta) || (delta.upTo() > head && madeUp(delta)));
+    return delta.base() <= head
+        && (!sweptBy(delta) || (delta.upTo() > head && coversDeletions(delta)));
   }
 
   private boolean sweptBy(OwnerDelta delta) {
     return head > 0 && head < delta.gcVersion();
   }
 
-  /**
-   * Whether the live versions up to the delta's base are known.
-   */
-  private boolean madeUp(OwnerDelta delta) {
+  /** Whether the live versions up to the delta's base are known. */
+  private boolean coversDeletions(OwnerDelta delta) {
     Sweep sweep = delta.sweep();
     return delta.base() == 0 || (sweep != null && (sweep.live() != null || delta.base() == head));
   }
 
-  /**
-   * Applies a verified delta of this generation. Returns false if a gap precedes it.
-   */
+  /** Applies a verified delta of this generation. Returns false if a gap precedes it. */
   boolean apply(long nowNanos, OwnerDelta delta, @Nullable OwnerKey signedWith, Changes changes) {
-    boolean taken = take(nowNanos, delta, signedWith, changes);
-    if (taken && !behind() && !leftovers.outlastTheHead()) {
-      dropLeftovers(changes);
+    boolean taken = merge(nowNanos, delta, signedWith, changes);
+    if (taken && !behind() && !stale.keptAfterCatchUp()) {
+      dropStale(changes);
     }
     changed();
     return taken;
   }
 
-  private boolean take(
+  private boolean merge(
       long nowNanos, OwnerDelta delta, @Nullable OwnerKey signedWith, Changes changes) {
     knownHead = Math.max(knownHead, delta.head());
     if (!continuedBy(delta)) {
@@ -371,7 +338,7 @@ final class OwnerRecords {
       sweep(delta);
     }
     long before = head;
-    int leftBefore = leftovers.items().size();
+    int staleBefore = stale.items().size();
     for (RecordItem item : delta.records()) {
       if (item.version() > head) {
         // Tombstones that the owner has collected can be evicted to make room.
@@ -380,7 +347,7 @@ final class OwnerRecords {
           break; // the owner exceeded its limit; this is still a valid prefix
         }
         byte[] shown = value(item.key());
-        hold(nowNanos, item);
+        append(nowNanos, item);
         if (!Arrays.equals(shown, item.value())) {
           changes.changed(item.key(), item.value());
         }
@@ -389,8 +356,8 @@ final class OwnerRecords {
     // Capped at the head, since later tombstones may still arrive.
     gcVersion = Math.max(gcVersion, Math.min(delta.gcVersion(), head));
     // An ordinary write after the catch-up must not keep obsolete records alive.
-    boolean catchingUp = head > before && (behind() || leftovers.items().size() < leftBefore);
-    leftovers.heard(nowNanos + store().patienceNanos(), catchingUp);
+    boolean catchingUp = head > before && (behind() || stale.items().size() < staleBefore);
+    stale.onDelta(nowNanos + store().staleTimeoutNanos(), catchingUp);
     return true;
   }
 
@@ -411,16 +378,16 @@ final class OwnerRecords {
         history.removeUpTo(head, history.size(), held -> !keep.contains(held.item().version()));
     for (RecordItem item : swept) {
       tombstones -= item.value() == null ? 1 : 0;
-      content -= Buckets.hash(item);
+      contentHash -= Buckets.hash(item);
     }
-    leftovers.add(swept.stream().filter(item -> item.value() != null).toList());
+    stale.add(swept.stream().filter(item -> item.value() != null).toList());
   }
 
-  void dropLeftovers(Changes changes) {
-    if (leftovers.deadlineNanos() == Long.MAX_VALUE) {
+  void dropStale(Changes changes) {
+    if (stale.deadlineNanos() == Long.MAX_VALUE) {
       return;
     }
-    List<String> keys = leftovers.clear();
+    List<String> keys = stale.clear();
     changed();
     for (String key : keys) {
       if (history.get(key) == null) {
@@ -429,18 +396,16 @@ final class OwnerRecords {
     }
   }
 
-  /**
-   * If full, first evicts the oldest tombstones up to the given version.
-   */
+  /** If full, first evicts the oldest tombstones up to the given version. */
   private boolean hasRoom(String key, long upToVersion) {
     if (history.size() < MAX_RECORDS || history.get(key) != null) {
       return true;
     }
-    dropTombstones(upToVersion, ROOM, held -> true);
+    dropTombstones(upToVersion, EVICTION_BATCH, held -> true);
     return history.size() < MAX_RECORDS;
   }
 
-  private void dropTombstones(long upToVersion, int atMost, Predicate<Held> old) {
+  private void dropTombstones(long upToVersion, int atMost, Predicate<Entry> old) {
     for (RecordItem item :
         history.removeUpTo(
             upToVersion, atMost, held -> held.item().value() == null && old.test(held))) {
@@ -450,7 +415,7 @@ final class OwnerRecords {
   }
 
   void collectTombstones(long nowNanos, long ageNanos) {
-    if (passingTombstones() == 0) {
+    if (collectableTombstones() == 0) {
       return;
     }
     dropTombstones(head - 1, tombstones, held -> nowNanos - held.sinceNanos() >= ageNanos);
@@ -461,8 +426,9 @@ final class OwnerRecords {
    * Returns the changes after {@code from}, limited by the budget and the verification burst.
    * Returns null if the peer is ahead, or the budget cannot fit the header (plus one change, for a
    * sweep).
+   *
    * @param otherGc the peer's GC version; {@link Long#MAX_VALUE} if unknown, which disables
-   * sweeping
+   *     sweeping
    * @param otherContent the peer's content hash; 0 if unknown
    */
   @Nullable OwnerDelta delta(long from, long otherGc, long otherContent, int budgetBytes) {
@@ -470,20 +436,20 @@ final class OwnerRecords {
       return null;
     }
     Sweep sweep = null;
-    ByteString told =
+    ByteString encodedKey =
         from == 0 && ownerKey != null ? ByteString.copyFrom(ownerKey.encoded()) : null;
-    int bytes = DELTA_BYTES + (told == null ? 0 : told.size() + KEY_FRAME_BYTES);
+    int bytes = DELTA_BYTES + (encodedKey == null ? 0 : encodedKey.size() + KEY_FRAME_BYTES);
     if (from > 0 && from < gcVersion && otherGc < gcVersion) {
-      sweep = whatLivesUpTo(from, otherContent);
+      sweep = sweepUpTo(from, otherContent);
       bytes += SWEEP_FRAME_BYTES + versionBytes(sweep);
     }
     if (bytes > budgetBytes) {
       return null;
     }
     List<RecordItem> items = new ArrayList<>();
-    for (Held held : history.above(from)) {
+    for (Entry held : history.above(from)) {
       bytes += GossipCodec.sizeOf(held.item());
-      if (bytes > budgetBytes || items.size() == Notary.AT_ONCE) {
+      if (bytes > budgetBytes || items.size() == SignatureVerifier.BURST) {
         break;
       }
       items.add(store == null ? held.item() : held.aged(store.nowNanos()));
@@ -491,17 +457,17 @@ final class OwnerRecords {
     if (sweep != null && items.isEmpty()) {
       return null;
     }
-    return new OwnerDelta(owner, generation, from, head, gcVersion, sweep, items, told);
+    return new OwnerDelta(owner, generation, from, head, gcVersion, sweep, items, encodedKey);
   }
 
   /**
    * Lists the live versions up to {@code from}, unless the peer's content hash already matches
    * them.
    */
-  private Sweep whatLivesUpTo(long from, long otherContent) {
+  private Sweep sweepUpTo(long from, long otherContent) {
     long sum = 0;
     List<Long> live = new ArrayList<>();
-    for (Held held : history.upToAndAt(from)) {
+    for (Entry held : history.atOrBelow(from)) {
       sum += Buckets.hash(held.item());
       live.add(held.item().version());
     }

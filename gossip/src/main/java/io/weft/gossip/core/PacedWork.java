@@ -8,60 +8,52 @@ import java.util.random.RandomGenerator;
  * Rate-limits per-peer tasks. After a burst, tasks queue, one per peer, and run in random order.
  */
 final class PacedWork {
-  private record Piece(NodeId peer, Predicate<Turn> work) {}
+  private record Task(NodeId peer, Predicate<Step> work) {}
 
-  private final int atOnce;
-  private final long eachNanos;
+  private final int burst;
+  private final long intervalNanos;
   private final RandomGenerator random;
-  private final IdTable<Piece> waiting = new IdTable<>();
+  private final IdTable<Task> waiting = new IdTable<>();
 
-  /**
-   * The earliest time for the next task.
-   */
+  /** The earliest time for the next task. */
   private long freeNanos = Long.MIN_VALUE;
 
-  PacedWork(int atOnce, long eachNanos, RandomGenerator random) {
-    this.atOnce = atOnce;
-    this.eachNanos = eachNanos;
+  PacedWork(int burst, long intervalNanos, RandomGenerator random) {
+    this.burst = burst;
+    this.intervalNanos = intervalNanos;
     this.random = random;
   }
 
-  /**
-   * Takes a token if one is available and no task is queued.
-   */
-  boolean admits(Turn turn) {
-    return waiting.isEmpty() && take(turn);
+  /** Takes a token if one is available and no task is queued. */
+  boolean tryAcquire(Step step) {
+    return waiting.isEmpty() && takeToken(step);
   }
 
-  /**
-   * Replaces the peer's queued task. The task returns whether it did any work.
-   */
-  void later(NodeId peer, Predicate<Turn> work) {
-    waiting.put(peer, new Piece(peer, work));
+  /** Replaces the peer's queued task. The task returns whether it did any work. */
+  void enqueue(NodeId peer, Predicate<Step> work) {
+    waiting.put(peer, new Task(peer, work));
   }
 
-  /**
-   * {@link Long#MAX_VALUE} if the queue is empty.
-   */
+  /** {@link Long#MAX_VALUE} if the queue is empty. */
   long nextDeadlineNanos() {
     return waiting.isEmpty() ? Long.MAX_VALUE : freeNanos;
   }
 
-  void runDue(Turn turn) {
-    while (!waiting.isEmpty() && freeNanos <= turn.nowNanos()) {
-      Piece next = waiting.values().get(random.nextInt(waiting.size()));
+  void runDue(Step step) {
+    while (!waiting.isEmpty() && freeNanos <= step.nowNanos()) {
+      Task next = waiting.values().get(random.nextInt(waiting.size()));
       waiting.remove(next.peer());
-      if (next.work().test(turn)) {
-        take(turn);
+      if (next.work().test(step)) {
+        takeToken(step);
       }
     }
   }
 
-  private boolean take(Turn turn) {
-    if (freeNanos > turn.nowNanos()) {
+  private boolean takeToken(Step step) {
+    if (freeNanos > step.nowNanos()) {
       return false;
     }
-    freeNanos = Math.max(freeNanos, turn.nowNanos() - (atOnce - 1) * eachNanos) + eachNanos;
+    freeNanos = Math.max(freeNanos, step.nowNanos() - (burst - 1) * intervalNanos) + intervalNanos;
     return true;
   }
 }

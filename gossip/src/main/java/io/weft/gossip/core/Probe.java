@@ -6,71 +6,49 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One probe, from its ping until it is acknowledged or discarded.
- */
+/** One probe, from its ping until it is acknowledged or discarded. */
 final class Probe {
   enum Reason {
-    /**
-     * The target's turn in the round. Only these probes affect local health.
-     */
-    TURN,
-    /**
-     * Another member suspects the target.
-     */
-    HEARSAY,
-    /**
-     * Another member went silent, and the target may have failed with it.
-     */
-    BESIDE
+    /** The target's turn in the round. Only these probes affect local health. */
+    SCHEDULED,
+    /** Another member suspects the target. */
+    SUSPECTED,
+    /** Another member went silent, and the target may have failed with it. */
+    CORRELATED
   }
 
-  /**
-   * Echoed in the ack.
-   */
+  /** Echoed in the ack. */
   final long sequence;
 
   final NodeId target;
   final long generation;
   final long incarnation;
 
-  /**
-   * This node's item as sent in the ping; null if the target already had it.
-   */
+  /** This node's item as sent in the ping; null if the target already had it. */
   final @Nullable MemberItem introduction;
 
   final long sentNanos;
 
-  /**
-   * Deadline for a direct ack.
-   */
+  /** Deadline for a direct ack. */
   final long directNanos;
 
-  /**
-   * Deadline for any ack.
-   */
+  /** Deadline for any ack. */
   final long finalNanos;
 
   final Reason reason;
 
-  boolean asked;
+  boolean indirectSent;
 
-  /**
-   * A late ack still gives an RTT sample.
-   */
-  boolean over;
+  /** A late ack still gives an RTT sample. */
+  boolean timedOut;
 
-  /**
-   * Maintained by {@link OpenProbes}.
-   */
+  /** Maintained by {@link OpenProbes}. */
   @Nullable Probe next;
 
-  /**
-   * Indirect probers that have not sent a nack yet.
-   */
+  /** Indirect probers that have not sent a nack yet. */
   private final List<NodeId> helpers = new ArrayList<>(0);
 
-  private int helpersAsked;
+  private int helperCount;
 
   Probe(
       long sequence,
@@ -91,44 +69,36 @@ final class Probe {
     this.reason = reason;
   }
 
-  void asksThrough(NodeId helper) {
+  void addHelper(NodeId helper) {
     helpers.add(helper);
-    helpersAsked++;
+    helperCount++;
   }
 
-  int helpersAsked() {
-    return helpersAsked;
+  int helperCount() {
+    return helperCount;
   }
 
-  /**
-   * Returns true for a helper's first nack.
-   */
+  /** Returns true for a helper's first nack. */
   boolean nack(NodeId helper) {
     return helpers.remove(helper);
   }
 
   boolean anyNacked() {
-    return helpers.size() < helpersAsked;
+    return helpers.size() < helperCount;
   }
 
-  /**
-   * Whether every helper sent a nack, which shows that this node can receive.
-   */
+  /** Whether every helper sent a nack, which shows that this node can receive. */
   boolean allNacked() {
-    return helpersAsked > 0 && helpers.isEmpty();
+    return helperCount > 0 && helpers.isEmpty();
   }
 
-  /**
-   * Whether this probe is active and targets the suspect's current incarnation.
-   */
-  boolean asks(MemberEntry suspect) {
-    return !over && target.equals(suspect.id()) && of(suspect.item);
+  /** Whether this probe is active and targets the suspect's current incarnation. */
+  boolean isProbing(MemberEntry suspect) {
+    return !timedOut && target.equals(suspect.id()) && matches(suspect.item);
   }
 
-  /**
-   * False if the target has restarted or refuted since the ping.
-   */
-  boolean of(MemberItem now) {
+  /** False if the target has restarted or refuted since the ping. */
+  boolean matches(MemberItem now) {
     return generation == now.generation() && incarnation == now.incarnation();
   }
 }

@@ -11,66 +11,65 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decodes and dispatches incoming messages, and counts malformed ones.
- */
+/** Decodes and dispatches incoming messages, and counts malformed ones. */
 final class Receiver {
   private final GossipCodec codec;
   private final Members members;
   private final Prober prober;
-  private final Contacts contacts;
-  private final Sync sync;
-  private final Reunions reunions;
+  private final Reconnector reconnector;
+  private final AntiEntropy sync;
+  private final SyncThrottle syncThrottle;
   private final UserTraffic users;
   private final CatchUp catchUp;
   private final Broadcasts broadcasts;
-  private final Notary notary;
-  private final Restraint restraint;
-  private final Agenda agenda;
+  private final SignatureVerifier verifier;
+  private final FlapDamper damper;
+  private final Schedule schedule;
   private final EnumMap<Decoded.Cause, Long> malformed = new EnumMap<>(Decoded.Cause.class);
 
   Receiver(
       GossipCodec codec,
       Members members,
       Prober prober,
-      Contacts contacts,
-      Sync sync,
-      Reunions reunions,
+      Reconnector reconnector,
+      AntiEntropy sync,
+      SyncThrottle syncThrottle,
       UserTraffic users,
       CatchUp catchUp,
       Broadcasts broadcasts,
-      Notary notary,
-      Restraint restraint,
-      Agenda agenda) {
+      SignatureVerifier verifier,
+      FlapDamper damper,
+      Schedule schedule) {
     this.codec = codec;
     this.members = members;
     this.prober = prober;
-    this.contacts = contacts;
+    this.reconnector = reconnector;
     this.sync = sync;
-    this.reunions = reunions;
+    this.syncThrottle = syncThrottle;
     this.users = users;
     this.catchUp = catchUp;
     this.broadcasts = broadcasts;
-    this.notary = notary;
-    this.restraint = restraint;
-    this.agenda = agenda;
+    this.verifier = verifier;
+    this.damper = damper;
+    this.schedule = schedule;
   }
 
   Map<Decoded.Cause, Long> malformed() {
     EnumMap<Decoded.Cause, Long> all = new EnumMap<>(malformed);
-    all.put(Decoded.Cause.IMPLAUSIBLE, members.plausibility().refused());
-    all.put(Decoded.Cause.NO_ROOM, members.turnedAway());
-    all.put(Decoded.Cause.FORGED, notary.forged());
+    all.put(Decoded.Cause.IMPLAUSIBLE, members.counterLimits().refused());
+    all.put(Decoded.Cause.NO_ROOM, members.droppedWhenFull());
+    all.put(Decoded.Cause.FORGED, verifier.forged());
     all.values().removeIf(count -> count == 0);
     return all;
   }
 
   /**
    * Processes a message.
+   *
    * @param from the node that encrypted it, or the link's peer
    * @param leaving if true, merges the updates but does not respond
    */
-  void receive(Turn turn, Route route, byte[] payload, NodeId from, boolean leaving) {
+  void receive(Step step, Route route, byte[] payload, NodeId from, boolean leaving) {
     // Look up first, so that the cache miss overlaps with decoding.
     MemberEntry known = members.get(from);
     switch (codec.decode(payload)) {
@@ -83,25 +82,23 @@ final class Receiver {
         } else if (from.equals(members.self().id())) {
           return;
         } else if (known != null || (sender != null && !members.departed().isOver(sender))) {
-          handle(turn, route, from, known, m.envelope(), leaving);
+          handle(step, route, from, known, m.envelope(), leaving);
         } else if (!leaving) {
-          handleStranger(turn, route, from, m.envelope());
+          handleNonMember(step, route, from, m.envelope());
         }
       }
     }
   }
 
-  /**
-   * From a non-member, accepts only items about this node, which it may have forgotten.
-   */
-  private void handleStranger(Turn turn, Route route, NodeId from, Envelope envelope) {
+  /** From a non-member, accepts only items about this node, which it may have forgotten. */
+  private void handleNonMember(Step step, Route route, NodeId from, Envelope envelope) {
     for (MemberItem item : envelope.members()) {
       if (item.id().equals(members.self().id())) {
-        members.merge(turn, item, Members.Source.NEWS, from);
+        members.merge(step, item, Members.Source.GOSSIP, from);
       }
     }
     if (envelope.body() instanceof Body.Ping ping) {
-      prober.onStrangersPing(turn, route, from, ping);
+      prober.onNonMemberPing(step, route, from, ping);
     }
   }
 
@@ -110,7 +107,7 @@ final class Receiver {
   }
 
   private void handle(
-      Turn turn,
+      Step step,
       Route route,
       NodeId sender,
       @Nullable MemberEntry known,
@@ -118,32 +115,33 @@ final class Receiver {
       boolean leaving) {
     MemberItem item = envelope.sender();
     if (item != null) {
-      members.merge(turn, item, Members.Source.NEWS, sender);
+      members.merge(step, item, Members.Source.GOSSIP, sender);
     }
     MemberEntry entry = known == null ? members.get(sender) : known;
     if (entry != null) {
-      entry.heardNanos = turn.nowNanos();
+      entry.heardNanos = step.nowNanos();
     }
-    Members.Source source = isTable(envelope.body()) ? Members.Source.TABLE : Members.Source.NEWS;
+    Members.Source source =
+        isAntiEntropy(envelope.body()) ? Members.Source.ANTI_ENTROPY : Members.Source.GOSSIP;
     for (MemberItem other : envelope.members()) {
       if (!other.id().equals(sender)) {
-        members.merge(turn, other, source, sender);
+        members.merge(step, other, source, sender);
       }
     }
-    List<NodeId> advanced = sync.take(turn, sender, envelope.deltas());
-    if (!agenda.joined) {
+    List<NodeId> advanced = sync.applyDeltas(step, sender, envelope.deltas());
+    if (!schedule.joined) {
       broadcasts.joined();
     }
     if (!envelope.users().isEmpty()) {
-      users.take(turn, sender, envelope.users());
+      users.receive(step, sender, envelope.users());
     }
     if (!leaving) {
-      answer(turn, route, sender, entry, envelope, advanced);
+      dispatch(step, route, sender, entry, envelope, advanced);
     }
   }
 
-  private void answer(
-      Turn turn,
+  private void dispatch(
+      Step step,
       Route route,
       NodeId sender,
       @Nullable MemberEntry entry,
@@ -151,47 +149,45 @@ final class Receiver {
       List<NodeId> advanced) {
     MemberItem item = envelope.sender();
     switch (envelope.body()) {
-      case Body.Ping p -> prober.onPing(turn, route, sender, entry, p, item != null);
-      case Body.PingRequest r -> prober.onPingRequest(turn, route, sender, r);
-      case Body.Nack n -> prober.onNack(turn, sender, n.sequence());
+      case Body.Ping p -> prober.onPing(step, route, sender, entry, p, item != null);
+      case Body.PingRequest r -> prober.onPingRequest(step, route, sender, r);
+      case Body.Nack n -> prober.onNack(step, sender, n.sequence());
       case Body.Ack a -> {
-        boolean awaited = prober.onAck(turn, route, sender, entry, a);
-        if (!awaited && contacts.answered(a.sequence())) {
-          if (members.roster().presentCount() == 0) {
-            restraint.answered(); // without peers to probe, this is the only way to recover
+        boolean awaited = prober.onAck(step, route, sender, entry, a);
+        if (!awaited && reconnector.onAck(a.sequence())) {
+          if (members.index().presentCount() == 0) {
+            damper.onAck(); // without peers to probe, this is the only way to recover
           }
           if (entry != null && entry.present()) {
-            reunions.met(turn, entry);
+            syncThrottle.onReconnect(step, entry);
           }
         }
       }
       case Body.News n -> {}
       case Body.Summary s -> {
         if (entry != null) {
-          reunions.onSummary(turn, route, entry, s);
+          syncThrottle.onSummary(step, route, entry, s);
         }
       }
-      case Body.Reply r -> users.onReply(turn, sender, r);
-      case Body.Holdings h -> catchUp.onHoldings(turn, sender, h);
+      case Body.Reply r -> users.onReply(step, sender, r);
+      case Body.Holdings h -> catchUp.onHoldings(step, sender, h);
       case Body.Digest d -> {
-        catchUp.offer(turn, sender);
+        catchUp.offer(step, sender);
         if (item != null) {
-          sync.onDigest(turn, route, item, envelope.members(), d);
+          sync.onDigest(step, route, item, envelope.members(), d);
         }
       }
       case Body.Delta d -> {
-        catchUp.offer(turn, sender);
+        catchUp.offer(step, sender);
         if (item != null) {
-          sync.onDelta(turn, route, item, d, advanced);
+          sync.onDelta(step, route, item, d, advanced);
         }
       }
     }
   }
 
-  /**
-   * Whether the message is anti-entropy state rather than fresh updates.
-   */
-  private static boolean isTable(Body body) {
+  /** Whether the message is anti-entropy state rather than fresh updates. */
+  private static boolean isAntiEntropy(Body body) {
     return switch (body) {
       case Body.Digest d -> true;
       case Body.Delta d -> true;

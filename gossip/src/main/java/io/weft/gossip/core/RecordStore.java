@@ -19,9 +19,9 @@ final class RecordStore {
   private static final int SUPERSEDED = 4;
 
   private final RecordSigner signer;
-  private final long patienceNanos;
+  private final long staleTimeoutNanos;
   private final Buckets buckets;
-  private final Agenda agenda;
+  private final Schedule schedule;
   private final IdTable<OwnerRecords> owners = new IdTable<>();
   private final TreeMap<NodeId, OwnerRecords> behind = new TreeMap<>();
   private final TreeMap<NodeId, OwnerRecords> aging = new TreeMap<>();
@@ -30,14 +30,15 @@ final class RecordStore {
 
   /**
    * Creates an empty store.
+   *
    * @param signer signs local writes
-   * @param patienceNanos how long a stale value stays visible while its replacement is missing
+   * @param staleTimeoutNanos how long a stale value stays visible while its replacement is missing
    */
-  RecordStore(RecordSigner signer, long patienceNanos, Buckets buckets, Agenda agenda) {
+  RecordStore(RecordSigner signer, long staleTimeoutNanos, Buckets buckets, Schedule schedule) {
     this.signer = signer;
-    this.patienceNanos = patienceNanos;
+    this.staleTimeoutNanos = staleTimeoutNanos;
     this.buckets = buckets;
-    this.agenda = agenda;
+    this.schedule = schedule;
   }
 
   RecordSigner signer() {
@@ -45,66 +46,54 @@ final class RecordStore {
   }
 
   long nowNanos() {
-    return agenda.nowNanos;
+    return schedule.nowNanos;
   }
 
-  long patienceNanos() {
-    return patienceNanos;
+  long staleTimeoutNanos() {
+    return staleTimeoutNanos;
   }
 
-  /**
-   * For reading only; see {@link #change}.
-   */
+  /** For reading only; see {@link #mutable}. */
   @Nullable OwnerRecords get(NodeId owner) {
     return owners.get(owner);
   }
 
-  /**
-   * In unspecified order.
-   */
+  /** In unspecified order. */
   List<OwnerRecords> all() {
     return owners.values();
   }
 
-  /**
-   * Owners with missing records.
-   */
+  /** Owners with missing records. */
   Collection<OwnerRecords> behind() {
     return behind.values();
   }
 
-  /**
-   * Owners with tombstones or stale records.
-   */
+  /** Owners with tombstones or stale records. */
   Collection<OwnerRecords> aging() {
     return aging.values();
   }
 
-  /**
-   * Creates the owner's entry, or advances it to this generation.
-   */
-  void at(NodeId owner, long generation, long nowNanos) {
+  /** Creates the owner's entry, or advances it to this generation. */
+  void ensureGeneration(NodeId owner, long generation, long nowNanos) {
     OwnerRecords records = owners.get(owner);
     if (records == null) {
       records = new OwnerRecords(owner, generation, this);
       owners.put(owner, records);
       changed(records);
     } else if (records.generation() < generation) {
-      change(records).supersede(generation, nowNanos + patienceNanos);
+      mutable(records).supersede(generation, nowNanos + staleTimeoutNanos);
     }
   }
 
-  void heardOf(OwnerDigest digest) {
+  void observeHead(OwnerDigest digest) {
     OwnerRecords records = owners.get(digest.owner());
     if (records != null) {
-      change(records).heardOf(digest.generation(), digest.head());
+      mutable(records).observeHead(digest.generation(), digest.head());
     }
   }
 
-  /**
-   * Returns a mutable instance, copying a shared snapshot first.
-   */
-  OwnerRecords change(OwnerRecords records) {
+  /** Returns a mutable instance, copying a shared snapshot first. */
+  OwnerRecords mutable(OwnerRecords records) {
     if (records.belongsTo(this)) {
       return records;
     }
@@ -114,14 +103,12 @@ final class RecordStore {
     return own;
   }
 
-  /**
-   * Adds a shared snapshot for a new owner.
-   */
+  /** Adds a shared snapshot for a new owner. */
   void adopt(OwnerRecords shared) {
     owners.put(shared.owner, shared);
-    buckets.add(shared.owner, shared.summed);
-    if (shared.passingTombstones() > 0) {
-      change(shared);
+    buckets.add(shared.owner, shared.bucketHash);
+    if (shared.collectableTombstones() > 0) {
+      mutable(shared);
     }
   }
 
@@ -130,30 +117,28 @@ final class RecordStore {
     if (removed != null) {
       behind.remove(owner);
       aging.remove(owner);
-      noteKinds();
+      updateSchedule();
       if (superseded.remove(owner) != null) {
-        agenda.leftoverNanos = earliest();
+        schedule.staleRecordsNanos = earliest();
       }
-      buckets.add(owner, -removed.summed);
+      buckets.add(owner, -removed.bucketHash);
     }
   }
 
-  /**
-   * Called by {@link OwnerRecords} after each change.
-   */
+  /** Called by {@link OwnerRecords} after each change. */
   void changed(OwnerRecords records) {
     records.revision = ++revisions;
-    boolean leftovers = records.leftoverDeadlineNanos() != Long.MAX_VALUE;
+    boolean stale = records.staleDeadlineNanos() != Long.MAX_VALUE;
     track(behind, records, BEHIND, records.behind());
-    track(aging, records, AGING, leftovers || records.passingTombstones() > 0);
-    noteKinds();
-    if (leftovers || (records.tracked & SUPERSEDED) != 0) {
-      track(superseded, records, SUPERSEDED, leftovers);
-      agenda.leftoverNanos = earliest();
+    track(aging, records, AGING, stale || records.collectableTombstones() > 0);
+    updateSchedule();
+    if (stale || (records.tracked & SUPERSEDED) != 0) {
+      track(superseded, records, SUPERSEDED, stale);
+      schedule.staleRecordsNanos = earliest();
     }
     long sum = Buckets.hash(records.digest());
-    buckets.add(records.owner, sum - records.summed);
-    records.summed = sum;
+    buckets.add(records.owner, sum - records.bucketHash);
+    records.bucketHash = sum;
   }
 
   private static void track(
@@ -169,15 +154,15 @@ final class RecordStore {
     }
   }
 
-  private void noteKinds() {
-    agenda.behind = !behind.isEmpty();
-    agenda.aging = !aging.isEmpty();
+  private void updateSchedule() {
+    schedule.behind = !behind.isEmpty();
+    schedule.aging = !aging.isEmpty();
   }
 
   private long earliest() {
     long next = Long.MAX_VALUE;
     for (OwnerRecords records : superseded.values()) {
-      next = Math.min(next, records.leftoverDeadlineNanos());
+      next = Math.min(next, records.staleDeadlineNanos());
     }
     return next;
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * it starts at the minimum. Once enough accusers corroborate it, only the time to refute the last
  * one remains.
  */
-final class Suspicion implements Plight {
+final class Suspicion implements FailureState {
   private final long startNanos;
   private final long minNanos;
   private final long maxNanos;
@@ -22,7 +22,7 @@ final class Suspicion implements Plight {
   private final List<NodeId> accusers = new ArrayList<>();
   private long deadlineNanos;
 
-  private long askNanos;
+  private long nextRecheckNanos;
 
   /**
    * @param accuser null if no live member backs the suspicion
@@ -30,8 +30,8 @@ final class Suspicion implements Plight {
    * @param witnesses accusers needed to corroborate; 0 disables corroboration
    * @param floorNanos minimum duration once corroborated
    * @param refutationNanos minimum time after the last witness
-   * @param hearsayNanos delay before probing a suspect without an accuser; capped at half the
-   * timeout
+   * @param recheckNanos delay before probing a suspect without an accuser; capped at half the
+   *     timeout
    */
   Suspicion(
       long startNanos,
@@ -42,7 +42,7 @@ final class Suspicion implements Plight {
       int witnesses,
       long floorNanos,
       long refutationNanos,
-      long hearsayNanos) {
+      long recheckNanos) {
     this.startNanos = startNanos;
     this.minNanos = minNanos;
     this.maxNanos = maxNanos;
@@ -54,20 +54,16 @@ final class Suspicion implements Plight {
       accusers.add(accuser);
     }
     deadlineNanos = decayed();
-    askNanos = startNanos + Math.min(hearsayNanos, (deadlineNanos - startNanos) / 2);
+    nextRecheckNanos = startNanos + Math.min(recheckNanos, (deadlineNanos - startNanos) / 2);
   }
 
-  /**
-   * Whether the accuser is new and still needed, and so worth gossiping.
-   */
+  /** Whether the accuser is new and still needed, and so worth gossiping. */
   boolean counts(NodeId accuser) {
     return accusers.size() < (witnesses > 0 ? witnesses : expected + 1)
         && !accusers.contains(accuser);
   }
 
-  /**
-   * Adds an accuser that {@link #counts}.
-   */
+  /** Adds an accuser that {@link #counts}. */
   void confirm(NodeId accuser, long nowNanos) {
     accusers.add(accuser);
     long next =
@@ -77,15 +73,13 @@ final class Suspicion implements Plight {
     deadlineNanos = Math.min(deadlineNanos, next);
   }
 
-  /**
-   * Whether there is no accuser and a local probe is due.
-   */
-  boolean toBeAsked(long nowNanos) {
-    return accusers.isEmpty() && askNanos <= nowNanos;
+  /** Whether there is no accuser and a local probe is due. */
+  boolean dueForRecheck(long nowNanos) {
+    return accusers.isEmpty() && nextRecheckNanos <= nowNanos;
   }
 
-  void asked(long againNanos) {
-    askNanos = againNanos;
+  void scheduleRecheck(long againNanos) {
+    nextRecheckNanos = againNanos;
   }
 
   int accusers() {

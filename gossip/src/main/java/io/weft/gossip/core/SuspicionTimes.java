@@ -4,33 +4,21 @@ import io.weft.gossip.GossipConfig;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derives suspicion timeouts from the configuration and cluster size.
- */
+/** Derives suspicion timeouts from the configuration and cluster size. */
 final class SuspicionTimes {
-  /**
-   * The multiplier minus this is the number of confirmations that give the minimum timeout.
-   */
+  /** The multiplier minus this is the number of confirmations that give the minimum timeout. */
   private static final int CONFIRMATIONS_BELOW_MULTIPLIER = 2;
 
-  /**
-   * Accusers needed to corroborate. The cluster must also have the suspect and one more member.
-   */
+  /** Accusers needed to corroborate. The cluster must also have the suspect and one more member. */
   private static final int WITNESSES = 3;
 
-  /**
-   * Minimum timeout even when corroborated, to tolerate short pauses.
-   */
+  /** Minimum timeout even when corroborated, to tolerate short pauses. */
   private static final double FLOOR_INTERVALS = 2.5;
 
-  /**
-   * Time between probes of a suspect without an accuser.
-   */
-  private static final double HEARSAY_INTERVALS = 3;
+  /** Time between probes of a suspect without an accuser. */
+  private static final double RECHECK_INTERVALS = 3;
 
-  /**
-   * Like the suspicion multiplier, for the time to refute the last witness.
-   */
+  /** Like the suspicion multiplier, for the time to refute the last witness. */
   private static final double REFUTATION_MULTIPLIER = 0.5;
 
   private final GossipConfig config;
@@ -41,10 +29,11 @@ final class SuspicionTimes {
 
   /**
    * Starts a suspicion.
+   *
    * @param accuser null if no live member backs it
    * @param clusterSize present members, including this node
    */
-  Suspicion suspicion(Turn turn, @Nullable NodeId accuser, int clusterSize) {
+  Suspicion suspicion(Step step, @Nullable NodeId accuser, int clusterSize) {
     int expected =
         config.detector().decayingSuspicion()
             ? config.suspicionMultiplier() - CONFIRMATIONS_BELOW_MULTIPLIER
@@ -54,7 +43,7 @@ final class SuspicionTimes {
     int confirming = clusterSize - 2 < expected ? 0 : Math.max(0, expected);
     boolean corroborable = config.detector().witnesses() && clusterSize >= WITNESSES + 2;
     return new Suspicion(
-        turn.nowNanos(),
+        step.nowNanos(),
         accuser,
         confirming,
         min,
@@ -62,20 +51,18 @@ final class SuspicionTimes {
         corroborable ? WITNESSES : 0,
         intervals(FLOOR_INTERVALS),
         Math.max(intervals(1), scaled(REFUTATION_MULTIPLIER, clusterSize)),
-        hearsayNanos());
+        recheckNanos());
   }
 
-  long hearsayNanos() {
-    return intervals(HEARSAY_INTERVALS);
+  long recheckNanos() {
+    return intervals(RECHECK_INTERVALS);
   }
 
   private long intervals(double count) {
-    return (long) (count * config.probeIntervalMillis() * Turn.NANOS_PER_MILLI);
+    return (long) (count * config.probeIntervalMillis() * Step.NANOS_PER_MILLI);
   }
 
-  /**
-   * Scales with log10 of the cluster size, as dissemination time does.
-   */
+  /** Scales with log10 of the cluster size, as dissemination time does. */
   private long scaled(double multiplier, int clusterSize) {
     return intervals(multiplier * Math.max(1.0, Math.log10(clusterSize)));
   }

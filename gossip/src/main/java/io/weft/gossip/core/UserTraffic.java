@@ -15,69 +15,71 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles user events and queries. {@link Broadcasts} disseminates them, {@link Questions} collects
- * responses, and {@link CatchUp} recovers missed ones.
+ * Handles user events and queries. {@link Broadcasts} disseminates them, {@link PendingQueries}
+ * collects responses, and {@link CatchUp} recovers missed ones.
  */
 final class UserTraffic {
-  /**
-   * Message overhead around a response.
-   */
-  private static final int ANSWER_FRAME_BYTES = 128;
+  /** Message overhead around a response. */
+  private static final int RESPONSE_FRAME_BYTES = 128;
 
-  /**
-   * The default timeout is this times ceil(log10(members + 1)) gossip intervals.
-   */
+  /** The default timeout is this times ceil(log10(members + 1)) gossip intervals. */
   private static final int TIMEOUT_INTERVALS = 16;
 
   private final GossipConfig config;
   private final Members members;
   private final Outbox outbox;
   private final Broadcasts broadcasts;
-  private final Questions questions;
+  private final PendingQueries queries;
 
   UserTraffic(
-      GossipConfig config, Members members, Outbox outbox, Broadcasts broadcasts, Agenda agenda) {
+      GossipConfig config,
+      Members members,
+      Outbox outbox,
+      Broadcasts broadcasts,
+      Schedule schedule) {
     this.config = config;
     this.members = members;
     this.outbox = outbox;
     this.broadcasts = broadcasts;
-    this.questions = new Questions(agenda);
+    this.queries = new PendingQueries(schedule);
   }
 
-  void fire(Turn turn, GossipInput.FireEvent event) {
-    String why = whyNot(UserItem.bytes(event.name(), event.payload().length, null));
+  void fire(Step step, GossipInput.FireEvent event) {
+    String why = rejection(UserItem.bytes(event.name(), event.payload().length, null));
     if (!why.isEmpty()) {
-      turn.out().emit(new GossipEvent.NotFired(members.selfView(), event.ticket(), why));
+      step.out().emit(new GossipEvent.NotFired(members.selfView(), event.ticket(), why));
       return;
     }
-    UserItem item = spread(event.name(), event.payload(), null);
-    turn.out()
+    UserItem item = broadcast(event.name(), event.payload(), null);
+    step.out()
         .emit(
             new GossipEvent.Fired(
                 members.selfView(), event.ticket(), item.ltime(), "sent by this member"));
-    tell(turn, members.selfView(), item, "sent by this member");
+    deliver(step, members.selfView(), item, "sent by this member");
   }
 
-  void ask(Turn turn, GossipInput.Ask ask) {
+  void query(Step step, GossipInput.Ask ask) {
     long timeout = ask.timeoutMillis() == 0 ? defaultTimeoutMillis() : ask.timeoutMillis();
     UserItem.Asking asking = asking(timeout, ask);
-    String why = whyNot(UserItem.bytes(ask.name(), ask.payload().length, asking));
-    if (why.isEmpty() && questions.full()) {
+    String why = rejection(UserItem.bytes(ask.name(), ask.payload().length, asking));
+    if (why.isEmpty() && queries.full()) {
       why =
-          "this member already has " + Questions.MAX_OPEN + " open queries; wait for one to finish";
+          "this member already has "
+              + PendingQueries.MAX_OPEN
+              + " open queries; wait for one to finish";
     }
     if (!why.isEmpty()) {
-      turn.out().emit(new GossipEvent.NotFired(members.selfView(), ask.ticket(), why));
+      step.out().emit(new GossipEvent.NotFired(members.selfView(), ask.ticket(), why));
       return;
     }
-    UserItem item = spread(ask.name(), ask.payload(), asking);
-    questions.asked(turn, item, ask.ticket(), timeout, asked(asking));
-    tell(turn, members.selfView(), item, "sent by this member");
+    UserItem item = broadcast(ask.name(), ask.payload(), asking);
+    queries.start(step, item, ask.ticket(), timeout, targets(asking));
+    deliver(step, members.selfView(), item, "sent by this member");
   }
 
   private static UserItem.Asking asking(long timeoutMillis, GossipInput.Ask ask) {
-    List<Long> marks = ask.whom().nodes().stream().map(Body.Ping::mark).toList();
-    return new UserItem.Asking(timeoutMillis, marks, ask.whom().labels());
+    List<Long> prefixes = ask.whom().nodes().stream().map(Body.Ping::mark).toList();
+    return new UserItem.Asking(timeoutMillis, prefixes, ask.whom().labels());
   }
 
   private long defaultTimeoutMillis() {
@@ -86,12 +88,12 @@ final class UserTraffic {
         GossipInput.MAX_QUERY_MILLIS, config.gossipIntervalMillis() * TIMEOUT_INTERVALS * scale);
   }
 
-  private List<Member> asked(UserItem.Asking asking) {
+  private List<Member> targets(UserItem.Asking asking) {
     List<Member> all = new ArrayList<>();
     all.add(members.selfView());
-    members.roster().present().forEach(e -> all.add(members.view(e)));
+    members.index().present().forEach(e -> all.add(members.view(e)));
     if (!asking.nodes().isEmpty()) { // a named target that has failed is reported as missing
-      members.roster().gone().stream()
+      members.index().gone().stream()
           .filter(e -> e.item.state() != MemberState.LEFT)
           .forEach(e -> all.add(members.view(e)));
     }
@@ -101,59 +103,55 @@ final class UserTraffic {
         .toList();
   }
 
-  /**
-   * Returns an empty string if the item can be sent.
-   */
-  private String whyNot(int bytes) {
-    int most = Math.min(UserItem.MAX_BYTES, config.datagramBudgetBytes() - Broadcasts.FRAME_BYTES);
-    if (bytes > most) {
+  /** Returns an empty string if the item can be sent. */
+  private String rejection(int bytes) {
+    int limit = Math.min(UserItem.MAX_BYTES, config.datagramBudgetBytes() - Broadcasts.FRAME_BYTES);
+    if (bytes > limit) {
       return "the message has "
           + bytes
           + " bytes; datagrams of "
           + config.datagramBudgetBytes()
           + " bytes allow at most "
-          + most;
+          + limit;
     }
     return broadcasts.full(members.self().id())
         ? "this member already has "
-            + Broadcasts.MAX_UNTOLD
+            + Broadcasts.MAX_UNSENT
             + " events queued; try again in a second"
         : "";
   }
 
-  private UserItem spread(String name, byte[] payload, UserItem.@Nullable Asking asking) {
-    boolean alone = members.roster().presentCount() == 0;
+  private UserItem broadcast(String name, byte[] payload, UserItem.@Nullable Asking asking) {
+    boolean alone = members.index().presentCount() == 0;
     return broadcasts.fire(
         members.self().id(), members.self().generation(), name, payload, asking, alone);
   }
 
-  /**
-   * Processes received items in Lamport order.
-   */
-  void take(Turn turn, NodeId teller, List<UserItem> items) {
+  /** Processes received items in Lamport order. */
+  void receive(Step step, NodeId sender, List<UserItem> items) {
     List<UserItem> ordered = new ArrayList<>(items);
     ordered.sort(Comparator.comparingLong(UserItem::ltime));
     for (UserItem item : ordered) {
       MemberEntry owner = members.get(item.owner());
       // Unknown owner or generation: do not mark it as seen, so a retransmission is accepted.
       if (owner == null
-          || !broadcasts.ofARunToTake(
+          || !broadcasts.acceptsGeneration(
               item.generation(), owner.item.generation(), Body.Ping.mark(owner.id()))) {
         continue;
       }
-      switch (broadcasts.take(item)) {
-        case NEW -> tell(turn, members.view(owner), item, "reported by " + teller.shortForm());
-        case KNOWN, PAST -> {}
+      switch (broadcasts.receive(item)) {
+        case NEW -> deliver(step, members.view(owner), item, "reported by " + sender.shortForm());
+        case DUPLICATE, EXPIRED -> {}
       }
     }
   }
 
-  private void tell(Turn turn, Member from, UserItem item, String cause) {
+  private void deliver(Step step, Member from, UserItem item, String cause) {
     UserItem.Asking asking = item.asking();
     byte[] payload = item.payload().toByteArray();
     if (asking == null) {
       UserEvent event = new UserEvent(from.id(), from.name(), item.ltime(), item.name(), payload);
-      turn.out().emit(new GossipEvent.UserEventSeen(from, event, cause));
+      step.out().emit(new GossipEvent.UserEventSeen(from, event, cause));
     } else if (asking.meets(members.self().id(), members.selfView().labels())) {
       Query query =
           new Query(
@@ -165,25 +163,23 @@ final class UserTraffic {
               item.name(),
               payload,
               asking.timeoutMillis());
-      turn.out().emit(new GossipEvent.QuerySeen(from, query, cause));
+      step.out().emit(new GossipEvent.QuerySeen(from, query, cause));
     }
   }
 
-  /**
-   * Sends this member's reply to a query.
-   */
-  void answer(Turn turn, GossipInput.Answer answer) {
+  /** Sends this member's reply to a query. */
+  void respond(Step step, GossipInput.Answer answer) {
     Query query = answer.query();
     byte[] bytes = answer.answer();
-    MemberEntry asker = members.get(query.from());
+    MemberEntry origin = members.get(query.from());
     if (query.from().equals(members.self().id())) {
-      questions.replied(turn, members.selfView(), reply(query, answer.kind(), bytes));
-    } else if (asker != null) {
+      queries.onReply(step, members.selfView(), reply(query, answer.kind(), bytes));
+    } else if (origin != null) {
       boolean fits =
-          bytes == null || bytes.length <= outbox.budgetBytes(asker.id()) - ANSWER_FRAME_BYTES;
+          bytes == null || bytes.length <= outbox.budgetBytes(origin.id()) - RESPONSE_FRAME_BYTES;
       Body.Reply reply =
           fits ? reply(query, answer.kind(), bytes) : reply(query, Body.Reply.Kind.NO_ANSWER, null);
-      outbox.sendAlone(turn, asker, reply);
+      outbox.sendAlone(step, origin, reply);
     }
   }
 
@@ -195,14 +191,14 @@ final class UserTraffic {
         answer == null ? ByteString.EMPTY : ByteString.copyFrom(answer));
   }
 
-  void onReply(Turn turn, NodeId sender, Body.Reply reply) {
+  void onReply(Step step, NodeId sender, Body.Reply reply) {
     MemberEntry from = members.get(sender);
     if (from != null) {
-      questions.replied(turn, members.view(from), reply);
+      queries.onReply(step, members.view(from), reply);
     }
   }
 
-  void runDue(Turn turn) {
-    questions.runDue(turn, members.selfView());
+  void runDue(Step step) {
+    queries.runDue(step, members.selfView());
   }
 }

@@ -28,13 +28,9 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Configures and starts a {@link Membership}. Obtain one from {@link Membership#builder}.
- */
+/** Configures and starts a {@link Membership}. Obtain one from {@link Membership#builder}. */
 public final class Builder {
-  /**
-   * The default port for both UDP and TCP.
-   */
+  /** The default port for both UDP and TCP. */
   public static final int DEFAULT_PORT = 7940;
 
   private final String name;
@@ -50,9 +46,7 @@ public final class Builder {
     this.secret = secret;
   }
 
-  /**
-   * Sets the listen address. Defaults to all interfaces on port {@value #DEFAULT_PORT}.
-   */
+  /** Sets the listen address. Defaults to all interfaces on port {@value #DEFAULT_PORT}. */
   public Builder bind(PeerAddress address) {
     bind = address;
     return this;
@@ -77,17 +71,13 @@ public final class Builder {
     return this;
   }
 
-  /**
-   * Adds a label, visible to all members.
-   */
+  /** Adds a label, visible to all members. */
   public Builder label(String key, String value) {
     labels.put(key, value);
     return this;
   }
 
-  /**
-   * Overrides {@link GossipConfig#defaults}. Use the same settings on every member.
-   */
+  /** Overrides {@link GossipConfig#defaults}. Use the same settings on every member. */
   public Builder config(GossipConfig newConfig) {
     config = newConfig;
     return this;
@@ -95,6 +85,7 @@ public final class Builder {
 
   /**
    * Binds the port and starts contacting the seeds in the background.
+   *
    * @throws PortTakenException if the port is in use or the address is not local
    * @throws UnknownHostException if a seed does not resolve
    * @throws IllegalArgumentException if a setting is invalid
@@ -105,7 +96,7 @@ public final class Builder {
     NodeIdentity identity = secret.identity(name, Instant.now());
     Transport transport = new NettyTransport(bind, identity, PeerCheck.NONE);
     try {
-      PeerAddress address = reachedAt(transport.localAddress(), resolved);
+      PeerAddress address = advertisedAddress(transport.localAddress(), resolved);
       return run(transport, identity, address, resolved, checkedLabels);
     } catch (RuntimeException e) {
       transport.close();
@@ -121,7 +112,7 @@ public final class Builder {
     return found;
   }
 
-  private PeerAddress reachedAt(PeerAddress bound, List<PeerAddress> peers) {
+  private PeerAddress advertisedAddress(PeerAddress bound, List<PeerAddress> peers) {
     if (advertised != null) {
       return advertised;
     }
@@ -173,7 +164,7 @@ public final class Builder {
               if (event instanceof GossipEvent.LeaveComplete) {
                 left.countDown();
               }
-              listeners.tell(event);
+              listeners.deliver(event);
             });
     MemberLoop loop = new MemberLoop(name, core, transport);
     loop.put((c, now) -> c.join(now, new GossipInput.Join(peers)));

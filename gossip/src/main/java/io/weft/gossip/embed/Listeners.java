@@ -14,10 +14,8 @@ import org.slf4j.LoggerFactory;
  * Delivers events on one virtual thread per listener, so that a slow listener blocks nothing else.
  */
 final class Listeners {
-  /**
-   * Queue capacity per listener; further events are dropped and counted.
-   */
-  static final int MAX_WAITING = 65_536;
+  /** Queue capacity per listener; further events are dropped and counted. */
+  static final int MAX_QUEUED = 65_536;
 
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
@@ -25,7 +23,7 @@ final class Listeners {
   private final AtomicLong lost = new AtomicLong();
 
   private final class Mailbox {
-    private final BlockingQueue<Runnable> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+    private final BlockingQueue<Runnable> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
     private final Consumer<GossipEvent> listener;
     private final Thread thread;
     private boolean ended;
@@ -36,21 +34,19 @@ final class Listeners {
     }
 
     void put(GossipEvent event) {
-      if (!waiting.offer(() -> tell(event))) {
+      if (!queue.offer(() -> deliver(event))) {
         lost.incrementAndGet();
       }
     }
 
-    /**
-     * Stops the thread after the queued events.
-     */
+    /** Stops the thread after the queued events. */
     void end() {
-      if (!waiting.offer(() -> ended = true)) {
+      if (!queue.offer(() -> ended = true)) {
         thread.interrupt();
       }
     }
 
-    private void tell(GossipEvent event) {
+    private void deliver(GossipEvent event) {
       try {
         listener.accept(event);
       } catch (RuntimeException e) {
@@ -61,7 +57,7 @@ final class Listeners {
     private void run() {
       try {
         while (!ended) {
-          waiting.take().run();
+          queue.take().run();
         }
       } catch (InterruptedException e) {
         // The queue was full at close, so the remaining events are dropped.
@@ -69,9 +65,7 @@ final class Listeners {
     }
   }
 
-  /**
-   * Registers a listener, replaying {@code known} first.
-   */
+  /** Registers a listener, replaying {@code known} first. */
   void add(Consumer<GossipEvent> listener, List<GossipEvent> known) {
     Mailbox mailbox = new Mailbox(listener);
     known.forEach(mailbox::put);
@@ -79,13 +73,11 @@ final class Listeners {
     mailbox.thread.start();
   }
 
-  void tell(GossipEvent event) {
+  void deliver(GossipEvent event) {
     mailboxes.forEach(m -> m.put(event));
   }
 
-  /**
-   * Number of events dropped for slow listeners.
-   */
+  /** Number of events dropped for slow listeners. */
   long lost() {
     return lost.get();
   }

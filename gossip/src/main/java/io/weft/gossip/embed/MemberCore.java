@@ -31,19 +31,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Combines the gossip core, link core and keyring. Not thread-safe. Inputs caused by effects are
  * queued, so that no core is stepped reentrantly.
+ *
  * <p>Datagrams carry whatever fits. A joining member briefly links to its seeds to fetch the full
  * state. Otherwise a member keeps links, one to every peer, only while a record or its version list
  * exceeds a datagram. A cluster with small records therefore uses no TCP.
  */
 final class MemberCore {
-  /**
-   * Datagram overhead around a record, including the public key and signature.
-   */
+  /** Datagram overhead around a record, including the public key and signature. */
   static final int FRAME_BYTES = 500;
 
-  /**
-   * Lifetime of a link to a seed; the initial sync needs one or two round trips.
-   */
+  /** Lifetime of a link to a seed; the initial sync needs one or two round trips. */
   static final long SEED_LINK_MILLIS = 10_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -54,18 +51,16 @@ final class MemberCore {
   private final GossipKeyring keyring;
   private final Transport transport;
   private final Consumer<GossipEvent> listener;
-  private final OwnRecords own;
+  private final RecordSizes own;
   private final Deque<Runnable> work = new ArrayDeque<>();
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
   private final TreeMap<String, Long> dropped = new TreeMap<>();
 
-  /**
-   * When to close each seed link.
-   */
+  /** When to close each seed link. */
   private final TreeMap<NodeId, Long> seedLinks = new TreeMap<>();
 
-  private final UserDesk users = new UserDesk(this::gossipLater);
+  private final UserRequests users = new UserRequests(this::enqueueGossip);
   private long now;
 
   private final GossipEffects gossipEffects =
@@ -85,7 +80,7 @@ final class MemberCore {
 
         @Override
         public void emit(GossipEvent event) {
-          work.addLast(() -> told(event));
+          work.addLast(() -> onEvent(event));
         }
       };
 
@@ -104,7 +99,7 @@ final class MemberCore {
         @Override
         public void linkUp(NodeId peer, long linkId) {
           if (linkOf.put(peer, linkId) == null) {
-            gossipLater(new GossipInput.LinkUp(peer));
+            enqueueGossip(new GossipInput.LinkUp(peer));
             if (!own.needLinks() && linkId % 2 == 0) { // outbound, so to a seed
               seedLinks.put(peer, now + SEED_LINK_MILLIS * NANOS_PER_MILLI);
             }
@@ -114,7 +109,7 @@ final class MemberCore {
         @Override
         public void linkDown(NodeId peer, String cause) {
           if (linkOf.remove(peer) != null) {
-            gossipLater(new GossipInput.LinkDown(peer, cause));
+            enqueueGossip(new GossipInput.LinkDown(peer, cause));
           }
         }
       };
@@ -131,17 +126,15 @@ final class MemberCore {
     this.keyring = keyring;
     this.transport = transport;
     this.listener = listener;
-    this.own = new OwnRecords(config.datagramBudgetBytes() - FRAME_BYTES);
-    weigh(LABELS, OwnerQuota.bytes(gossip.self().labels()));
+    this.own = new RecordSizes(config.datagramBudgetBytes() - FRAME_BYTES);
+    setSize(LABELS, OwnerQuota.bytes(gossip.self().labels()));
   }
 
   GossipCore gossip() {
     return gossip;
   }
 
-  /**
-   * Drop counts by cause.
-   */
+  /** Drop counts by cause. */
   SortedMap<String, Long> dropped() {
     TreeMap<String, Long> all = new TreeMap<>(dropped);
     gossip.malformed().forEach((cause, count) -> all.put("MALFORMED_" + cause, count));
@@ -165,10 +158,10 @@ final class MemberCore {
 
   void runDue(long nowNanos) {
     if (gossip.nextDeadlineNanos() <= nowNanos) {
-      take(nowNanos, new GossipInput.Timer());
+      step(nowNanos, new GossipInput.Timer());
     }
     if (links.nextDeadlineNanos() <= nowNanos) {
-      take(nowNanos, new LinkInput.Timer());
+      step(nowNanos, new LinkInput.Timer());
     }
     seedLinks.entrySet().removeIf(link -> seedLinkEnds(nowNanos, link.getKey(), link.getValue()));
     drain(nowNanos);
@@ -179,50 +172,48 @@ final class MemberCore {
       return false;
     }
     if (!own.needLinks()) {
-      linkLater(new LinkInput.Unwant(peer));
+      enqueueLink(new LinkInput.Unwant(peer));
     }
     return true;
   }
 
   void join(long nowNanos, GossipInput.Join join) {
-    gossipLater(join);
-    join.seeds().forEach(seed -> linkLater(new LinkInput.Seed(seed)));
+    enqueueGossip(join);
+    join.seeds().forEach(seed -> enqueueLink(new LinkInput.Seed(seed)));
     drain(nowNanos);
   }
 
-  void take(long nowNanos, GossipInput input) {
-    gossipLater(input);
+  void step(long nowNanos, GossipInput input) {
+    enqueueGossip(input);
     drain(nowNanos);
   }
 
-  void take(long nowNanos, LinkInput input) {
-    linkLater(input);
+  void step(long nowNanos, LinkInput input) {
+    enqueueLink(input);
     drain(nowNanos);
   }
 
   void put(long nowNanos, GossipInput.PutRecord record) {
-    weigh(record.key(), OwnerQuota.bytes(record.key(), record.value()));
-    take(nowNanos, record);
+    setSize(record.key(), OwnerQuota.bytes(record.key(), record.value()));
+    step(nowNanos, record);
   }
 
   void remove(long nowNanos, GossipInput.RemoveRecord record) {
-    weigh(record.key(), 0);
-    take(nowNanos, record);
+    setSize(record.key(), 0);
+    step(nowNanos, record);
   }
 
   void labels(long nowNanos, GossipInput.SetLabels labels) {
-    weigh(LABELS, OwnerQuota.bytes(labels.labels()));
-    take(nowNanos, labels);
+    setSize(LABELS, OwnerQuota.bytes(labels.labels()));
+    step(nowNanos, labels);
   }
 
-  /**
-   * Submits an event or query, and completes the future with its outcome.
-   */
+  /** Submits an event or query, and completes the future with its outcome. */
   void send(
       long nowNanos,
       LongFunction<GossipInput> input,
-      CompletableFuture<GossipEvent.OfUser> answer) {
-    users.send(input, answer);
+      CompletableFuture<GossipEvent.OfUser> result) {
+    users.send(input, result);
     drain(nowNanos);
   }
 
@@ -230,17 +221,15 @@ final class MemberCore {
     users.handle(query, handler);
   }
 
-  /**
-   * Registers an inbound or outbound link.
-   */
+  /** Registers an inbound or outbound link. */
   void linked(long nowNanos, long linkId, NodeId peer, LinkInput input) {
     peerOf.put(linkId, peer);
-    take(nowNanos, input);
+    step(nowNanos, input);
   }
 
   void closed(long nowNanos, LinkInput.Closed link) {
     peerOf.remove(link.linkId());
-    take(nowNanos, link);
+    step(nowNanos, link);
   }
 
   void message(long nowNanos, long linkId, Channel channel, byte[] payload) {
@@ -248,7 +237,7 @@ final class MemberCore {
     if (peer == null || channel != Channel.GOSSIP) {
       countDropped("FOREIGN_MESSAGE");
     } else {
-      take(nowNanos, new GossipInput.LinkMessage(peer, payload));
+      step(nowNanos, new GossipInput.LinkMessage(peer, payload));
     }
   }
 
@@ -256,15 +245,15 @@ final class MemberCore {
     switch (keyring.open(sealed)) {
       case Opened.Rejected r -> countDropped(r.cause().name());
       case Opened.Accepted a ->
-          take(nowNanos, new GossipInput.DatagramReceived(from, a.sender(), a.payload()));
+          step(nowNanos, new GossipInput.DatagramReceived(from, a.sender(), a.payload()));
     }
   }
 
-  private void gossipLater(GossipInput input) {
+  private void enqueueGossip(GossipInput input) {
     work.addLast(() -> gossip.step(now, input, gossipEffects));
   }
 
-  private void linkLater(LinkInput input) {
+  private void enqueueLink(LinkInput input) {
     work.addLast(() -> links.step(now, input, linkEffects));
   }
 
@@ -275,9 +264,9 @@ final class MemberCore {
     }
   }
 
-  private void told(GossipEvent event) {
+  private void onEvent(GossipEvent event) {
     if (event instanceof GossipEvent.OfUser ofUser) {
-      users.told(ofUser);
+      users.onEvent(ofUser);
       if (event instanceof GossipEvent.UserEventSeen) {
         listener.accept(event);
       }
@@ -289,25 +278,23 @@ final class MemberCore {
       return;
     }
     if (event instanceof GossipEvent.MemberForgotten || member.state() == MemberState.LEFT) {
-      linkLater(new LinkInput.Unwant(member.id()));
+      enqueueLink(new LinkInput.Unwant(member.id()));
     } else if (own.needLinks()) {
       want(member);
     }
   }
 
   private void want(Member member) {
-    linkLater(new LinkInput.Want(member.id(), member.address()));
+    enqueueLink(new LinkInput.Want(member.id(), member.address()));
     if (member.state() == MemberState.ALIVE) {
-      linkLater(new LinkInput.Evidence(member.id()));
+      enqueueLink(new LinkInput.Evidence(member.id()));
     }
   }
 
-  /**
-   * Updates the quota, and opens or closes links as the record sizes require.
-   */
-  private void weigh(String key, int bytes) {
+  /** Updates the quota, and opens or closes links as the record sizes require. */
+  private void setSize(String key, int bytes) {
     boolean before = own.needLinks();
-    own.weigh(key, bytes);
+    own.setSize(key, bytes);
     if (before == own.needLinks()) {
       return;
     }
@@ -316,7 +303,7 @@ final class MemberCore {
         continue;
       }
       if (before) {
-        linkLater(new LinkInput.Unwant(member.id()));
+        enqueueLink(new LinkInput.Unwant(member.id()));
       } else {
         want(member);
       }

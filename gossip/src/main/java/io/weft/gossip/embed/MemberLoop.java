@@ -32,7 +32,7 @@ final class MemberLoop implements TransportListener {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLoop.class);
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CLOSE_WAIT_MILLIS = 5_000;
-  private static final long LOOK_WAIT_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   interface Task {
     void run(MemberCore core, long nowNanos);
@@ -46,10 +46,8 @@ final class MemberLoop implements TransportListener {
 
   private final AtomicLong numbers = new AtomicLong();
 
-  /**
-   * Pending asynchronous operations; the core bounds their number.
-   */
-  private final Map<Long, CompletableFuture<?>> begun = new ConcurrentHashMap<>();
+  /** Pending asynchronous operations; the core bounds their number. */
+  private final Map<Long, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
   private volatile @Nullable Throwable failure;
@@ -65,9 +63,7 @@ final class MemberLoop implements TransportListener {
     transport.start(this);
   }
 
-  /**
-   * Queues a task, blocking while the queue is full.
-   */
+  /** Queues a task, blocking while the queue is full. */
   void put(Task task) {
     try {
       while (!closed && !queue.offer(task, 1, TimeUnit.SECONDS)) {
@@ -78,24 +74,23 @@ final class MemberLoop implements TransportListener {
     }
   }
 
-  /**
-   * Runs a function on the loop thread and waits for its result.
-   */
-  <T> T ask(Function<MemberCore, T> question) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+  /** Runs a function on the loop thread and waits for its result. */
+  <T> T call(Function<MemberCore, T> function) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     put(
         (c, now) -> {
           try {
-            answer.complete(question.apply(c));
+            result.complete(function.apply(c));
           } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
           }
         });
-    return await(answer);
+    return await(result);
   }
 
   /**
    * Runs a task on the loop thread and waits for it.
+   *
    * @throws IllegalArgumentException if the core rejects it, leaving its state unchanged
    */
   void perform(Task task) {
@@ -117,31 +112,27 @@ final class MemberLoop implements TransportListener {
             });
   }
 
-  /**
-   * Starts an asynchronous operation, which fails if the loop stops.
-   */
-  <T> CompletableFuture<T> begin(Function<CompletableFuture<T>, Task> task) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+  /** Starts an asynchronous operation, which fails if the loop stops. */
+  <T> CompletableFuture<T> submit(Function<CompletableFuture<T>, Task> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     long number = numbers.incrementAndGet();
-    begun.put(number, answer);
-    put(task.apply(answer));
+    pending.put(number, result);
+    put(task.apply(result));
     if (closed) {
-      failBegun(); // the queue may never be polled again
+      failPending(); // the queue may never be polled again
     }
-    return answer.whenComplete((value, error) -> begun.remove(number));
+    return result.whenComplete((value, error) -> pending.remove(number));
   }
 
-  private void failBegun() {
-    begun.values().forEach(answer -> answer.completeExceptionally(ended()));
+  private void failPending() {
+    pending.values().forEach(result -> result.completeExceptionally(ended()));
   }
 
-  /**
-   * Waits for the result, or throws if the loop stops.
-   */
-  <T> T await(CompletableFuture<T> answer) {
+  /** Waits for the result, or throws if the loop stops. */
+  <T> T await(CompletableFuture<T> result) {
     while (true) {
       try {
-        return answer.get(LOOK_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         checkOpen();
       } catch (ExecutionException e) {
@@ -154,9 +145,7 @@ final class MemberLoop implements TransportListener {
     }
   }
 
-  /**
-   * Throws {@link IllegalStateException} if the loop is closed or has failed.
-   */
+  /** Throws {@link IllegalStateException} if the loop is closed or has failed. */
   void checkOpen() {
     if (closed || !thread.isAlive()) {
       throw ended();
@@ -170,10 +159,8 @@ final class MemberLoop implements TransportListener {
         : new IllegalStateException("this membership has failed: " + defect, defect);
   }
 
-  /**
-   * Number of datagrams dropped because the backlog was full.
-   */
-  long floods() {
+  /** Number of datagrams dropped because the backlog was full. */
+  long droppedDatagrams() {
     return backlog.dropped();
   }
 
@@ -196,13 +183,11 @@ final class MemberLoop implements TransportListener {
     } finally {
       closed = true;
       // On another thread, because a callback may call close(), which joins this one.
-      Thread.ofVirtual().name("weft-member-ended").start(this::failBegun);
+      Thread.ofVirtual().name("weft-member-ended").start(this::failPending);
     }
   }
 
-  /**
-   * Stops without running queued tasks.
-   */
+  /** Stops without running queued tasks. */
   void close() {
     closed = true;
     boolean _ = queue.offer((c, now) -> {});
@@ -211,7 +196,7 @@ final class MemberLoop implements TransportListener {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    failBegun(); // the loop thread may be stuck
+    failPending(); // the loop thread may be stuck
   }
 
   @Override
@@ -232,7 +217,7 @@ final class MemberLoop implements TransportListener {
 
   @Override
   public void dialFailed(long linkId, String cause) {
-    put((c, now) -> c.take(now, new LinkInput.DialFailed(linkId, cause)));
+    put((c, now) -> c.step(now, new LinkInput.DialFailed(linkId, cause)));
   }
 
   @Override

@@ -31,7 +31,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Embeds cluster membership, failure detection and replicated records in an application. 
+ * Embeds cluster membership, failure detection and replicated records in an application.
+ *
  * <pre>{@code
  * ClusterSecret secret = ClusterSecret.parse(System.getenv("SHOP_SECRET"));
  * try (Membership shop =
@@ -49,20 +50,22 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Trust.</b> Anyone who holds the {@link ClusterSecret} is a member. It encrypts and
  * authenticates every datagram, and derives the certificates for the TLS 1.3 links that carry large
  * records. It does not protect members from each other.
+ *
  * <p><b>Names.</b> A member's identity derives from the secret and its name. A restart under the
  * same name is a new generation of the same member, and supersedes the old one immediately.
  * Concurrent members need distinct names, or they compete for one identity.
+ *
  * <p><b>Network.</b> UDP and TCP share one port. TCP is used briefly to the seeds, and by members
  * with more than about 100 records, or with a record or labels above about 700 bytes. Nothing is
  * sent before {@link Builder#start}.
+ *
  * <p><b>Threads.</b> There is one daemon thread for the protocol, two Netty threads, and a virtual
  * thread per listener. All methods are thread-safe and may be called from listeners.
+ *
  * <p>After {@link #close}, all other methods throw {@link IllegalStateException}.
  */
 public final class Membership implements AutoCloseable {
-  /**
-   * How long {@link #leave} waits beyond the linger time.
-   */
+  /** How long {@link #leave} waits beyond the linger time. */
   private static final long LEAVE_WAIT_MILLIS = 5_000;
 
   private final Transport transport;
@@ -87,8 +90,9 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Returns a builder for a member.
+   *
    * @param name unique in the cluster and stable across restarts; 1 to 63 letters, digits, dots,
-   * dashes and underscores
+   *     dashes and underscores
    * @param secret the cluster's shared secret
    */
   public static Builder builder(String name, ClusterSecret secret) {
@@ -97,6 +101,7 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Adds seeds, as {@link Builder#seeds} does.
+   *
    * @throws UnknownHostException if a name does not resolve
    * @throws IllegalArgumentException if an address is malformed
    */
@@ -106,11 +111,9 @@ public final class Membership implements AutoCloseable {
     loop.put((core, now) -> core.join(now, new GossipInput.Join(peers)));
   }
 
-  /**
-   * Returns the local member.
-   */
+  /** Returns the local member. */
   public Member self() {
-    return loop.ask(core -> core.gossip().self());
+    return loop.call(core -> core.gossip().self());
   }
 
   /**
@@ -118,7 +121,7 @@ public final class Membership implements AutoCloseable {
    * {@link Member#state()} or {@link Member#present()}.
    */
   public List<Member> members() {
-    return loop.ask(core -> core.gossip().members());
+    return loop.call(core -> core.gossip().members());
   }
 
   /**
@@ -127,16 +130,16 @@ public final class Membership implements AutoCloseable {
    * second per cluster member.
    */
   public Optional<RoundTrip> roundTrip(NodeId a, NodeId b) {
-    return loop.ask(core -> core.gossip().roundTrip(a, b));
+    return loop.call(core -> core.gossip().roundTrip(a, b));
   }
 
   /**
    * Registers a listener. It first receives the present peers and their records, then every later
    * change in order, without a gap. It runs on its own thread and may block; events beyond a
-   * backlog of {@value Listeners#MAX_WAITING} are dropped (see {@link #dropped}).
+   * backlog of {@value Listeners#MAX_QUEUED} are dropped (see {@link #dropped}).
    */
   public void listen(Consumer<GossipEvent> listener) {
-    loop.ask(
+    loop.call(
         core -> {
           listeners.add(listener, known(core.gossip()));
           return true;
@@ -161,9 +164,10 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Writes a record owned by this member and replicates it to all others.
+   *
    * @param key at most {@value GossipInput#MAX_KEY_BYTES} bytes of UTF-8, not beginning with '@'
    * @param value a member's keys, values and labels may total {@value OwnerQuota#MAX_BYTES} bytes,
-   * including {@value OwnerQuota#RECORD_BYTES} bytes of overhead per record
+   *     including {@value OwnerQuota#RECORD_BYTES} bytes of overhead per record
    * @throws IllegalArgumentException if a limit is exceeded; nothing is written
    */
   public void put(String key, byte[] value) {
@@ -171,9 +175,7 @@ public final class Membership implements AutoCloseable {
     loop.perform((core, now) -> core.put(now, record));
   }
 
-  /**
-   * Deletes one of this member's records if it exists.
-   */
+  /** Deletes one of this member's records if it exists. */
   public void remove(String key) {
     GossipInput.RemoveRecord record = new GossipInput.RemoveRecord(key);
     loop.checkOpen();
@@ -185,11 +187,12 @@ public final class Membership implements AutoCloseable {
    * including this one.
    */
   public SortedMap<NodeId, SortedMap<String, byte[]>> records(String keyPrefix) {
-    return loop.ask(core -> core.gossip().records(keyPrefix));
+    return loop.call(core -> core.gossip().records(keyPrefix));
   }
 
   /**
    * Replaces this member's labels. Keep them small, since every {@link Member} snapshot has them.
+   *
    * @throws IllegalArgumentException if they are too many or too long
    */
   public void labels(SortedMap<String, String> labels) {
@@ -202,6 +205,7 @@ public final class Membership implements AutoCloseable {
    * #listenEvents}, typically within about a second. A member that was unreachable for under five
    * minutes catches up on the last 1,024 events (128 per sender). Delivery is not acknowledged; use
    * {@link #query} for that.
+   *
    * @param name 1 to 128 bytes of UTF-8, without control characters
    * @param payload at most 512 bytes together with the name
    * @return the event's Lamport time; see {@link UserEvent#ltime}
@@ -234,13 +238,14 @@ public final class Membership implements AutoCloseable {
   /**
    * Queries the members that match a filter, including this one. Each acknowledges the query, and
    * responds if it has registered a handler with {@link #answer}.
+   *
    * @param name as for an event
    * @param payload at most 512 bytes together with the name and filter (8 bytes per node, and 8 of
-   * overhead per label)
+   *     overhead per label)
    * @param timeout 1 ms to 60 s, or zero for 3.2 s per decimal digit of the cluster size
    * @return a future that completes when all targets have replied or the timeout expires. It fails
-   * with {@link IllegalStateException} if 16 queries are open, too many events are queued, or this
-   * membership closes or fails
+   *     with {@link IllegalStateException} if 16 queries are open, too many events are queued, or
+   *     this membership closes or fails
    * @throws IllegalArgumentException if an argument is invalid
    */
   public CompletableFuture<QueryResult> query(
@@ -261,11 +266,12 @@ public final class Membership implements AutoCloseable {
    * Sets or replaces the handler for queries of this name. Each call runs on its own virtual thread
    * and may block. The reply has no payload if the handler returns {@code null} or throws, or if
    * {@value QueryHandler#MAX_RUNNING} calls are already running.
+   *
    * @param handler returns at most 1,024 bytes
    */
   public void answer(String name, Function<Query, byte @Nullable []> handler) {
     QueryHandler running = new QueryHandler(handler, loop);
-    loop.ask(
+    loop.call(
         core -> {
           core.handle(name, running);
           return true;
@@ -274,7 +280,7 @@ public final class Membership implements AutoCloseable {
 
   private CompletableFuture<GossipEvent.OfUser> send(LongFunction<GossipInput> input) {
     loop.checkOpen();
-    return loop.begin(answer -> (core, now) -> core.send(now, input, answer));
+    return loop.submit(answer -> (core, now) -> core.send(now, input, answer));
   }
 
   /**
@@ -283,8 +289,8 @@ public final class Membership implements AutoCloseable {
    * LISTENER_FULL} for local overload.
    */
   public SortedMap<String, Long> dropped() {
-    SortedMap<String, Long> counts = loop.ask(MemberCore::dropped);
-    countIfAny(counts, "INBOX_FULL", loop.floods());
+    SortedMap<String, Long> counts = loop.call(MemberCore::dropped);
+    countIfAny(counts, "INBOX_FULL", loop.droppedDatagrams());
     countIfAny(counts, "LISTENER_FULL", listeners.lost());
     return counts;
   }
@@ -300,15 +306,13 @@ public final class Membership implements AutoCloseable {
    * Does nothing unless this member sees it as failed. If it is alive, it rejoins.
    */
   public void forceLeave(NodeId member) {
-    loop.perform((core, now) -> core.take(now, new GossipInput.ForceLeave(member)));
+    loop.perform((core, now) -> core.step(now, new GossipInput.ForceLeave(member)));
   }
 
-  /**
-   * Announces the departure, which blocks for about a second, and closes.
-   */
+  /** Announces the departure, which blocks for about a second, and closes. */
   public void leave() {
     loop.checkOpen();
-    loop.put((core, now) -> core.take(now, new GossipInput.Leave()));
+    loop.put((core, now) -> core.step(now, new GossipInput.Leave()));
     try {
       boolean _ = left.await(leaveMillis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

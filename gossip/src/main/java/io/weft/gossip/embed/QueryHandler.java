@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs an application's query handler on one virtual thread per query, so that it may block.
- */
+/** Runs an application's query handler on one virtual thread per query, so that it may block. */
 final class QueryHandler implements Predicate<Query> {
   static final int MAX_RUNNING = 64;
 
@@ -19,19 +17,17 @@ final class QueryHandler implements Predicate<Query> {
 
   private final Function<Query, byte @Nullable []> application;
   private final MemberLoop loop;
-  private final Semaphore places = new Semaphore(MAX_RUNNING);
+  private final Semaphore permits = new Semaphore(MAX_RUNNING);
 
   QueryHandler(Function<Query, byte @Nullable []> application, MemberLoop loop) {
     this.application = application;
     this.loop = loop;
   }
 
-  /**
-   * Returns false at the concurrency limit; the caller then replies without a payload.
-   */
+  /** Returns false at the concurrency limit; the caller then replies without a payload. */
   @Override
   public boolean test(Query query) {
-    if (!places.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       return false;
     }
     Thread.ofVirtual()
@@ -40,9 +36,9 @@ final class QueryHandler implements Predicate<Query> {
             () -> {
               try {
                 GossipInput answer = answer(query);
-                loop.put((core, now) -> core.take(now, answer));
+                loop.put((core, now) -> core.step(now, answer));
               } finally {
-                places.release();
+                permits.release();
               }
             });
     return true;

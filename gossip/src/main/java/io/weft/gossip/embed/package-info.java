@@ -1,6 +1,4 @@
-/**
- * The embedding API. Start with {@link io.weft.gossip.embed.Membership}.
- */
+/** The embedding API. Start with {@link io.weft.gossip.embed.Membership}. */
 @NullMarked
 package io.weft.gossip.embed;
 

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Maintains one link to every wanted peer. The caller supplies time, randomness and I/O.
+ *
  * <p>Reconnection uses exponential backoff with full jitter, so that a heal causes no storm
  * (INV-SYN-4). A stable link or other evidence of liveness resets the backoff. If both sides dial
  * at once, both keep the link dialled by the lower ID, without negotiation. The duplicate stays
@@ -22,26 +23,20 @@ public final class LinkCore {
 
   static final long DUPLICATE_LINGER_MILLIS = 1_000;
 
-  /**
-   * A link that lasts this long resets the backoff.
-   */
+  /** A link that lasts this long resets the backoff. */
   static final long STABLE_LINK_MILLIS = 10_000;
 
-  /**
-   * Maximum dial delay after evidence that the peer is alive.
-   */
+  /** Maximum dial delay after evidence that the peer is alive. */
   static final long EVIDENCE_DELAY_MILLIS = 500;
 
-  /**
-   * Evidence shortens the backoff only this often, since a live peer's TCP port may be closed.
-   */
+  /** Evidence shortens the backoff only this often, since a live peer's TCP port may be closed. */
   static final long EVIDENCE_INTERVAL_MILLIS = 5_000;
 
   static final int MAX_SEEDS = 64;
 
   private record OpenLink(long id, boolean dialledByUs, long sinceNanos) {}
 
-  private record Surplus(long linkId, long closeAtNanos) {}
+  private record Duplicate(long linkId, long closeAtNanos) {}
 
   private final NodeId self;
   private final RandomGenerator random;
@@ -50,22 +45,18 @@ public final class LinkCore {
   private final TreeMap<NodeId, OpenLink> open = new TreeMap<>();
   private final TreeMap<Long, NodeId> peers = new TreeMap<>();
   private final TreeMap<NodeId, PeerAddress> acceptedFrom = new TreeMap<>();
-  private final Deque<Surplus> surplus = new ArrayDeque<>();
+  private final Deque<Duplicate> duplicates = new ArrayDeque<>();
 
   private final DialPlan plan;
 
-  /**
-   * Creates a core without peers. Outbound link IDs are even, starting at 2.
-   */
+  /** Creates a core without peers. Outbound link IDs are even, starting at 2. */
   public LinkCore(GossipConfig config, NodeId self, RandomGenerator random) {
     this.self = self;
     this.random = random;
     this.plan = new DialPlan(config, random);
   }
 
-  /**
-   * Processes one input, then runs due timers.
-   */
+  /** Processes one input, then runs due timers. */
   public void step(long nowNanos, LinkInput input, LinkEffects out) {
     switch (input) {
       case LinkInput.Want w -> want(nowNanos, w);
@@ -84,15 +75,13 @@ public final class LinkCore {
   /** When the next {@link LinkInput.Timer} is due; {@link Long#MAX_VALUE} for never. */
   public long nextDeadlineNanos() {
     long next = plan.nextDeadlineNanos();
-    for (Surplus s : surplus) {
+    for (Duplicate s : duplicates) {
       next = Math.min(next, s.closeAtNanos());
     }
     return next;
   }
 
-  /**
-   * Returns every wanted or linked peer, sorted by ID.
-   */
+  /** Returns every wanted or linked peer, sorted by ID. */
   public List<PeerLink> links() {
     TreeMap<NodeId, PeerLink> all = new TreeMap<>();
     for (Map.Entry<NodeId, PeerAddress> e : acceptedFrom.entrySet()) {
@@ -108,9 +97,7 @@ public final class LinkCore {
     return List.copyOf(all.values());
   }
 
-  /**
-   * Returns the ID of the active link to the peer, or -1.
-   */
+  /** Returns the ID of the active link to the peer, or -1. */
   public long linkOf(NodeId peer) {
     OpenLink link = open.get(peer);
     return link == null ? -1 : link.id();
@@ -169,7 +156,7 @@ public final class LinkCore {
   }
 
   private void dialed(long now, LinkInput.Dialed d, LinkEffects out) {
-    Target target = plan.answered(d.linkId());
+    Target target = plan.completeDial(d.linkId());
     if (target == null || d.peer().equals(self)) {
       if (target != null && seeds.values().remove(target)) { // a seed that is this node itself
         plan.remove(target);
@@ -196,9 +183,7 @@ public final class LinkCore {
     adopt(now, a.peer(), new OpenLink(a.linkId(), false, now), out);
   }
 
-  /**
-   * Chooses between the new and the existing link, by the same rule on both sides.
-   */
+  /** Chooses between the new and the existing link, by the same rule on both sides. */
   private void adopt(long now, NodeId peer, OpenLink link, LinkEffects out) {
     OpenLink old = open.get(peer);
     boolean lowerDials = self.compareTo(peer) < 0;
@@ -218,17 +203,18 @@ public final class LinkCore {
     open.put(peer, link);
     Target target = wanted.get(peer);
     if (target != null) {
-      plan.rest(target);
+      plan.unschedule(target);
     }
     out.linkUp(peer, link.id());
   }
 
   private void retire(long now, long linkId) {
-    surplus.addLast(new Surplus(linkId, now + DUPLICATE_LINGER_MILLIS * DialPlan.NANOS_PER_MILLI));
+    duplicates.addLast(
+        new Duplicate(linkId, now + DUPLICATE_LINGER_MILLIS * DialPlan.NANOS_PER_MILLI));
   }
 
   private void dialFailed(long now, LinkInput.DialFailed f) {
-    Target target = plan.answered(f.linkId());
+    Target target = plan.completeDial(f.linkId());
     if (target != null) {
       failed(now, target, f.cause());
     }
@@ -244,7 +230,7 @@ public final class LinkCore {
 
   private void closed(long now, LinkInput.Closed c, LinkEffects out) {
     NodeId peer = peers.remove(c.linkId());
-    surplus.removeIf(s -> s.linkId() == c.linkId());
+    duplicates.removeIf(s -> s.linkId() == c.linkId());
     if (peer == null) {
       return;
     }
@@ -274,20 +260,20 @@ public final class LinkCore {
       return;
     }
     long soon = now + random.nextLong(EVIDENCE_DELAY_MILLIS * DialPlan.NANOS_PER_MILLI + 1);
-    boolean rested =
-        !target.heard
-            || now - target.heardNanos >= EVIDENCE_INTERVAL_MILLIS * DialPlan.NANOS_PER_MILLI;
-    if (target.notBeforeNanos > soon && rested) {
-      target.heard = true;
-      target.heardNanos = now;
+    boolean allowed =
+        !target.evidenceUsed
+            || now - target.evidenceNanos >= EVIDENCE_INTERVAL_MILLIS * DialPlan.NANOS_PER_MILLI;
+    if (target.notBeforeNanos > soon && allowed) {
+      target.evidenceUsed = true;
+      target.evidenceNanos = now;
       target.failures = 1;
       plan.dialAt(target, soon);
     }
   }
 
   private void runDue(long now, LinkEffects out) {
-    for (Iterator<Surplus> it = surplus.iterator(); it.hasNext(); ) {
-      Surplus s = it.next();
+    for (Iterator<Duplicate> it = duplicates.iterator(); it.hasNext(); ) {
+      Duplicate s = it.next();
       if (s.closeAtNanos() <= now) {
         it.remove();
         peers.remove(s.linkId());
@@ -302,7 +288,7 @@ public final class LinkCore {
   private void dial(long now, Target target, LinkEffects out) {
     if (target.dialId >= 0) {
       out.close(target.dialId);
-      plan.forget(target);
+      plan.abandonDial(target);
       failed(now, target, "no response within " + DialPlan.DIAL_TIMEOUT_MILLIS + " ms");
     } else {
       out.dial(plan.begin(now, target), target.address, target.expected);

@@ -4,50 +4,36 @@ import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A dial target: a wanted peer, or a seed of unknown identity.
- */
+/** A dial target: a wanted peer, or a seed of unknown identity. */
 final class Target {
 
-  /**
-   * No deadline.
-   */
+  /** No deadline. */
   static final long NONE = Long.MAX_VALUE;
 
   PeerAddress address;
   final @Nullable NodeId expected;
 
-  /**
-   * Consecutive failures.
-   */
+  /** Consecutive failures. */
   int failures;
 
   boolean waiting;
   long notBeforeNanos;
 
-  /**
-   * The dial in progress, or -1.
-   */
+  /** The dial in progress, or -1. */
   long dialId = -1;
 
   long dialDeadlineNanos;
 
-  /**
-   * Whether, and when, evidence of liveness last shortened the backoff.
-   */
-  boolean heard;
+  /** Whether, and when, evidence of liveness last shortened the backoff. */
+  boolean evidenceUsed;
 
-  long heardNanos;
+  long evidenceNanos;
   String lastError = "";
 
-  /**
-   * The sort key in {@link DialPlan}; {@link #NONE} if unscheduled.
-   */
-  long filedNanos = NONE;
+  /** The sort key in {@link DialPlan}; {@link #NONE} if unscheduled. */
+  long indexedNanos = NONE;
 
-  /**
-   * Breaks ties between equal deadlines.
-   */
+  /** Breaks ties between equal deadlines. */
   final long number;
 
   Target(PeerAddress address, @Nullable NodeId expected, long number) {

@@ -2,13 +2,9 @@ package io.weft.gossip.signing;
 
 /** The public key of one owner of records. */
 public interface OwnerKey {
-  /**
-   * Returns the wire encoding. Do not modify it.
-   */
+  /** Returns the wire encoding. Do not modify it. */
   byte[] encoded();
 
-  /**
-   * Whether the owner signed the statement. Never throws on malformed input.
-   */
+  /** Whether the owner signed the statement. Never throws on malformed input. */
   boolean verifies(byte[] statement, byte[] signature);
 }

@@ -1,6 +1,4 @@
-/**
- * Record signing and verification.
- */
+/** Record signing and verification. */
 @NullMarked
 package io.weft.gossip.signing;
 

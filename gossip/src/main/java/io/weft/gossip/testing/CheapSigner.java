@@ -14,15 +14,11 @@ import org.jspecify.annotations.Nullable;
  * long as a real signature. Anyone can forge it. IDs need not be hashes of keys.
  */
 public final class CheapSigner implements RecordSigner {
-  /**
-   * The note that simulation reports show.
-   */
+  /** The note that simulation reports show. */
   public static final String SIMPLIFIED =
       "records use a checksum of the same length instead of a real signature";
 
-  /**
-   * The size of a P-256 SubjectPublicKeyInfo.
-   */
+  /** The size of a P-256 SubjectPublicKeyInfo. */
   private static final int KEY_BYTES = 91;
 
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
@@ -51,9 +47,7 @@ public final class CheapSigner implements RecordSigner {
     return Arrays.equals(key.encoded(), encoded) ? key : null;
   }
 
-  /**
-   * Kept small, since every simulated host has one per peer.
-   */
+  /** Kept small, since every simulated host has one per peer. */
   private record Key(NodeId owner) implements OwnerKey {
     @Override
     public byte[] encoded() {
@@ -82,9 +76,7 @@ public final class CheapSigner implements RecordSigner {
       return signature;
     }
 
-    /**
-     * Based on SplitMix64's finalizer (Steele, Lea and Flood, 2014).
-     */
+    /** Based on SplitMix64's finalizer (Steele, Lea and Flood, 2014). */
     private static long mix(long z) {
       long mixed = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
       mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

@@ -14,24 +14,22 @@ import java.util.function.Consumer;
  * arrives after the heal, unless the link times out first.
  */
 final class MemoryLink {
-  /**
-   * Retransmission interval during a partition.
-   */
+  /** Retransmission interval during a partition. */
   static final long RETRY_MILLIS = 200;
 
   private final MemoryNetwork network;
-  private final Way toAcceptor;
-  private final Way toDialer;
+  private final Direction toAcceptor;
+  private final Direction toDialer;
   private boolean open = true;
 
-  private final class Way {
+  private final class Direction {
     final MemoryTransport from;
     final MemoryTransport to;
     final long idAtReceiver;
     final Deque<Consumer<TransportListener>> pending = new ArrayDeque<>();
     long lastArrivalNanos;
 
-    Way(MemoryTransport from, MemoryTransport to, long idAtReceiver) {
+    Direction(MemoryTransport from, MemoryTransport to, long idAtReceiver) {
       this.from = from;
       this.to = to;
       this.idAtReceiver = idAtReceiver;
@@ -63,8 +61,8 @@ final class MemoryLink {
   MemoryLink(
       MemoryNetwork network, MemoryTransport dialer, long dialerId, MemoryTransport acceptor) {
     this.network = network;
-    this.toAcceptor = new Way(dialer, acceptor, acceptor.nextAcceptedId());
-    this.toDialer = new Way(acceptor, dialer, dialerId);
+    this.toAcceptor = new Direction(dialer, acceptor, acceptor.nextAcceptedId());
+    this.toDialer = new Direction(acceptor, dialer, dialerId);
   }
 
   void open() {
@@ -94,7 +92,7 @@ final class MemoryLink {
   }
 
   void send(MemoryTransport from, Channel channel, byte[] payload) {
-    Way way = from == toAcceptor.from ? toAcceptor : toDialer;
+    Direction direction = from == toAcceptor.from ? toAcceptor : toDialer;
     if (!open || !MemoryNetwork.allowed(from.member(), channel)) {
       return;
     }
@@ -102,16 +100,14 @@ final class MemoryLink {
       end("the message is longer than a peer without a certificate may send");
       return;
     }
-    if (way.cut()) {
+    if (direction.cut()) {
       network.after(MemoryNetwork.DEAD_LINK_MILLIS, this::breakIfCut);
     }
     byte[] copy = payload.clone();
-    way.put(l -> l.message(way.idAtReceiver, channel, copy));
+    direction.put(l -> l.message(direction.idAtReceiver, channel, copy));
   }
 
-  /**
-   * Simulates the keepalive timeout.
-   */
+  /** Simulates the keepalive timeout. */
   void breakIfCut() {
     if (toAcceptor.cut() || toDialer.cut()) {
       end("peer keepalive timed out");
@@ -134,12 +130,13 @@ final class MemoryLink {
     end(toDialer, cause);
   }
 
-  private void end(Way way, String cause) {
-    if (way.cut()) {
-      way.pending.clear();
+  private void end(Direction direction, String cause) {
+    if (direction.cut()) {
+      direction.pending.clear();
     }
-    way.lastArrivalNanos =
-        Math.max(way.lastArrivalNanos, network.nowNanos() + network.delayNanos());
-    network.at(way.lastArrivalNanos, () -> way.to.linkClosed(way.idAtReceiver, cause));
+    direction.lastArrivalNanos =
+        Math.max(direction.lastArrivalNanos, network.nowNanos() + network.delayNanos());
+    network.at(
+        direction.lastArrivalNanos, () -> direction.to.linkClosed(direction.idAtReceiver, cause));
   }
 }

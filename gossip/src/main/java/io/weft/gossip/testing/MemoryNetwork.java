@@ -14,24 +14,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deterministic, single-threaded network with virtual time, which advances only in {@link
  * #runUntil} and {@link #step}.
+ *
  * <p>A partition drops datagrams immediately, closes links after {@link #DEAD_LINK_MILLIS}, and
  * fails dials after {@link #DIAL_TIMEOUT_MILLIS}.
  */
 public final class MemoryNetwork {
 
-  /**
-   * Time until a partitioned link closes on both sides.
-   */
+  /** Time until a partitioned link closes on both sides. */
   public static final long DEAD_LINK_MILLIS = 15_000;
 
-  /**
-   * Time until a dial across a partition fails.
-   */
+  /** Time until a dial across a partition fails. */
   public static final long DIAL_TIMEOUT_MILLIS = 5_000;
 
-  /**
-   * Exceeding this indicates a bug in the code under test.
-   */
+  /** Exceeding this indicates a bug in the code under test. */
   static final int MAX_QUEUED = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -60,53 +55,39 @@ public final class MemoryNetwork {
     this.random = random;
   }
 
-  /**
-   * Creates a transport for a member.
-   */
+  /** Creates a transport for a member. */
   public MemoryTransport transport(PeerAddress address, NodeId member) {
     return new MemoryTransport(this, address, member);
   }
 
-  /**
-   * Creates a transport without a certificate.
-   */
+  /** Creates a transport without a certificate. */
   public MemoryTransport anonymousTransport(PeerAddress address) {
     return new MemoryTransport(this, address, null);
   }
 
-  /**
-   * Returns the virtual time.
-   */
+  /** Returns the virtual time. */
   public long nowNanos() {
     return nowNanos;
   }
 
-  /**
-   * Sets the datagram loss rate. Links are unaffected.
-   */
+  /** Sets the datagram loss rate. Links are unaffected. */
   public void loseDatagrams(double rate) {
     lossRate = rate;
   }
 
-  /**
-   * Sets the latency range of datagrams and link messages.
-   */
+  /** Sets the latency range of datagrams and link messages. */
   public void delay(long minMillis, long maxMillis) {
     minDelayNanos = minMillis * NANOS_PER_MILLI;
     maxDelayNanos = maxMillis * NANOS_PER_MILLI;
   }
 
-  /**
-   * Partitions two addresses in both directions.
-   */
+  /** Partitions two addresses in both directions. */
   public void cut(PeerAddress a, PeerAddress b) {
     cutOneWay(a, b);
     cutOneWay(b, a);
   }
 
-  /**
-   * Blocks traffic in one direction.
-   */
+  /** Blocks traffic in one direction. */
   public void cutOneWay(PeerAddress from, PeerAddress to) {
     cuts.add(key(from, to));
     for (MemoryLink link : List.copyOf(links)) {
@@ -116,24 +97,18 @@ public final class MemoryNetwork {
     }
   }
 
-  /**
-   * Restores both directions between two addresses.
-   */
+  /** Restores both directions between two addresses. */
   public void heal(PeerAddress a, PeerAddress b) {
     cuts.remove(key(a, b));
     cuts.remove(key(b, a));
   }
 
-  /**
-   * Removes all partitions.
-   */
+  /** Removes all partitions. */
   public void healAll() {
     cuts.clear();
   }
 
-  /**
-   * Schedules an action at a virtual time.
-   */
+  /** Schedules an action at a virtual time. */
   public void at(long timeNanos, Runnable action) {
     if (queue.size() >= MAX_QUEUED) {
       throw new IllegalStateException("more than " + MAX_QUEUED + " events are queued");
@@ -141,16 +116,12 @@ public final class MemoryNetwork {
     queue.add(new Event(Math.max(timeNanos, nowNanos), order++, action));
   }
 
-  /**
-   * Schedules an action after a delay.
-   */
+  /** Schedules an action after a delay. */
   public void after(long millis, Runnable action) {
     at(nowNanos + millis * NANOS_PER_MILLI, action);
   }
 
-  /**
-   * Runs the next event; returns false if there is none.
-   */
+  /** Runs the next event; returns false if there is none. */
   public boolean step() {
     Event event = queue.poll();
     if (event == null) {
@@ -161,9 +132,7 @@ public final class MemoryNetwork {
     return true;
   }
 
-  /**
-   * Runs all events up to this time, and advances the clock to it.
-   */
+  /** Runs all events up to this time, and advances the clock to it. */
   public void runUntil(long timeNanos) {
     while (!queue.isEmpty() && queue.peek().atNanos() <= timeNanos) {
       step();
@@ -171,9 +140,7 @@ public final class MemoryNetwork {
     nowNanos = Math.max(nowNanos, timeNanos);
   }
 
-  /**
-   * Runs for this much virtual time.
-   */
+  /** Runs for this much virtual time. */
   public void runMillis(long millis) {
     runUntil(nowNanos + millis * NANOS_PER_MILLI);
   }

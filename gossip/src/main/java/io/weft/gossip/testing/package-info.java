@@ -1,6 +1,4 @@
-/**
- * Fake transports and signers for tests and the simulator.
- */
+/** Fake transports and signers for tests and the simulator. */
 @NullMarked
 package io.weft.gossip.testing;
 

@@ -2,9 +2,7 @@ package io.weft.gossip.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The protocols multiplexed on a link. Messages are ordered across all its channels.
- */
+/** The protocols multiplexed on a link. Messages are ordered across all its channels. */
 public enum Channel {
   GOSSIP(1),
   RAFT(2),
@@ -28,9 +26,7 @@ public enum Channel {
     return code;
   }
 
-  /**
-   * Returns null for an unknown code, which a newer peer may send.
-   */
+  /** Returns null for an unknown code, which a newer peer may send. */
   public static @Nullable Channel ofCode(int code) {
     return switch (code) {
       case 1 -> GOSSIP;

@@ -11,19 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Resolves peer addresses and the local source address. Blocks on DNS.
- */
+/** Resolves peer addresses and the local source address. Blocks on DNS. */
 public final class PeerLookup {
-  /**
-   * Documentation addresses (RFC 5737, RFC 3849), used only for route lookups.
-   */
+  /** Documentation addresses (RFC 5737, RFC 3849), used only for route lookups. */
   private static final List<String> ANYWHERE = List.of("192.0.2.1", "2001:db8::1");
 
   private PeerLookup() {}
 
   /**
    * Resolves "host" or "host:port" to all its addresses.
+   *
    * @throws IllegalArgumentException if the text is malformed
    * @throws UnknownHostException if the name does not resolve
    */

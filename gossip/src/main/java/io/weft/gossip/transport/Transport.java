@@ -10,34 +10,25 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Transport extends AutoCloseable {
 
-  /**
-   * Maximum message size on a link.
-   */
+  /** Maximum message size on a link. */
   int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
-  /**
-   * Maximum message size from a peer without a certificate.
-   */
+  /** Maximum message size from a peer without a certificate. */
   int MAX_ANONYMOUS_MESSAGE_BYTES = 64 * 1024;
 
-  /**
-   * Maximum datagram size. The sender must consider the path MTU.
-   */
+  /** Maximum datagram size. The sender must consider the path MTU. */
   int MAX_DATAGRAM_BYTES = 16 * 1024;
 
-  /**
-   * Starts receiving. The listener is called on transport threads and must only enqueue.
-   */
+  /** Starts receiving. The listener is called on transport threads and must only enqueue. */
   void start(TransportListener listener);
 
-  /**
-   * Sends a best-effort datagram.
-   */
+  /** Sends a best-effort datagram. */
   void sendDatagram(PeerAddress to, byte[] payload);
 
   /**
    * Opens a link, resulting in {@link TransportListener#dialed} or {@link
    * TransportListener#dialFailed}.
+   *
    * @param linkId even, below 2^62 and never reused; accepted links have odd IDs
    * @param expected the required peer; null accepts any cluster member
    */
@@ -54,14 +45,10 @@ public interface Transport extends AutoCloseable {
    */
   void close(long linkId);
 
-  /**
-   * Returns the bound address and port.
-   */
+  /** Returns the bound address and port. */
   PeerAddress localAddress();
 
-  /**
-   * Closes all sockets. The listener is not called after this returns.
-   */
+  /** Closes all sockets. The listener is not called after this returns. */
   @Override
   void close();
 }

@@ -9,34 +9,24 @@ import io.weft.security.identity.NodeId;
  */
 public interface TransportListener {
 
-  /**
-   * An unauthenticated datagram arrived.
-   */
+  /** An unauthenticated datagram arrived. */
   void datagram(PeerAddress from, byte[] payload);
 
-  /**
-   * A dial succeeded and the peer is authenticated.
-   */
+  /** A dial succeeded and the peer is authenticated. */
   void dialed(long linkId, NodeId peer);
 
   /** A dial has failed. */
   void dialFailed(long linkId, String cause);
 
-  /**
-   * An authenticated peer opened a link.
-   */
+  /** An authenticated peer opened a link. */
   void accepted(long linkId, NodeId peer, PeerAddress from);
 
-  /**
-   * A peer without a certificate opened a link, which carries only {@link Channel#JOIN}.
-   */
+  /** A peer without a certificate opened a link, which carries only {@link Channel#JOIN}. */
   void acceptedAnonymous(long linkId, PeerAddress from);
 
   /** A message on an open link. */
   void message(long linkId, Channel channel, byte[] payload);
 
-  /**
-   * An open link closed. Not called for failed dials.
-   */
+  /** An open link closed. Not called for failed dials. */
   void closed(long linkId, String cause);
 }

@@ -1,6 +1,4 @@
-/**
- * The I/O interface for datagrams and links.
- */
+/** The I/O interface for datagrams and links. */
 @NullMarked
 package io.weft.gossip.transport;
 

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message in a datagram or on a link.
+ *
  * @param sender the sender's item; null if the receiver already has it, since the encryption header
- * or link identifies the sender. Required with {@link Body.Digest} and {@link Body.Delta}
+ *     or link identifies the sender. Required with {@link Body.Digest} and {@link Body.Delta}
  * @param members updates about other members, including the receiver
  * @param deltas record updates
  * @param users user events and queries
@@ -18,9 +19,7 @@ public record Envelope(
     List<OwnerDelta> deltas,
     List<UserItem> users) {
 
-  /**
-   * Creates an envelope without user events or queries.
-   */
+  /** Creates an envelope without user events or queries. */
   public Envelope(
       @Nullable MemberItem sender, Body body, List<MemberItem> members, List<OwnerDelta> deltas) {
     this(sender, body, members, deltas, List.of());

@@ -26,29 +26,21 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts protobuf to messages, validating every field.
- */
+/** Converts protobuf to messages, validating every field. */
 final class FromProto {
 
-  /**
-   * Matches the limit that writers enforce.
-   */
+  /** Matches the limit that writers enforce. */
   private static final int MAX_KEY_BYTES = 256;
 
   private static final int MAX_VALUE_BYTES = 65_536;
   private static final int MAX_PORT = 65_535;
 
-  /**
-   * A P-256 SubjectPublicKeyInfo has 91 bytes.
-   */
+  /** A P-256 SubjectPublicKeyInfo has 91 bytes. */
   private static final int MAX_PUBLIC_KEY_BYTES = 128;
 
   private static final ExtensionRegistryLite NONE = ExtensionRegistryLite.getEmptyRegistry();
 
-  /**
-   * Guards against overflow.
-   */
+  /** Guards against overflow. */
   private static final long MAX_COUNTER = 1L << 60;
 
   /** A field outside its range; never leaves the codec. */
@@ -62,13 +54,11 @@ final class FromProto {
 
   private FromProto() {}
 
-  /**
-   * Reads an envelope field as a body; returns null for other fields.
-   */
+  /** Reads an envelope field as a body; returns null for other fields. */
   static @Nullable Body body(int field, CodedInputStream in) throws IOException, BadFieldException {
     return switch (field) {
-      case Envelope.PING_FIELD_NUMBER -> Probing.readPing(in);
-      case Envelope.ACK_FIELD_NUMBER -> Probing.readAck(in);
+      case Envelope.PING_FIELD_NUMBER -> ProbeCodec.readPing(in);
+      case Envelope.ACK_FIELD_NUMBER -> ProbeCodec.readAck(in);
       case Envelope.NACK_FIELD_NUMBER ->
           new Body.Nack(in.readMessage(Nack.parser(), NONE).getSequence());
       case Envelope.PING_REQUEST_FIELD_NUMBER -> {
@@ -111,8 +101,8 @@ final class FromProto {
           case 3 -> Body.Reply.Kind.ANSWER;
           default -> throw new BadFieldException();
         };
-    int most = kind == Body.Reply.Kind.ANSWER ? Body.Reply.MAX_BYTES : 0;
-    if (r.getAnswer().size() > most) {
+    int limit = kind == Body.Reply.Kind.ANSWER ? Body.Reply.MAX_BYTES : 0;
+    if (r.getAnswer().size() > limit) {
       throw new BadFieldException();
     }
     return new Body.Reply(counter(r.getGeneration()), counter(r.getNumber()), kind, r.getAnswer());

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes and decodes messages: a five-byte header ({@code 'W' 'G'}, the message's version, and the
  * lowest and highest versions that the sender reads) and a protobuf {@code Envelope}. Fields may be
  * added within a version; raise it only if an old reader would misinterpret a message.
+ *
  * <p>Caches recent items for speed. Not thread-safe.
  */
 public final class GossipCodec {
@@ -40,49 +41,39 @@ public final class GossipCodec {
   /** Bytes before the protobuf message. */
   public static final int HEADER_BYTES = 5;
 
-  /**
-   * Upper bound on a nested message's tag and length.
-   */
+  /** Upper bound on a nested message's tag and length. */
   private static final int NESTED_BYTES = 6;
 
-  /**
-   * Log2 of the cache size; enough for a few hundred members.
-   */
-  private static final int DEFAULT_MEMORY_BITS = 10;
+  /** Log2 of the cache size; enough for a few hundred members. */
+  private static final int DEFAULT_CACHE_BITS = 10;
 
   private static final byte MAGIC_0 = 'W';
   private static final byte MAGIC_1 = 'G';
   private static final byte[] HEADER = {MAGIC_0, MAGIC_1, VERSION, LOWEST_VERSION, HIGHEST_VERSION};
 
-  /**
-   * Larger items rarely repeat, and are not cached.
-   */
-  private static final int MAX_REMEMBERED_BYTES = 512;
+  /** Larger items rarely repeat, and are not cached. */
+  private static final int MAX_CACHED_BYTES = 512;
 
   private static final int NESTED = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-  private record Written(MemberItem item, ByteString bytes) {}
+  private record Encoded(MemberItem item, ByteString bytes) {}
 
-  private final Recent<MemberItem, Written> written;
-  private final Recent<ByteBuffer, MemberItem> members;
-  private final Recent<ByteBuffer, OwnerDelta> deltas;
-  private final Recent<ByteBuffer, RecordItem> records;
+  private final DirectMappedCache<MemberItem, Encoded> encoded;
+  private final DirectMappedCache<ByteBuffer, MemberItem> members;
+  private final DirectMappedCache<ByteBuffer, OwnerDelta> deltas;
+  private final DirectMappedCache<ByteBuffer, RecordItem> records;
 
-  /**
-   * Creates a codec with caches sized for one node.
-   */
+  /** Creates a codec with caches sized for one node. */
   public GossipCodec() {
-    this(DEFAULT_MEMORY_BITS);
+    this(DEFAULT_CACHE_BITS);
   }
 
-  /**
-   * Creates a codec whose caches each have 2^memoryBits entries.
-   */
-  public GossipCodec(int memoryBits) {
-    this.written = new Recent<>(memoryBits, GossipCodec::hash);
-    this.members = new Recent<>(memoryBits, GossipCodec::hash);
-    this.records = new Recent<>(memoryBits, GossipCodec::hash);
-    this.deltas = new Recent<>(memoryBits, GossipCodec::hash);
+  /** Creates a codec whose caches each have 2^memoryBits entries. */
+  public GossipCodec(int cacheBits) {
+    this.encoded = new DirectMappedCache<>(cacheBits, GossipCodec::hash);
+    this.members = new DirectMappedCache<>(cacheBits, GossipCodec::hash);
+    this.records = new DirectMappedCache<>(cacheBits, GossipCodec::hash);
+    this.deltas = new DirectMappedCache<>(cacheBits, GossipCodec::hash);
   }
 
   public byte[] encode(Envelope envelope) {
@@ -94,9 +85,7 @@ public final class GossipCodec {
     return encode(envelope.sender(), items, changes, users, envelope.body());
   }
 
-  /**
-   * Encodes a message from already encoded parts.
-   */
+  /** Encodes a message from already encoded parts. */
   public byte[] encode(
       @Nullable MemberItem sender,
       List<ByteString> items,
@@ -138,37 +127,29 @@ public final class GossipCodec {
     return bytes;
   }
 
-  /**
-   * Encodes a member item for inclusion in a message.
-   */
+  /** Encodes a member item for inclusion in a message. */
   public ByteString encode(MemberItem item) {
-    Written known = written.get(item);
-    if (known == null) {
-      known = new Written(item, ToProto.member(item).toByteString());
-      written.put(item, known);
+    Encoded cached = encoded.get(item);
+    if (cached == null) {
+      cached = new Encoded(item, ToProto.member(item).toByteString());
+      encoded.put(item, cached);
     }
-    return known.bytes();
+    return cached.bytes();
   }
 
-  /**
-   * Encodes a delta for inclusion in a message.
-   */
+  /** Encodes a delta for inclusion in a message. */
   public ByteString encode(OwnerDelta delta) {
     return ToProto.delta(delta).toByteString();
   }
 
-  /**
-   * Encodes an event or query for inclusion in a message.
-   */
+  /** Encodes an event or query for inclusion in a message. */
   public ByteString encode(UserItem item) {
     return ToProto.user(item).toByteString();
   }
 
-  /**
-   * Decodes a message; never throws.
-   */
+  /** Decodes a message; never throws. */
   public Decoded decode(byte[] bytes) {
-    Decoded.Cause fault = faultOfHeader(bytes);
+    Decoded.Cause fault = headerError(bytes);
     if (fault != null) {
       return new Decoded.Malformed(fault);
     }
@@ -224,9 +205,7 @@ public final class GossipCodec {
     return new Envelope(sender, body, items, changes, users);
   }
 
-  /**
-   * Rejects a duplicate field, which no valid sender writes.
-   */
+  /** Rejects a duplicate field, which no valid sender writes. */
   private static <T> T once(@Nullable T before, T now) throws FromProto.BadFieldException {
     if (before != null) {
       throw new FromProto.BadFieldException();
@@ -236,23 +215,21 @@ public final class GossipCodec {
 
   private MemberItem member(ByteBuffer bytes)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
-    return known(
+    return cached(
         members,
         bytes,
-        b -> asWritten(FromProto.member(io.weft.gossip.wire.proto.MemberItem.parseFrom(b))));
+        b -> internMember(FromProto.member(io.weft.gossip.wire.proto.MemberItem.parseFrom(b))));
   }
 
-  /**
-   * Returns the cached equal instance, so that comparisons succeed by identity.
-   */
-  private MemberItem asWritten(MemberItem read) {
-    Written known = written.get(read);
-    return known != null ? known.item() : read;
+  /** Returns the cached equal instance, so that comparisons succeed by identity. */
+  private MemberItem internMember(MemberItem read) {
+    Encoded cached = encoded.get(read);
+    return cached != null ? cached.item() : read;
   }
 
   private OwnerDelta delta(ByteBuffer bytes)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
-    return known(
+    return cached(
         deltas,
         bytes,
         b -> FromProto.delta(io.weft.gossip.wire.proto.OwnerDelta.parseFrom(b), this::intern));
@@ -261,27 +238,25 @@ public final class GossipCodec {
   /** Nodes that share a codec then share their copies of a record. */
   private RecordItem intern(RecordItem read) {
     byte[] value = read.value();
-    if (value == null || value.length > MAX_REMEMBERED_BYTES) {
+    if (value == null || value.length > MAX_CACHED_BYTES) {
       return read;
     }
     ByteBuffer signature = ByteBuffer.wrap(read.signature());
-    RecordItem known = records.get(signature);
-    if (known != null
-        && known.version() == read.version()
-        && known.key().equals(read.key())
-        && Arrays.equals(known.value(), value)) {
-      return known;
+    RecordItem cached = records.get(signature);
+    if (cached != null
+        && cached.version() == read.version()
+        && cached.key().equals(read.key())
+        && Arrays.equals(cached.value(), value)) {
+      return cached;
     }
     records.put(signature, read);
     return read;
   }
 
-  /**
-   * Distinguishes concurrent updates about one member, so that they use different slots.
-   */
+  /** Distinguishes concurrent updates about one member, so that they use different slots. */
   private static int hash(MemberItem item) {
-    int life = 31 * Long.hashCode(item.incarnation()) + item.state().name().hashCode();
-    return item.id().hashCode() + 31 * Objects.hashCode(item.accuser()) + life;
+    int stateHash = 31 * Long.hashCode(item.incarnation()) + item.state().name().hashCode();
+    return item.id().hashCode() + 31 * Objects.hashCode(item.accuser()) + stateHash;
   }
 
   private static int hash(ByteBuffer bytes) {
@@ -290,9 +265,7 @@ public final class GossipCodec {
     return (int) sum.getValue();
   }
 
-  /**
-   * Returns a view of the field whose tag was just read.
-   */
+  /** Returns a view of the field whose tag was just read. */
   private static ByteBuffer nested(CodedInputStream in, byte[] message) throws IOException {
     int length = in.readRawVarint32();
     int begin = HEADER_BYTES + in.getTotalBytesRead();
@@ -304,21 +277,22 @@ public final class GossipCodec {
     T read(byte[] bytes) throws InvalidProtocolBufferException, FromProto.BadFieldException;
   }
 
-  private static <T> T known(Recent<ByteBuffer, T> recent, ByteBuffer bytes, Reader<T> reader)
+  private static <T> T cached(
+      DirectMappedCache<ByteBuffer, T> cache, ByteBuffer bytes, Reader<T> reader)
       throws InvalidProtocolBufferException, FromProto.BadFieldException {
-    T known = recent.get(bytes);
-    if (known == null) {
+    T cached = cache.get(bytes);
+    if (cached == null) {
       byte[] copy = new byte[bytes.remaining()];
       bytes.get(copy);
-      known = reader.read(copy);
-      if (copy.length <= MAX_REMEMBERED_BYTES) {
-        recent.put(ByteBuffer.wrap(copy), known);
+      cached = reader.read(copy);
+      if (copy.length <= MAX_CACHED_BYTES) {
+        cache.put(ByteBuffer.wrap(copy), cached);
       }
     }
-    return known;
+    return cached;
   }
 
-  private static Decoded.@Nullable Cause faultOfHeader(byte[] bytes) {
+  private static Decoded.@Nullable Cause headerError(byte[] bytes) {
     if (bytes.length < HEADER_BYTES) {
       return Decoded.Cause.TOO_SHORT;
     }
@@ -329,18 +303,14 @@ public final class GossipCodec {
     return version < LOWEST_VERSION || version > HIGHEST_VERSION ? Decoded.Cause.BAD_VERSION : null;
   }
 
-  /**
-   * Returns the size of a message without updates.
-   */
+  /** Returns the size of a message without updates. */
   public int sizeOf(@Nullable MemberItem sender, Body body) {
     return HEADER_BYTES + (sender == null ? 0 : sizeOf(encode(sender))) + ToProto.body(body).size();
   }
 
-  /**
-   * The bytes that an encoded item or delta adds to a message.
-   */
-  public static int sizeOf(ByteString written) {
-    return CodedOutputStream.computeBytesSize(MEMBERS_FIELD_NUMBER, written);
+  /** The bytes that an encoded item or delta adds to a message. */
+  public static int sizeOf(ByteString encoded) {
+    return CodedOutputStream.computeBytesSize(MEMBERS_FIELD_NUMBER, encoded);
   }
 
   /** The bytes that a digest adds to a message. */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A claim about a member's liveness. Claims about one member are totally ordered and the highest
  * wins, so merging is commutative, associative and idempotent (INV-MEM-4).
+ *
  * @param accuser the member that reported the suspicion or failure, or null; ignored in ordering
  */
 public record MemberItem(
@@ -19,14 +20,10 @@ public record MemberItem(
     long generation,
     @Nullable NodeId accuser) {
 
-  /**
-   * Maximum name size in UTF-8.
-   */
+  /** Maximum name size in UTF-8. */
   public static final int MAX_NAME_BYTES = 128;
 
-  /**
-   * A node that needs a higher incarnation starts a new generation.
-   */
+  /** A node that needs a higher incarnation starts a new generation. */
   public static final long MAX_INCARNATION = 1L << 20;
 
   /**
@@ -56,16 +53,12 @@ public record MemberItem(
     return a.precedence(b) >= 0 ? a : b;
   }
 
-  /**
-   * Returns a copy with the given state and accuser.
-   */
+  /** Returns a copy with the given state and accuser. */
   public MemberItem with(MemberState newState, @Nullable NodeId newAccuser) {
     return new MemberItem(id, name, address, newState, incarnation, generation, newAccuser);
   }
 
-  /**
-   * Returns an ALIVE copy with the given generation and incarnation.
-   */
+  /** Returns an ALIVE copy with the given generation and incarnation. */
   public MemberItem alive(long newGeneration, long newIncarnation) {
     return new MemberItem(
         id, name, address, MemberState.ALIVE, newIncarnation, newGeneration, null);

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An owner's current changes after {@code base}, in version order and possibly truncated. The owner
  * signs each change; the other fields are unsigned.
+ *
  * @param base the version that the receiver must already hold
  * @param head the sender's highest version
  * @param gcVersion the sender may have collected tombstones up to this version
@@ -28,24 +29,18 @@ public record OwnerDelta(
     records = List.copyOf(records);
   }
 
-  /**
-   * The version reached by applying this delta. Only signed changes advance it.
-   */
+  /** The version reached by applying this delta. Only signed changes advance it. */
   public long upTo() {
     return records.isEmpty() ? base : records.getLast().version();
   }
 
-  /**
-   * Returns a copy with only the first {@code count} changes.
-   */
+  /** Returns a copy with only the first {@code count} changes. */
   public OwnerDelta first(int count) {
     return new OwnerDelta(
         owner, generation, base, head, gcVersion, sweep, records.subList(0, count), ownerKey);
   }
 
-  /**
-   * Whether the versions and key are consistent.
-   */
+  /** Whether the versions and key are consistent. */
   public boolean wellFormed() {
     long last = base;
     for (RecordItem item : records) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One change to a record.
+ *
  * @param value null for a tombstone
  * @param signature the owner's signature of {@link #statement}
  * @param ageSeconds a tombstone's age; unsigned, since collecting one early is safe
@@ -14,16 +15,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared or modified
 public record RecordItem(
     String key, long version, byte @Nullable [] value, byte[] signature, int ageSeconds) {
-  /**
-   * Creates a change of age zero.
-   */
+  /** Creates a change of age zero. */
   public RecordItem(String key, long version, byte @Nullable [] value, byte[] signature) {
     this(key, version, value, signature, 0);
   }
 
-  /**
-   * Returns the unambiguous encoding of a change that its owner signs.
-   */
+  /** Returns the unambiguous encoding of a change that its owner signs. */
   public static byte[] statement(
       NodeId owner, long generation, long version, String key, byte @Nullable [] value) {
     byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
@@ -40,9 +37,7 @@ public record RecordItem(
     return (value == null ? statement : statement.put(value)).array();
   }
 
-  /**
-   * Returns the bytes that this item's signature must cover.
-   */
+  /** Returns the bytes that this item's signature must cover. */
   public byte[] statement(NodeId owner, long generation) {
     return statement(owner, generation, version, key, value);
   }

@@ -23,16 +23,12 @@ import io.weft.gossip.wire.proto.Summary;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
 
-/**
- * Converts messages to protobuf.
- */
+/** Converts messages to protobuf. */
 final class ToProto {
   private ToProto() {}
 
-  /**
-   * A body, encoded as a field of the envelope.
-   */
-  sealed interface Part permits Generated, Probing.PingPart, Probing.AckPart {
+  /** A body, encoded as a field of the envelope. */
+  sealed interface Part permits Generated, ProbeCodec.PingPart, ProbeCodec.AckPart {
     int field();
 
     int contentBytes();
@@ -54,9 +50,7 @@ final class ToProto {
     }
   }
 
-  /**
-   * A body encoded by protobuf's generated classes.
-   */
+  /** A body encoded by protobuf's generated classes. */
   record Generated(int field, MessageLite message) implements Part {
     @Override
     public int contentBytes() {
@@ -71,8 +65,8 @@ final class ToProto {
 
   static Part body(Body body) {
     return switch (body) {
-      case Body.Ping p -> new Probing.PingPart(p);
-      case Body.Ack a -> new Probing.AckPart(a);
+      case Body.Ping p -> new ProbeCodec.PingPart(p);
+      case Body.Ack a -> new ProbeCodec.AckPart(a);
       case Body.Nack n ->
           new Generated(
               Envelope.NACK_FIELD_NUMBER, Nack.newBuilder().setSequence(n.sequence()).build());

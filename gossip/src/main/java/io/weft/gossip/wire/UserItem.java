@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user event or query in transit, identified by owner, generation and number.
+ *
  * @param owner the originating member
  * @param generation the owner's generation when it was sent
  * @param number the owner's sequence number
@@ -27,28 +28,21 @@ public record UserItem(
     ByteString payload,
     @Nullable Asking asking) {
 
-  /**
-   * Maximum name size in UTF-8.
-   */
+  /** Maximum name size in UTF-8. */
   public static final int MAX_NAME_BYTES = 128;
 
-  /**
-   * Maximum combined size of name, payload and filter, as in serf.
-   */
+  /** Maximum combined size of name, payload and filter, as in serf. */
   public static final int MAX_BYTES = 512;
 
-  /**
-   * Maximum encoding overhead per label, except that one label may need an extra byte.
-   */
+  /** Maximum encoding overhead per label, except that one label may need an extra byte. */
   private static final int LABEL_FRAME_BYTES = 8;
 
-  /**
-   * Older items are never forwarded, and so are invalid.
-   */
+  /** Older items are never forwarded, and so are invalid. */
   public static final long MAX_AGE_MILLIS = 86_400_000;
 
   /**
    * A query's timeout and filter.
+   *
    * @param nodes the targets' ID prefixes (see {@link Body.Ping#mark}); empty matches all
    * @param labels labels that a target must have
    */
@@ -58,18 +52,14 @@ public record UserItem(
       labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /**
-     * Whether the filter matches a member.
-     */
+    /** Whether the filter matches a member. */
     public boolean meets(NodeId id, SortedMap<String, String> itsLabels) {
       return (nodes.isEmpty() || nodes.contains(Body.Ping.mark(id)))
           && itsLabels.entrySet().containsAll(labels.entrySet());
     }
   }
 
-  /**
-   * Returns a copy with the given age.
-   */
+  /** Returns a copy with the given age. */
   public UserItem aged(long newAgeMillis) {
     return new UserItem(owner, generation, number, ltime, newAgeMillis, name, payload, asking);
   }

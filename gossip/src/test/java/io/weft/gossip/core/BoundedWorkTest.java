@@ -54,13 +54,13 @@ class BoundedWorkTest {
 
   @Test
   void whatThereWasNoTimeToLookAtIsNotAskedForAtOnce() {
-    int all = 3 * Notary.AT_ONCE;
-    answer(0, Notary.AT_ONCE, all);
+    int all = 3 * SignatureVerifier.BURST;
+    answer(0, SignatureVerifier.BURST, all);
     assertThat(questions).as("there is more, and time by then").isNotEmpty();
     cluster.seconds(0.1);
     questions.clear();
-    answer(Notary.AT_ONCE, 2 * Notary.AT_ONCE, all);
-    assertThat(held()).isEqualTo(Notary.AT_ONCE + Notary.PER_SECOND / 10);
+    answer(SignatureVerifier.BURST, 2 * SignatureVerifier.BURST, all);
+    assertThat(held()).isEqualTo(SignatureVerifier.BURST + SignatureVerifier.PER_SECOND / 10);
     cluster.seconds(0.19);
     assertThat(questions).isEmpty();
     cluster.seconds(0.21);

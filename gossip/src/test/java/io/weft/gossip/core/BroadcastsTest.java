@@ -29,11 +29,11 @@ class BroadcastsTest {
   private static final int LIMIT = 8;
 
   private final GossipCodec codec = new GossipCodec();
-  private final Agenda agenda = new Agenda();
-  private final Broadcasts broadcasts = member(agenda);
+  private final Schedule schedule = new Schedule();
+  private final Broadcasts broadcasts = member(schedule);
 
-  private static Broadcasts member(Agenda agenda) {
-    Broadcasts made = new Broadcasts(agenda);
+  private static Broadcasts member(Schedule schedule) {
+    Broadcasts made = new Broadcasts(schedule);
     made.joinedLongAgo();
     return made;
   }
@@ -53,7 +53,7 @@ class BroadcastsTest {
 
   /** What one message to a stranger tells, with this much room. */
   private List<String> told(int budgetBytes) {
-    Draft draft = new Draft(codec, null, new Body.News(), budgetBytes);
+    MessageBuilder draft = new MessageBuilder(codec, null, new Body.News(), budgetBytes);
     broadcasts.fill(draft, null, CLUSTER, LIMIT, Integer.MAX_VALUE);
     return names(draft);
   }
@@ -61,12 +61,12 @@ class BroadcastsTest {
   /** What one message tells that an answer fills already. */
   private List<String> toldBehindAnAnswer() {
     Body reply = new Body.Reply(1, 1, Body.Reply.Kind.ANSWER, ByteString.copyFrom(new byte[960]));
-    Draft draft = new Draft(codec, null, reply, 1_000);
+    MessageBuilder draft = new MessageBuilder(codec, null, reply, 1_000);
     broadcasts.fill(draft, null, CLUSTER, LIMIT, Integer.MAX_VALUE);
     return names(draft);
   }
 
-  private List<String> names(Draft draft) {
+  private List<String> names(MessageBuilder draft) {
     return switch (codec.decode(draft.encode(new Body.News()))) {
       case Decoded.Message m -> m.envelope().users().stream().map(UserItem::name).toList();
       case Decoded.Malformed m -> throw new AssertionError(m.cause());
@@ -81,7 +81,7 @@ class BroadcastsTest {
       items.add(event(2, number));
     }
     Collections.shuffle(items, new Random(1));
-    long fresh = items.stream().filter(i -> broadcasts.take(i) == Verdict.NEW).count();
+    long fresh = items.stream().filter(i -> broadcasts.receive(i) == Verdict.NEW).count();
     assertThat(fresh).isEqualTo(200);
   }
 
@@ -89,62 +89,62 @@ class BroadcastsTest {
   void theWindowTellsTheSameAsASetWithinItsWidth(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);
-    FiredBy window = new FiredBy();
+    DedupWindow window = new DedupWindow();
     TreeMap<Long, Boolean> come = new TreeMap<>();
     long middle = 1_000;
     for (int i = 0; i < 400; i++) {
       middle += random.nextInt(5);
-      long number = middle - random.nextInt(FiredBy.WIDTH);
-      boolean behind = !come.isEmpty() && number <= come.lastKey() - FiredBy.WIDTH;
-      assertThat(window.lacks(7, number)).isEqualTo(!behind && !come.containsKey(number));
+      long number = middle - random.nextInt(DedupWindow.WIDTH);
+      boolean behind = !come.isEmpty() && number <= come.lastKey() - DedupWindow.WIDTH;
+      assertThat(window.isNew(7, number)).isEqualTo(!behind && !come.containsKey(number));
       if (!behind) {
         window.add(7, number);
         come.put(number, true);
       }
     }
-    assertThat(window.lacks(6, middle + 1)).isFalse();
-    assertThat(window.lacks(8, 1)).isTrue();
+    assertThat(window.isNew(6, middle + 1)).isFalse();
+    assertThat(window.isNew(8, 1)).isTrue();
   }
 
   @Test
   void whatIsFiredAfterSomethingWasSeenHasAHigherTime() {
-    broadcasts.take(event(2, 1, 1, 41));
+    broadcasts.receive(event(2, 1, 1, 41));
     assertThat(fire("later").ltime()).isEqualTo(42);
     assertThat(fire("last").ltime()).isEqualTo(43);
   }
 
   @Test
   void aTimeFarAheadIsTakenAndTheClockStandsStillAtItsEnd() {
-    assertThat(broadcasts.take(event(2, 1, 1, 1L << 33))).isEqualTo(Verdict.NEW);
+    assertThat(broadcasts.receive(event(2, 1, 1, 1L << 33))).isEqualTo(Verdict.NEW);
     assertThat(fire("next").ltime()).isEqualTo((1L << 33) + 1);
-    assertThat(broadcasts.take(event(2, 1, 2, Broadcasts.MAX_LTIME))).isEqualTo(Verdict.NEW);
+    assertThat(broadcasts.receive(event(2, 1, 2, Broadcasts.MAX_LTIME))).isEqualTo(Verdict.NEW);
     UserItem last = fire("last");
     assertThat(last.ltime()).isEqualTo(Broadcasts.MAX_LTIME);
     // What is fired at the end of the clock is taken by all.
-    Draft draft = new Draft(codec, null, new Body.News(), 1_000);
+    MessageBuilder draft = new MessageBuilder(codec, null, new Body.News(), 1_000);
     draft.add(last);
     assertThat(names(draft)).containsExactly("last");
   }
 
   @Test
   void anOwnerThatIsStartedAnewCountsFromTheBeginningAndItsOldOnesAreOver() {
-    assertThat(broadcasts.take(event(2, 1, 9, 9))).isEqualTo(Verdict.NEW);
-    assertThat(broadcasts.take(event(2, 2, 1, 10))).isEqualTo(Verdict.NEW);
-    assertThat(broadcasts.take(event(2, 1, 10, 10))).isEqualTo(Verdict.KNOWN);
+    assertThat(broadcasts.receive(event(2, 1, 9, 9))).isEqualTo(Verdict.NEW);
+    assertThat(broadcasts.receive(event(2, 2, 1, 10))).isEqualTo(Verdict.NEW);
+    assertThat(broadcasts.receive(event(2, 1, 10, 10))).isEqualTo(Verdict.DUPLICATE);
   }
 
   @Test
   void whatWasFiredBeforeThisNodeJoinedIsPastAndNotAskedForAgain() {
-    Agenda joining = new Agenda();
+    Schedule joining = new Schedule();
     Broadcasts joiner = new Broadcasts(joining);
     joining.nowNanos = 100 * SECOND;
     joiner.joined();
     joining.nowNanos = 101 * SECOND;
-    assertThat(joiner.take(event(2, 1).aged(1_500))).isEqualTo(Verdict.PAST);
-    assertThat(joiner.take(event(2, 2).aged(500))).isEqualTo(Verdict.NEW);
+    assertThat(joiner.receive(event(2, 1).aged(1_500))).isEqualTo(Verdict.EXPIRED);
+    assertThat(joiner.receive(event(2, 2).aged(500))).isEqualTo(Verdict.NEW);
     List<Body.Holdings.Held> others =
         List.of(new Body.Holdings.Held(Body.Ping.mark(Items.id(2)), 1, List.of(1L, 2L, 3L)));
-    assertThat(joiner.lacking(others))
+    assertThat(joiner.missing(others))
         .containsExactly(new Body.Holdings.Held(Body.Ping.mark(Items.id(2)), 1, List.of(3L)));
   }
 
@@ -158,14 +158,14 @@ class BroadcastsTest {
       assertThat(told(1_000)).containsExactlyInAnyOrder("a", "b");
     }
     assertThat(told(1_000)).containsExactly("b");
-    assertThat(agenda.untold).isFalse();
+    assertThat(schedule.broadcastsQueued).isFalse();
     assertThat(told(1_000)).isEmpty();
   }
 
   @Test
   void oneThatFindsNoRoomForSomeTimeGoesFirstOnce() {
     fire("a");
-    for (int i = 0; i < Broadcasts.PATIENCE; i++) {
+    for (int i = 0; i < Broadcasts.STARVATION_LIMIT; i++) {
       assertThat(broadcasts.overdue()).isFalse();
       assertThat(toldBehindAnAnswer()).isEmpty();
     }
@@ -177,18 +177,19 @@ class BroadcastsTest {
   @Test
   void whatGoesFirstIsNotToldASecondTimeInTheSameMessage() {
     fire("a");
-    for (int i = 0; i < Broadcasts.PATIENCE; i++) {
+    for (int i = 0; i < Broadcasts.STARVATION_LIMIT; i++) {
       toldBehindAnAnswer();
     }
-    News news =
-        new News(
+    Disseminator updates =
+        new Disseminator(
             io.weft.gossip.GossipConfig.defaults(),
             Cluster.id(1),
-            new RecordStore(new CheapSigner(Cluster.id(1)), PATIENCE_NANOS, new Buckets(), agenda),
+            new RecordStore(
+                new CheapSigner(Cluster.id(1)), PATIENCE_NANOS, new Buckets(), schedule),
             broadcasts,
-            agenda);
-    Draft draft = new Draft(codec, null, new Body.News(), 1_000);
-    news.fill(draft, null, CLUSTER, false);
+            schedule);
+    MessageBuilder draft = new MessageBuilder(codec, null, new Body.News(), 1_000);
+    updates.fill(draft, null, CLUSTER, false);
     assertThat(names(draft)).containsExactly("a");
   }
 
@@ -198,7 +199,7 @@ class BroadcastsTest {
       UserItem large =
           new UserItem(
               Items.id(2), 1, number, 1, 0, "large", ByteString.copyFrom(new byte[512]), null);
-      broadcasts.take(large);
+      broadcasts.receive(large);
     }
     fire("small");
     assertThat(told(500)).containsExactly("small");
@@ -225,7 +226,7 @@ class BroadcastsTest {
       all.add(new Body.Holdings.Held(owner, 1, owner == 4 ? List.of(1L) : numbers));
     }
     Body frame = new Body.Holdings(List.of(), false, 1);
-    List<Body.Holdings.Held> fitting = new Draft(codec, null, frame, 600).fitting(all);
+    List<Body.Holdings.Held> fitting = new MessageBuilder(codec, null, frame, 600).fitting(all);
     assertThat(fitting.stream().map(Body.Holdings.Held::owner)).containsExactly(2L, 3L, 4L);
     assertThat(fitting.get(1).numbers()).isNotEmpty().hasSizeLessThan(128);
   }
@@ -234,8 +235,8 @@ class BroadcastsTest {
   void membershipThatFillsEveryMessageDoesNotStarveAnEvent() {
     io.weft.gossip.GossipConfig config = io.weft.gossip.GossipConfig.defaults();
     RecordStore store =
-        new RecordStore(new CheapSigner(Cluster.id(1)), PATIENCE_NANOS, new Buckets(), agenda);
-    News news = new News(config, Cluster.id(1), store, broadcasts, agenda);
+        new RecordStore(new CheapSigner(Cluster.id(1)), PATIENCE_NANOS, new Buckets(), schedule);
+    Disseminator updates = new Disseminator(config, Cluster.id(1), store, broadcasts, schedule);
     fire("a");
     int messages = 0;
     List<String> names = List.of();
@@ -243,45 +244,45 @@ class BroadcastsTest {
     while (names.isEmpty() && messages < 50) {
       for (int i = 0; i < 40; i++) { // more than fits, new each time
         MemberItem item = Items.member(random, Items.id(i + 2));
-        news.member(item);
+        updates.member(item);
       }
-      Draft draft = new Draft(codec, null, new Body.News(), 600);
-      news.fill(draft, null, CLUSTER, false);
+      MessageBuilder draft = new MessageBuilder(codec, null, new Body.News(), 600);
+      updates.fill(draft, null, CLUSTER, false);
       names = names(draft);
       messages++;
     }
     assertThat(names).containsExactly("a");
-    assertThat(messages).isEqualTo(Broadcasts.PATIENCE + 1);
+    assertThat(messages).isEqualTo(Broadcasts.STARVATION_LIMIT + 1);
   }
 
   @Test
   void anOwnerThatFloodsDisplacesOnlyItsOwn() {
     for (int number = 1; number <= 5; number++) {
-      broadcasts.take(event(2, number));
+      broadcasts.receive(event(2, number));
     }
     for (int number = 1; number <= 10_000; number++) {
-      broadcasts.take(event(3, number));
+      broadcasts.receive(event(3, number));
     }
-    assertThat(broadcasts.keptCount()).isEqualTo(5 + Broadcasts.MAX_KEPT_OF_ONE);
+    assertThat(broadcasts.retainedCount()).isEqualTo(5 + Broadcasts.MAX_RETAINED_PER_OWNER);
     assertThat(numbersOf(2)).hasSize(5);
-    assertThat(numbersOf(3)).hasSize(Broadcasts.MAX_KEPT_OF_ONE).contains(10_000L);
+    assertThat(numbersOf(3)).hasSize(Broadcasts.MAX_RETAINED_PER_OWNER).contains(10_000L);
   }
 
   @Test
   void whenAllPlacesAreTakenWhoHasMostGivesUpTheOldest() {
     for (int owner = 10; owner < 30; owner++) {
       for (int number = 1; number <= 1_000; number++) {
-        broadcasts.take(event(owner, number));
+        broadcasts.receive(event(owner, number));
       }
     }
-    assertThat(broadcasts.keptCount()).isEqualTo(Broadcasts.MAX_KEPT);
+    assertThat(broadcasts.retainedCount()).isEqualTo(Broadcasts.MAX_RETAINED);
     for (int number = 1; number <= 40; number++) {
-      broadcasts.take(event(2, number));
+      broadcasts.receive(event(2, number));
     }
     for (int number = 1_001; number <= 2_000; number++) {
-      broadcasts.take(event(10, number));
+      broadcasts.receive(event(10, number));
     }
-    assertThat(broadcasts.keptCount()).isEqualTo(Broadcasts.MAX_KEPT);
+    assertThat(broadcasts.retainedCount()).isEqualTo(Broadcasts.MAX_RETAINED);
     assertThat(numbersOf(2)).hasSize(40); // its share is 1,024 / 21
   }
 
@@ -294,7 +295,7 @@ class BroadcastsTest {
 
   @Test
   void ownOnesThatWaitAreBoundedAndToldOnesCountNoMore() {
-    for (int i = 0; i < Broadcasts.MAX_UNTOLD; i++) {
+    for (int i = 0; i < Broadcasts.MAX_UNSENT; i++) {
       assertThat(broadcasts.full(Items.id(1))).isFalse();
       fire("e" + i);
     }
@@ -306,13 +307,14 @@ class BroadcastsTest {
   @Test
   void whatIsOldIsKeptNoLonger() {
     fire("a");
-    agenda.nowNanos = (Broadcasts.RECENT_MILLIS - 1) * 1_000_000;
+    schedule.nowNanos = (Broadcasts.RECENT_MILLIS - 1) * 1_000_000;
     broadcasts.expire();
-    assertThat(broadcasts.keptCount()).isEqualTo(1);
-    agenda.nowNanos = Broadcasts.RECENT_MILLIS * 1_000_000;
+    assertThat(broadcasts.retainedCount()).isEqualTo(1);
+    schedule.nowNanos = Broadcasts.RECENT_MILLIS * 1_000_000;
     broadcasts.expire();
-    assertThat(broadcasts.keptCount()).isZero();
-    assertThat(agenda.untold).isFalse();
-    assertThat(broadcasts.take(event(2, 1).aged(Broadcasts.RECENT_MILLIS))).isEqualTo(Verdict.PAST);
+    assertThat(broadcasts.retainedCount()).isZero();
+    assertThat(schedule.broadcastsQueued).isFalse();
+    assertThat(broadcasts.receive(event(2, 1).aged(Broadcasts.RECENT_MILLIS)))
+        .isEqualTo(Verdict.EXPIRED);
   }
 }

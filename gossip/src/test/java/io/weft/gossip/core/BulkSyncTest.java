@@ -9,7 +9,7 @@ final class BulkSyncTest {
   void aJoinerFetchesTheOwnersThatOneResponseLeftOutBeforeTheNextExchange() {
     Cluster cluster = new Cluster(1).start(8);
     for (int node = 1; node <= 8; node++) {
-      for (int i = 0; i < Notary.AT_ONCE / 2; i++) {
+      for (int i = 0; i < SignatureVerifier.BURST / 2; i++) {
         cluster.get(node).put("key-" + i, "value");
       }
     }

@@ -47,14 +47,14 @@ class BusyTimesTest {
     long now = cluster.network.nowNanos();
     List<NodeId> others = IntStream.rangeClosed(2, 40).mapToObj(Cluster::id).toList();
     others.forEach(peer -> one.step(now, new GossipInput.LinkUp(peer), links));
-    assertThat(compared).hasSize(Reunions.AT_ONCE);
+    assertThat(compared).hasSize(SyncThrottle.BURST);
 
     for (long millis = 1; millis <= 7_000; millis++) {
-      one.step(now + millis * Turn.NANOS_PER_MILLI, new GossipInput.Timer(), links);
+      one.step(now + millis * Step.NANOS_PER_MILLI, new GossipInput.Timer(), links);
       long turns = millis / cluster.config.gossipIntervalMillis();
       assertThat((long) compared.size())
           .as("with the periodic one")
-          .isLessThanOrEqualTo(Reunions.AT_ONCE + turns + 1);
+          .isLessThanOrEqualTo(SyncThrottle.BURST + turns + 1);
     }
     assertThat(compared).containsAll(others);
   }
@@ -90,7 +90,7 @@ class BusyTimesTest {
             .encode(new Envelope(null, new Body.Summary(List.of(1L)), List.of(), List.of()));
     IntStream.rangeClosed(2, 50)
         .forEach(n -> cluster.get(1).input(new GossipInput.LinkMessage(Cluster.id(n), other)));
-    assertThat(answers).hasSize(Reunions.ANSWERS_EACH * Reunions.AT_ONCE);
+    assertThat(answers).hasSize(SyncThrottle.RESPONSE_FACTOR * SyncThrottle.BURST);
     cluster.seconds(1);
     assertThat(answers).hasSize(49);
   }

@@ -194,8 +194,8 @@ class ForgedRecordsTest {
             Cluster.id(3),
             1,
             HEAD,
-            Plausibility.MAX_VERSION_STEP,
-            Plausibility.MAX_VERSION_STEP,
+            CounterLimits.MAX_VERSION_STEP,
+            CounterLimits.MAX_VERSION_STEP,
             new Sweep(List.of(1L)),
             told,
             null);
@@ -235,7 +235,7 @@ class ForgedRecordsTest {
     cluster.seconds(15);
     cluster.get(3).kill();
     cluster.node(3, 2, Cluster.address(3)).join(Cluster.address(1));
-    OwnerDigest lie = new OwnerDigest(Cluster.id(3), 2, Plausibility.MAX_VERSION_STEP, 0, 0);
+    OwnerDigest lie = new OwnerDigest(Cluster.id(3), 2, CounterLimits.MAX_VERSION_STEP, 0, 0);
     Body digest = new Body.Digest(List.of(lie), false, Body.Digest.ALL);
     MemberItem again = Hearsay.item(3, MemberState.ALIVE, 0, 2);
     MemberItem forger = Hearsay.asHeld(cluster, VICTIM, FORGER);

@@ -40,16 +40,16 @@ final class Hearsay {
   }
 
   /** What a member says to another, true or not. */
-  static void says(Cluster cluster, int teller, int to, Body body, MemberItem... items) {
-    hear(cluster, teller, to, new Envelope(null, body, List.of(items), List.of()));
+  static void says(Cluster cluster, int sender, int to, Body body, MemberItem... items) {
+    hear(cluster, sender, to, new Envelope(null, body, List.of(items), List.of()));
   }
 
-  static void hear(Cluster cluster, int teller, int to, Envelope envelope) {
+  static void hear(Cluster cluster, int sender, int to, Envelope envelope) {
     cluster
         .get(to)
         .input(
             new GossipInput.DatagramReceived(
-                Cluster.address(teller), Cluster.id(teller), CODEC.encode(envelope)));
+                Cluster.address(sender), Cluster.id(sender), CODEC.encode(envelope)));
   }
 
   /** One change, signed by this member as one of the owner's. */

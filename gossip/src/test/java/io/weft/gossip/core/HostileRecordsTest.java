@@ -253,8 +253,8 @@ class HostileRecordsTest {
             Cluster.id(3),
             1,
             0,
-            Plausibility.MAX_VERSION_STEP,
-            collected ? Plausibility.MAX_VERSION_STEP : 0,
+            CounterLimits.MAX_VERSION_STEP,
+            collected ? CounterLimits.MAX_VERSION_STEP : 0,
             null,
             List.of(),
             keyAt(3, 0));

@@ -11,15 +11,15 @@ class MemberEntryTest {
   @Test
   void aFirstAnswerThatWasHeldUpIsPatienceAndNoLongWay() {
     MemberEntry entry = new MemberEntry(Hearsay.item(2, MemberState.ALIVE, 1, 1));
-    assertThat(entry.wayMillis()).isNegative();
-    entry.measured(250);
-    assertThat(entry.wayMillis()).isEqualTo(250);
-    entry.measured(0.25);
-    assertThat(entry.wayMillis()).isEqualTo(0.25f);
+    assertThat(entry.pathRttMillis()).isNegative();
+    entry.addSample(250);
+    assertThat(entry.pathRttMillis()).isEqualTo(250);
+    entry.addSample(0.25);
+    assertThat(entry.pathRttMillis()).isEqualTo(0.25f);
     assertThat(entry.rttMillis()).isGreaterThan(100);
-    entry.measured(90);
-    assertThat(entry.wayMillis()).isEqualTo(0.25f);
-    entry.forgetWay();
-    assertThat(entry.wayMillis()).isNegative();
+    entry.addSample(90);
+    assertThat(entry.pathRttMillis()).isEqualTo(0.25f);
+    entry.resetPath();
+    assertThat(entry.pathRttMillis()).isNegative();
   }
 }

@@ -29,7 +29,7 @@ class OwnerRecordsTest {
   private final List<String> changed = new ArrayList<>();
 
   private static RecordStore store() {
-    return new RecordStore(new CheapSigner(OWNER), PATIENCE_NANOS, new Buckets(), new Agenda());
+    return new RecordStore(new CheapSigner(OWNER), PATIENCE_NANOS, new Buckets(), new Schedule());
   }
 
   private void catchUp(OwnerRecords other) {
@@ -129,7 +129,7 @@ class OwnerRecordsTest {
     catchUp(other);
     changed.clear();
     owner.write(0, "goes", VALUE);
-    for (int i = 0; i < Notary.AT_ONCE; i++) {
+    for (int i = 0; i < SignatureVerifier.BURST; i++) {
       owner.write(0, "key" + i, VALUE);
     }
     owner.write(0, "goes", null);
@@ -175,20 +175,20 @@ class OwnerRecordsTest {
   /** Verifying takes its time; what the owner goes on proving is not given up meanwhile. */
   @Test
   void whatALastGenerationLeftIsShownForAsLongAsTheOwnersWordGoesOnComing() {
-    for (int i = 0; i < 3 * Notary.AT_ONCE; i++) {
+    for (int i = 0; i < 3 * SignatureVerifier.BURST; i++) {
       owner.write(0, "key" + i, VALUE);
     }
     OwnerRecords other = new OwnerRecords(OWNER, 1, store());
     catchUp(other);
-    owner.rebirth(0, 2);
+    owner.republish(0, 2);
     other.supersede(2, PATIENCE_NANOS);
     for (int part = 1; part <= 2; part++) {
       OwnerDelta delta = requireNonNull(owner.delta(other.head(), 0, 0, BUDGET_BYTES));
       other.apply(
           part * (PATIENCE_NANOS - 1), delta, owner.ownerKey(), (key, value) -> changed.add(key));
-      assertThat(other.leftoverDeadlineNanos()).isGreaterThan(part * PATIENCE_NANOS);
+      assertThat(other.staleDeadlineNanos()).isGreaterThan(part * PATIENCE_NANOS);
     }
-    assertThat(other.visible("")).hasSize(3 * Notary.AT_ONCE);
+    assertThat(other.visible("")).hasSize(3 * SignatureVerifier.BURST);
   }
 
   @Test
@@ -198,7 +198,7 @@ class OwnerRecordsTest {
     OwnerRecords other = new OwnerRecords(OWNER, 1, store());
     catchUp(other);
     owner.write(0, "gone", null);
-    owner.rebirth(PATIENCE_NANOS, 2);
+    owner.republish(PATIENCE_NANOS, 2);
     other.supersede(2, PATIENCE_NANOS);
     other.apply(
         0, requireNonNull(owner.delta(0, 0, 0, BUDGET_BYTES)), owner.ownerKey(), (_, _) -> {});
@@ -208,7 +208,7 @@ class OwnerRecordsTest {
     other.apply(PATIENCE_NANOS - 1, later, owner.ownerKey(), (_, _) -> {});
 
     assertThat(other.visible("").keySet()).containsExactly("gone", "later", "stays");
-    assertThat(other.leftoverDeadlineNanos()).isEqualTo(PATIENCE_NANOS);
+    assertThat(other.staleDeadlineNanos()).isEqualTo(PATIENCE_NANOS);
   }
 
   /** Found by the matrix under 'evict': an endpoint that was given up was shown for 45 s more. */
@@ -219,7 +219,7 @@ class OwnerRecordsTest {
     OwnerRecords other = new OwnerRecords(OWNER, 1, store());
     catchUp(other);
     owner.write(0, "gone", null);
-    owner.rebirth(0, 2);
+    owner.republish(0, 2);
 
     other.supersede(2, PATIENCE_NANOS);
     catchUp(other);
@@ -239,7 +239,7 @@ class OwnerRecordsTest {
     OwnerRecords other = new OwnerRecords(OWNER, 1, store());
     catchUp(other);
     owner.write(0, "gone", null);
-    owner.rebirth(PATIENCE_NANOS, 2); // too late to say so again
+    owner.republish(PATIENCE_NANOS, 2); // too late to say so again
     OwnerRecords relay = new OwnerRecords(OWNER, 2, store());
     relay.apply(
         0,
@@ -256,8 +256,8 @@ class OwnerRecordsTest {
 
     OwnerDelta rest = requireNonNull(owner.delta(other.head(), 0, 0, BUDGET_BYTES));
     other.apply(2, rest, owner.ownerKey(), (key, value) -> changed.add(key));
-    assertThat(other.leftoverDeadlineNanos()).isEqualTo(2 + PATIENCE_NANOS);
-    other.dropLeftovers((key, value) -> changed.add(key));
+    assertThat(other.staleDeadlineNanos()).isEqualTo(2 + PATIENCE_NANOS);
+    other.dropStale((key, value) -> changed.add(key));
     assertThat(other.visible("").keySet()).containsExactly("first", "second");
   }
 
@@ -272,7 +272,7 @@ class OwnerRecordsTest {
     OwnerRecords fresh = new OwnerRecords(OWNER, 1, store());
     catchUp(fresh);
     assertThat(fresh.head()).isEqualTo(owner.head());
-    assertThat(fresh.passingTombstones() + owner.passingTombstones()).isZero();
+    assertThat(fresh.collectableTombstones() + owner.collectableTombstones()).isZero();
   }
 
   /** The newest change stays even if it is a deletion, until there is a newer one. */
@@ -297,11 +297,11 @@ class OwnerRecordsTest {
 
   @Test
   void aDeltaBringsNoMoreThanAnybodyVerifiesAtOnce() {
-    for (int i = 0; i < 2 * Notary.AT_ONCE; i++) {
+    for (int i = 0; i < 2 * SignatureVerifier.BURST; i++) {
       owner.write(0, "key" + i, VALUE);
     }
     assertThat(requireNonNull(owner.delta(0, 0, 0, BUDGET_BYTES)).records())
-        .hasSize(Notary.AT_ONCE);
+        .hasSize(SignatureVerifier.BURST);
   }
 
   @Test

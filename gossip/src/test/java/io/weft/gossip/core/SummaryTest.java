@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class SummaryTest {
   private static final long SECOND = 1_000_000_000L;
-  private static final int OTHERS = 2 * Sync.MIN_SUMMARIZED;
+  private static final int OTHERS = 2 * AntiEntropy.MIN_SUMMARIZED;
 
   private final GossipCodec codec = new GossipCodec();
 

@@ -168,7 +168,7 @@ class UserTrafficTest {
     cluster.seconds(5);
     // A message may go out meanwhile, which makes room for one or two.
     long taken = cluster.get(1).events.stream().filter(GossipEvent.Fired.class::isInstance).count();
-    assertThat(taken).isBetween((long) Broadcasts.MAX_UNTOLD, Broadcasts.MAX_UNTOLD + 10L);
+    assertThat(taken).isBetween((long) Broadcasts.MAX_UNSENT, Broadcasts.MAX_UNSENT + 10L);
     assertThat(
             cluster.get(1).events.stream().filter(GossipEvent.NotFired.class::isInstance).toList())
         .hasSize(2_000 - (int) taken)
@@ -537,7 +537,7 @@ class UserTrafficTest {
   @Test
   void queriesThatAreOpenAreBounded() {
     Cluster cluster = grown(12, 3);
-    for (int i = 0; i <= Questions.MAX_OPEN; i++) {
+    for (int i = 0; i <= PendingQueries.MAX_OPEN; i++) {
       cluster.get(1).input(new GossipInput.Ask(i, "q", new byte[0], QueryFilter.ALL, 5_000));
     }
     assertThat(cluster.get(1).events.stream().filter(GossipEvent.NotFired.class::isInstance))
@@ -545,6 +545,6 @@ class UserTrafficTest {
         .satisfies(e -> assertThat(e.cause()).contains("already has 16 open queries"));
     cluster.seconds(6);
     assertThat(cluster.get(1).events.stream().filter(GossipEvent.QueryEnded.class::isInstance))
-        .hasSize(Questions.MAX_OPEN);
+        .hasSize(PendingQueries.MAX_OPEN);
   }
 }

@@ -277,11 +277,12 @@ class WitnessTest implements GossipEffects {
     run(0.48);
     assertThat(probed()).hasSize(1);
     run(0.04);
-    assertThat(probed()).hasSize(1 + Prober.BESIDE);
+    assertThat(probed()).hasSize(1 + Prober.CORRELATED_PROBES);
     run(0.6); // none of them answers, and the interval's own
-    assertThat(probed()).hasSizeBetween(1 + Prober.BESIDE, 2 + Prober.BESIDE);
+    assertThat(probed()).hasSizeBetween(1 + Prober.CORRELATED_PROBES, 2 + Prober.CORRELATED_PROBES);
     run(0.5);
-    assertThat(probed()).hasSizeBetween(1 + 2 * Prober.BESIDE, 2 + 2 * Prober.BESIDE);
+    assertThat(probed())
+        .hasSizeBetween(1 + 2 * Prober.CORRELATED_PROBES, 2 + 2 * Prober.CORRELATED_PROBES);
   }
 
   @Test
@@ -295,7 +296,7 @@ class WitnessTest implements GossipEffects {
     run(20); // one in good health would do so twenty times
     assertThat(sent)
         .filteredOn(e -> e.body() instanceof Body.Ping)
-        .hasSizeBetween(2 * Prober.BESIDE, 8 * Prober.BESIDE);
+        .hasSizeBetween(2 * Prober.CORRELATED_PROBES, 8 * Prober.CORRELATED_PROBES);
   }
 
   @Test
@@ -313,7 +314,7 @@ class WitnessTest implements GossipEffects {
     assertThat(probed()).hasSize(1);
     hear(asked.getFirst(), new Body.Nack(sequence));
     run(0.1);
-    assertThat(probed()).hasSize(1 + Prober.BESIDE);
+    assertThat(probed()).hasSize(1 + Prober.CORRELATED_PROBES);
     run(1.1);
     int before = probed().size();
     hear(asked.getFirst(), new Body.Nack(sequence));
@@ -339,7 +340,7 @@ class WitnessTest implements GossipEffects {
   /** They were chosen because they may have fallen: who finds many is not sick. */
   @Test
   void whatTheyMeetSaysNothingOfThisNodesHealth() {
-    int fallen = 1 + Prober.BESIDE;
+    int fallen = 1 + Prober.CORRELATED_PROBES;
     among(60, always(0));
     run(2 * fallen);
     List<Integer> turns = pinged();
@@ -433,7 +434,8 @@ class WitnessTest implements GossipEffects {
       most = Math.max(most, IntStream.rangeClosed(41, 80).map(n -> pings(n).size()).sum());
     }
     // The round's own may be one of them.
-    assertThat(most).isBetween(Prober.MAX_ASKED_PER_INTERVAL, Prober.MAX_ASKED_PER_INTERVAL + 1);
+    assertThat(most)
+        .isBetween(Prober.MAX_RECHECKS_PER_INTERVAL, Prober.MAX_RECHECKS_PER_INTERVAL + 1);
   }
 
   /** Draws that are never among the first few of many. */

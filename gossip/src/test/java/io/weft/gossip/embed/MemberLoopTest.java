@@ -64,7 +64,7 @@ class MemberLoopTest {
   }
 
   private CompletableFuture<String> begun() {
-    return loop.begin(answer -> (core, now) -> {});
+    return loop.submit(answer -> (core, now) -> {});
   }
 
   @Test
@@ -106,9 +106,9 @@ class MemberLoopTest {
         loop.datagram(stranger, noise);
       }
       busy.release();
-      assertThat(loop.floods()).isEqualTo(round * (flood - fitting));
-      assertThat(loop.ask(MemberCore::dropped).values()).containsExactly(round * fitting);
+      assertThat(loop.droppedDatagrams()).isEqualTo(round * (flood - fitting));
+      assertThat(loop.call(MemberCore::dropped).values()).containsExactly(round * fitting);
     }
-    assertThat(loop.ask(core -> core.gossip().members()).size()).isOne();
+    assertThat(loop.call(core -> core.gossip().members()).size()).isOne();
   }
 }

@@ -79,7 +79,7 @@ class QueryHandlerTest {
   @Test
   void whoAsksHearsAtOnceThatThereIsNoAnswerWhenNobodyIsThereOrNoPlaceIs() {
     List<GossipInput> said = new ArrayList<>();
-    UserDesk desk = new UserDesk(said::add);
+    UserRequests desk = new UserRequests(said::add);
     desk.handle("full", query -> false);
     desk.handle("free", query -> true);
     assertThat(kinds(desk, said, "none")).containsExactly(Body.Reply.Kind.NO_ANSWER);
@@ -88,13 +88,14 @@ class QueryHandlerTest {
     assertThat(kinds(desk, said, "free")).containsExactly(Body.Reply.Kind.ACK);
   }
 
-  private static List<Body.Reply.Kind> kinds(UserDesk desk, List<GossipInput> said, String name) {
+  private static List<Body.Reply.Kind> kinds(
+      UserRequests desk, List<GossipInput> said, String name) {
     said.clear();
     PeerAddress address = PeerAddress.parse("10.0.0.2:7940");
     Member asker =
         new Member(ASKER, "n2", address, MemberState.ALIVE, 0, 1, 1, -1, new TreeMap<>(), false);
     Query query = new Query(ASKER, "n2", 1, 1, 1, name, new byte[0], 1_000);
-    desk.told(new GossipEvent.QuerySeen(asker, query, "told"));
+    desk.onEvent(new GossipEvent.QuerySeen(asker, query, "told"));
     return said.stream().map(input -> ((GossipInput.Answer) input).kind()).toList();
   }
 }

@@ -229,10 +229,10 @@ class GossipCodecTest {
 
   @Test
   void anAnswerBeyondItsBoundIsABadField() {
-    ByteString most = ByteString.copyFrom(new byte[Body.Reply.MAX_BYTES]);
-    Body good = new Body.Reply(1, 1, Body.Reply.Kind.ANSWER, most);
+    ByteString limit = ByteString.copyFrom(new byte[Body.Reply.MAX_BYTES]);
+    Body good = new Body.Reply(1, 1, Body.Reply.Kind.ANSWER, limit);
     Body long_ =
-        new Body.Reply(1, 1, Body.Reply.Kind.ANSWER, most.concat(ByteString.copyFromUtf8("x")));
+        new Body.Reply(1, 1, Body.Reply.Kind.ANSWER, limit.concat(ByteString.copyFromUtf8("x")));
     Body ack = new Body.Reply(1, 1, Body.Reply.Kind.ACK, ByteString.copyFromUtf8("x"));
     assertThat(decoded(good, List.of())).isInstanceOf(Decoded.Message.class);
     for (Body bad : List.of(long_, ack)) {

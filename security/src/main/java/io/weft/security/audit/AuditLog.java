@@ -31,13 +31,12 @@ import org.jspecify.annotations.Nullable;
  * time}, {@code event}, {@code details}, {@code previous} and {@code hash}. The hash covers the
  * rest of the line, so modifying, removing or inserting a line breaks the chain. Detecting
  * truncation requires an external copy of the last hash.
+ *
  * <p>An entry is durable after {@link #record}, or after {@link #append} and {@link #force}.
  * Thread-safe. Never log secrets.
  */
 public final class AuditLog implements AutoCloseable {
-  /**
-   * Maximum size of an entry.
-   */
+  /** Maximum size of an entry. */
   public static final int MAX_LINE_BYTES = 16_384;
 
   private static final int USUAL_LINE_BYTES = 256;
@@ -47,23 +46,20 @@ public final class AuditLog implements AutoCloseable {
   private final FileChannel channel;
   private final InstantSource clock;
 
-  private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
 
-  /**
-   * The chain position after the last written entry; {@code next} includes buffered ones.
-   */
+  /** The chain position after the last written entry; {@code next} includes buffered ones. */
   private Link written = new Link(0, FIRST);
 
   private Link next = written;
 
   private record Link(long index, String previous) {}
 
-  /**
-   * The result of {@link #verify}.
-   */
+  /** The result of {@link #verify}. */
   public sealed interface Verification {
     /**
      * The chain is valid.
+     *
      * @param entries the number of lines
      * @param lastHash store this elsewhere to detect truncation
      */
@@ -71,6 +67,7 @@ public final class AuditLog implements AutoCloseable {
 
     /**
      * The chain is broken.
+     *
      * @param line the first invalid line, counted from 1
      * @param why the reason
      */
@@ -85,6 +82,7 @@ public final class AuditLog implements AutoCloseable {
   /**
    * Opens or creates a log with mode 0600. Truncates a torn last line or trailing zeros left by a
    * crash or power loss, and logs the repair.
+   *
    * @throws IOException if the file cannot be opened, or its last line is not an audit entry
    */
   public static AuditLog open(Path file, InstantSource clock) throws IOException {
@@ -106,7 +104,7 @@ public final class AuditLog implements AutoCloseable {
         throw new IOException(file + " is not an audit log: its last line is too long");
       }
       AuditLog log = new AuditLog(channel, clock);
-      log.goOnAfter(file, tail, whole);
+      log.resume(file, tail, whole);
       long kept = end - (tail.length - whole);
       channel.truncate(kept);
       channel.position(kept);
@@ -120,9 +118,7 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /**
-   * The offset just past the last nonzero byte.
-   */
+  /** The offset just past the last nonzero byte. */
   private static long endOfText(FileChannel channel) throws IOException {
     long end = channel.size();
     while (end > 0) {
@@ -137,7 +133,7 @@ public final class AuditLog implements AutoCloseable {
     return 0;
   }
 
-  private void goOnAfter(Path file, byte[] tail, int whole) throws IOException {
+  private void resume(Path file, byte[] tail, int whole) throws IOException {
     if (whole == 0) {
       return;
     }
@@ -153,6 +149,7 @@ public final class AuditLog implements AutoCloseable {
 
   /**
    * Appends an entry and syncs it to disk.
+   *
    * @throws IOException if the write fails; the caller should then abort the audited action
    * @see #append
    */
@@ -161,9 +158,7 @@ public final class AuditLog implements AutoCloseable {
     force();
   }
 
-  /**
-   * Syncs all earlier entries to disk. Appends may run concurrently.
-   */
+  /** Syncs all earlier entries to disk. Appends may run concurrently. */
   public void force() throws IOException {
     flush();
     channel.force(false);
@@ -172,6 +167,7 @@ public final class AuditLog implements AutoCloseable {
   /**
    * Buffers an entry. It survives a process crash after {@link #flush}, and a system crash after
    * {@link #force}.
+   *
    * @param event the event type, such as {@code join-refused}
    * @param details must not contain secrets
    * @throws IOException if the entry is too long; nothing is appended
@@ -198,18 +194,19 @@ public final class AuditLog implements AutoCloseable {
     if (length > MAX_LINE_BYTES) {
       throw new IOException("an audit entry of " + length + " bytes is too long");
     }
-    waiting.write(content, 0, content.length - 1); // omit the closing brace
-    waiting.writeBytes(end);
+    buffered.write(content, 0, content.length - 1); // omit the closing brace
+    buffered.writeBytes(end);
     next = new Link(next.index() + 1, hash);
   }
 
   /**
    * Writes buffered entries to the file.
+   *
    * @throws IOException if the write fails; all of them are discarded
    */
   public synchronized void flush() throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(waiting.toByteArray());
-    waiting.reset();
+    ByteBuffer bytes = ByteBuffer.wrap(buffered.toByteArray());
+    buffered.reset();
     try {
       while (bytes.hasRemaining()) {
         channel.write(bytes);
@@ -225,6 +222,7 @@ public final class AuditLog implements AutoCloseable {
 
   /**
    * Verifies a log's hash chain.
+   *
    * @throws IOException if the file cannot be read
    */
   public static Verification verify(Path file) throws IOException {
@@ -288,9 +286,7 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Reads enough bytes before {@code end} for one complete line and one torn line.
-   */
+  /** Reads enough bytes before {@code end} for one complete line and one torn line. */
   private static byte[] tail(FileChannel channel, long end) throws IOException {
     int length = (int) Math.min(end, 2L * MAX_LINE_BYTES);
     ByteBuffer bytes = ByteBuffer.allocate(length);

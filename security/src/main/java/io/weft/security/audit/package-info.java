@@ -1,6 +1,4 @@
-/**
- * The append-only, hash-chained audit log.
- */
+/** The append-only, hash-chained audit log. */
 @NullMarked
 package io.weft.security.audit;
 

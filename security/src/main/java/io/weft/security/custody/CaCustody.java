@@ -26,14 +26,13 @@ import javax.crypto.spec.SecretKeySpec;
  * Encrypts the CA and its private key for one voter, using ephemeral ECDH on P-256 with the voter's
  * identity key, HKDF-SHA256 (RFC 5869) and AES-256-GCM. The result is safe to publish in the
  * registry.
+ *
  * <p>The format is version (1 byte), length (2) and SubjectPublicKeyInfo of the ephemeral key,
  * ciphertext and tag. The plaintext is length (4) and DER of the CA certificate, then its PKCS#8
  * key.
  */
 public final class CaCustody {
-  /**
-   * Maximum accepted size; a wrapped CA has about 800 bytes.
-   */
+  /** Maximum accepted size; a wrapped CA has about 800 bytes. */
   public static final int MAX_BYTES = 16_384;
 
   private static final byte VERSION = 1;
@@ -76,6 +75,7 @@ public final class CaCustody {
 
   /**
    * Decrypts a CA wrapped for this voter.
+   *
    * @throws GeneralSecurityException if it is for another voter, corrupt, or not a trusted CA
    */
   public static ClusterCa unwrap(byte[] wrapped, NodeIdentity voter)

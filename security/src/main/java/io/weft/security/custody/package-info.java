@@ -1,6 +1,4 @@
-/**
- * Key wrapping that restricts the CA's private key to the voters.
- */
+/** Key wrapping that restricts the CA's private key to the voters. */
 @NullMarked
 package io.weft.security.custody;
 

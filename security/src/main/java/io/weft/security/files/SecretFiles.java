@@ -21,9 +21,7 @@ import java.util.stream.Stream;
  * the directory. Files are created with mode 0600 and directories with 0700.
  */
 public final class SecretFiles {
-  /**
-   * Size limit for {@link #read}; far above any real secret.
-   */
+  /** Size limit for {@link #read}; far above any real secret. */
   public static final int MAX_BYTES = 1 << 20;
 
   private static final String TEMPORARY = ".weft-tmp";
@@ -71,9 +69,7 @@ public final class SecretFiles {
     force(directory);
   }
 
-  /**
-   * Removes temporary files left by killed writers. Must not run concurrently with a write.
-   */
+  /** Removes temporary files left by killed writers. Must not run concurrently with a write. */
   public static void removeTemporaries(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(SecretFiles::isTemporary).toList()) {
@@ -89,6 +85,7 @@ public final class SecretFiles {
 
   /**
    * Reads a whole file.
+   *
    * @throws NoSuchFileException if it does not exist
    * @throws IOException if it is unreadable or larger than {@link #MAX_BYTES}
    */
@@ -101,9 +98,7 @@ public final class SecretFiles {
     return Files.readAllBytes(file);
   }
 
-  /**
-   * Creates a directory and its parents with mode 0700. Existing ones keep their mode.
-   */
+  /** Creates a directory and its parents with mode 0700. Existing ones keep their mode. */
   public static void createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory, permissions(OWNER_ONLY_DIRECTORY));
@@ -117,18 +112,14 @@ public final class SecretFiles {
     return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)};
   }
 
-  /**
-   * Sets a directory's mode to 0700.
-   */
+  /** Sets a directory's mode to 0700. */
   public static void narrow(Path directory) throws IOException {
     if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(directory, OWNER_ONLY_DIRECTORY);
     }
   }
 
-  /**
-   * Syncs a directory, so that renames in it survive a power loss.
-   */
+  /** Syncs a directory, so that renames in it survive a power loss. */
   public static void force(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

@@ -1,6 +1,4 @@
-/**
- * Atomically written, owner-only files for secrets.
- */
+/** Atomically written, owner-only files for secrets. */
 @NullMarked
 package io.weft.security.files;
 

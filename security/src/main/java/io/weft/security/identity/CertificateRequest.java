@@ -19,9 +19,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
  * private key. The CA may ignore the requested name.
  */
 public final class CertificateRequest {
-  /**
-   * Larger requests are rejected before parsing; a typical one has about 200 bytes.
-   */
+  /** Larger requests are rejected before parsing; a typical one has about 200 bytes. */
   public static final int MAX_BYTES = 4096;
 
   private final byte[] encoded;
@@ -32,12 +30,10 @@ public final class CertificateRequest {
     this.publicKey = publicKey;
   }
 
-  /**
-   * Creates a request signed with the key pair.
-   */
-  public static CertificateRequest create(KeyPair keys, String wishedName) {
+  /** Creates a request signed with the key pair. */
+  public static CertificateRequest create(KeyPair keys, String requestedName) {
     X500NameBuilder subject = new X500NameBuilder(BCStyle.INSTANCE);
-    subject.addRDN(BCStyle.CN, Names.check("node name", wishedName));
+    subject.addRDN(BCStyle.CN, Names.check("node name", requestedName));
     try {
       PKCS10CertificationRequest request =
           new JcaPKCS10CertificationRequestBuilder(subject.build(), keys.getPublic())
@@ -52,9 +48,10 @@ public final class CertificateRequest {
 
   /**
    * Parses a request and verifies its proof of possession.
+   *
    * @param der untrusted PKCS#10 DER
    * @throws InvalidRequestException if it is malformed, too long, not for a P-256 key, or not
-   * signed by that key
+   *     signed by that key
    */
   public static CertificateRequest parse(byte[] der) throws InvalidRequestException {
     if (der.length > MAX_BYTES) {
@@ -80,23 +77,17 @@ public final class CertificateRequest {
     }
   }
 
-  /**
-   * Returns a copy of the PKCS#10 DER.
-   */
+  /** Returns a copy of the PKCS#10 DER. */
   public byte[] encoded() {
     return encoded.clone();
   }
 
-  /**
-   * The key to certify.
-   */
+  /** The key to certify. */
   public PublicKey publicKey() {
     return publicKey;
   }
 
-  /**
-   * The requester's ID.
-   */
+  /** The requester's ID. */
   public NodeId nodeId() {
     return NodeId.of(publicKey);
   }

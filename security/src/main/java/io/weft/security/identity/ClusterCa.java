@@ -35,23 +35,18 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /**
  * The cluster's certificate authority (X.509, RFC 5280). It signs node certificates, never
  * intermediate CAs.
+ *
  * <p>The voters hold the private key ({@link io.weft.security.custody}); this class never stores
  * it.
  */
 public final class ClusterCa {
-  /**
-   * Lifetime of a CA certificate.
-   */
+  /** Lifetime of a CA certificate. */
   public static final Duration CA_VALIDITY = Duration.ofDays(3653);
 
-  /**
-   * Lifetime of a node certificate, capped by the CA's expiry.
-   */
+  /** Lifetime of a node certificate, capped by the CA's expiry. */
   public static final Duration NODE_VALIDITY = Duration.ofDays(1827);
 
-  /**
-   * Allows for hosts whose clock is behind.
-   */
+  /** Allows for hosts whose clock is behind. */
   public static final Duration BACKDATING = Duration.ofHours(1);
 
   static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
@@ -71,6 +66,7 @@ public final class ClusterCa {
 
   /**
    * Creates a CA with a new key.
+   *
    * @throws IllegalArgumentException if the cluster name is invalid
    */
   public static ClusterCa create(String cluster, Instant now) {
@@ -103,6 +99,7 @@ public final class ClusterCa {
   /**
    * Creates a CA from a key pair derived from a shared secret. A deterministic signature (RFC 6979)
    * gives every host the identical certificate, which never expires (RFC 5280, section 4.1.2.5).
+   *
    * @throws IllegalArgumentException if the cluster name is invalid
    */
   public static ClusterCa derived(String cluster, KeyPair keys) {
@@ -148,39 +145,32 @@ public final class ClusterCa {
 
   /**
    * Restores a CA from its certificate and key.
+   *
    * @throws IllegalArgumentException if they do not match, or the certificate is not a cluster CA's
    */
   public static ClusterCa of(X509Certificate certificate, PrivateKey privateKey) {
-    if (!belongTogether(certificate.getPublicKey(), privateKey)) {
+    if (!keysMatch(certificate.getPublicKey(), privateKey)) {
       throw new IllegalArgumentException("the CA's private key does not match its certificate");
     }
     return new ClusterCa(certificate, privateKey, clusterOf(certificate));
   }
 
-  /**
-   * The self-signed CA certificate.
-   */
+  /** The self-signed CA certificate. */
   public X509Certificate certificate() {
     return certificate;
   }
 
-  /**
-   * The cluster's name.
-   */
+  /** The cluster's name. */
   public String cluster() {
     return cluster;
   }
 
-  /**
-   * Exposed only for key wrapping.
-   */
+  /** Exposed only for key wrapping. */
   public PrivateKey privateKey() {
     return privateKey;
   }
 
-  /**
-   * The certificate's fingerprint, which join tokens pin.
-   */
+  /** The certificate's fingerprint, which join tokens pin. */
   public String fingerprint() {
     return fingerprint(certificate);
   }
@@ -210,6 +200,7 @@ public final class ClusterCa {
   /**
    * Issues a certificate for the request's key, the given name and this cluster. The caller must
    * authorize the request first.
+   *
    * @throws IllegalArgumentException if the name is invalid
    */
   public X509Certificate sign(CertificateRequest request, String nodeName, Instant now) {
@@ -225,7 +216,7 @@ public final class ClusterCa {
       CertificateRequest request, String nodeName, Instant notBefore, Instant now) {
     NodeCertificate subject =
         new NodeCertificate(request.nodeId(), Names.check("node name", nodeName), cluster);
-    Instant wished = now.plus(NODE_VALIDITY);
+    Instant expiry = now.plus(NODE_VALIDITY);
     Instant last = certificate.getNotAfter().toInstant();
     try {
       X509v3CertificateBuilder builder =
@@ -233,7 +224,7 @@ public final class ClusterCa {
               X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
               new BigInteger(SERIAL_BITS, random),
               Date.from(notBefore),
-              Date.from(wished.isBefore(last) ? wished : last),
+              Date.from(expiry.isBefore(last) ? expiry : last),
               subject.subject(),
               request.publicKey());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
@@ -258,6 +249,7 @@ public final class ClusterCa {
 
   /**
    * Signs a statement on behalf of the cluster.
+   *
    * @param statement ASCII text, which cannot be mistaken for a DER certificate (RFC 5280)
    */
   public byte[] vouch(String statement) {
@@ -282,7 +274,7 @@ public final class ClusterCa {
     }
   }
 
-  static boolean belongTogether(PublicKey publicKey, PrivateKey privateKey) {
+  static boolean keysMatch(PublicKey publicKey, PrivateKey privateKey) {
     byte[] probe = {'w', 'e', 'f', 't'};
     try {
       Signature signer = Signature.getInstance(SIGNATURE_ALGORITHM);

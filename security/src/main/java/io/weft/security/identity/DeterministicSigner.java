@@ -20,9 +20,7 @@ import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.operator.ContentSigner;
 
-/**
- * Deterministic ECDSA on P-256 with SHA-256 (RFC 6979).
- */
+/** Deterministic ECDSA on P-256 with SHA-256 (RFC 6979). */
 final class DeterministicSigner implements ContentSigner {
   private static final X9ECParameters P256 = CustomNamedCurves.getByName("P-256");
 

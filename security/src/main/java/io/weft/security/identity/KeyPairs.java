@@ -27,16 +27,12 @@ public final class KeyPairs {
   private static final BigInteger P256_ORDER =
       new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
 
-  /**
-   * Seed length for {@link #derive}: 64 bits more than the curve's order.
-   */
+  /** Seed length for {@link #derive}: 64 bits more than the curve's order. */
   public static final int SEED_BYTES = 40;
 
   private KeyPairs() {}
 
-  /**
-   * Generates a random key pair.
-   */
+  /** Generates a random key pair. */
   public static KeyPair generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -49,6 +45,7 @@ public final class KeyPairs {
 
   /**
    * Derives a key pair deterministically (FIPS 186-5, appendix A.2.1).
+   *
    * @param seed {@link #SEED_BYTES} secret, uniformly distributed bytes
    */
   public static KeyPair derive(byte[] seed) {
@@ -80,6 +77,7 @@ public final class KeyPairs {
 
   /**
    * Parses a private key.
+   *
    * @param pkcs8 PKCS#8 DER (RFC 5958)
    * @throws InvalidKeyException if it is not an EC private key
    */
@@ -93,6 +91,7 @@ public final class KeyPairs {
 
   /**
    * Parses a public key.
+   *
    * @param subjectPublicKeyInfo X.509 SubjectPublicKeyInfo DER
    * @throws InvalidKeyException if it is not a P-256 key
    */

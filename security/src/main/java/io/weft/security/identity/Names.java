@@ -2,9 +2,7 @@ package io.weft.security.identity;
 
 import java.util.regex.Pattern;
 
-/**
- * Restricts node and cluster names to those usable in DNS, certificates and shells.
- */
+/** Restricts node and cluster names to those usable in DNS, certificates and shells. */
 public final class Names {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?");
@@ -13,9 +11,10 @@ public final class Names {
 
   /**
    * Validates and returns a name.
+   *
    * @param what the subject of the error message, such as "node name"
    * @throws IllegalArgumentException unless it has 1 to 63 letters, digits, dots, dashes and
-   * underscores, and begins and ends with a letter or digit
+   *     underscores, and begins and ends with a letter or digit
    */
   public static String check(String what, String name) {
     if (!NAME.matcher(name).matches()) {

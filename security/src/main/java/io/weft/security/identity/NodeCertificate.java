@@ -11,6 +11,7 @@ import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
  * The subject of a node certificate.
+ *
  * @param id the hash of the certificate's key (UID)
  * @param name the node's display name (CN)
  * @param cluster the cluster's name (O)
@@ -18,6 +19,7 @@ import org.bouncycastle.asn1.x500.style.IETFUtils;
 public record NodeCertificate(NodeId id, String name, String cluster) {
   /**
    * Parses the subject and checks that the ID matches the key. Does not verify the signature.
+   *
    * @throws CertificateException if it is not a node certificate
    */
   public static NodeCertificate of(X509Certificate certificate) throws CertificateException {

@@ -29,6 +29,7 @@ public final class NodeId implements Comparable<NodeId> {
 
   /**
    * Parses an ID.
+   *
    * @throws IllegalArgumentException unless it is 64 lowercase hexadecimal digits
    */
   public NodeId(String hex) {
@@ -42,9 +43,7 @@ public final class NodeId implements Comparable<NodeId> {
     this.fourth = (long) LONGS.get(bytes, offset + 3 * Long.BYTES);
   }
 
-  /**
-   * Returns the ID of a public key.
-   */
+  /** Returns the ID of a public key. */
   public static NodeId of(PublicKey key) {
     return ofKey(key.getEncoded());
   }
@@ -56,6 +55,7 @@ public final class NodeId implements Comparable<NodeId> {
 
   /**
    * Creates an ID from raw bytes.
+   *
    * @throws IllegalArgumentException unless there are 32
    */
   public static NodeId ofBytes(byte[] bytes) {
@@ -65,9 +65,7 @@ public final class NodeId implements Comparable<NodeId> {
     return new NodeId(bytes, 0);
   }
 
-  /**
-   * Returns a copy of the 32 bytes.
-   */
+  /** Returns a copy of the 32 bytes. */
   public byte[] bytes() {
     byte[] bytes = new byte[BYTES];
     LONGS.set(bytes, 0, first);
@@ -77,9 +75,7 @@ public final class NodeId implements Comparable<NodeId> {
     return bytes;
   }
 
-  /**
-   * The first 8 bytes, big-endian.
-   */
+  /** The first 8 bytes, big-endian. */
   public long prefix() {
     return first;
   }
@@ -89,9 +85,7 @@ public final class NodeId implements Comparable<NodeId> {
     return HEX.formatHex(bytes());
   }
 
-  /**
-   * The first twelve hexadecimal digits, for display and device names.
-   */
+  /** The first twelve hexadecimal digits, for display and device names. */
   public String shortForm() {
     return HEX.toHexDigits(first >>> (Long.SIZE - 4 * SHORT_CHARACTERS), SHORT_CHARACTERS);
   }
@@ -121,9 +115,7 @@ public final class NodeId implements Comparable<NodeId> {
             && fourth == id.fourth);
   }
 
-  /**
-   * Stable across JVMs. The ID is already a hash, so it needs no mixing.
-   */
+  /** Stable across JVMs. The ID is already a hash, so it needs no mixing. */
   @Override
   public int hashCode() {
     return Long.hashCode(first ^ second ^ third ^ fourth);

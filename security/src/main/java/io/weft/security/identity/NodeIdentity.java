@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's credentials, stored as {@code key.pem}, {@code cert.pem} and {@code ca.pem} in one
  * directory.
+ *
  * @param id the hash of the node's public key
  * @param name the node's name, from its certificate
  * @param cluster the cluster's name, from the certificate
@@ -39,19 +40,18 @@ public record NodeIdentity(
   /** The file of the node's certificate, in PEM. */
   public static final String CERTIFICATE_FILE = "cert.pem";
 
-  /**
-   * The file of trusted CA certificates, in PEM.
-   */
+  /** The file of trusted CA certificates, in PEM. */
   public static final String CA_FILE = "ca.pem";
 
   /**
    * Validates and combines the credentials.
+   *
    * @throws IllegalArgumentException if the certificate does not match the key, is not signed by
-   * the CA, or is not a node certificate
+   *     the CA, or is not a node certificate
    */
   public static NodeIdentity of(
       PrivateKey privateKey, X509Certificate certificate, X509Certificate caCertificate) {
-    if (!ClusterCa.belongTogether(certificate.getPublicKey(), privateKey)) {
+    if (!ClusterCa.keysMatch(certificate.getPublicKey(), privateKey)) {
       throw new IllegalArgumentException("the node's private key does not match its certificate");
     }
     try {
@@ -77,9 +77,10 @@ public record NodeIdentity(
 
   /**
    * Loads an identity from its directory.
+   *
    * @throws NoSuchFileException if a file is missing
    * @throws IOException if the files are unreadable or inconsistent; the message names the
-   * directory
+   *     directory
    */
   public static NodeIdentity load(Path directory) throws IOException {
     try {
@@ -100,6 +101,7 @@ public record NodeIdentity(
   /**
    * Saves the identity with modes 0700 and 0600. The CAs are written first, so a rotation survives
    * a crash at any step. The key is last, so its presence implies a complete identity.
+   *
    * @throws IOException if a write fails
    */
   public void save(Path directory) throws IOException {
@@ -112,37 +114,27 @@ public record NodeIdentity(
         directory.resolve(KEY_FILE), Pem.encode(Pem.PRIVATE_KEY, privateKey.getEncoded()));
   }
 
-  /**
-   * Returns a copy that also trusts this CA, or only the issuer if null.
-   */
+  /** Returns a copy that also trusts this CA, or only the issuer if null. */
   public NodeIdentity believing(@Nullable X509Certificate other) {
     return new NodeIdentity(id, name, cluster, privateKey, certificate, caCertificate, other);
   }
 
-  /**
-   * The trusted CAs, issuer first.
-   */
+  /** The trusted CAs, issuer first. */
   public List<X509Certificate> believed() {
     return otherCa == null ? List.of(caCertificate) : List.of(caCertificate, otherCa);
   }
 
-  /**
-   * Whether the CA with this fingerprint is trusted.
-   */
+  /** Whether the CA with this fingerprint is trusted. */
   public boolean believes(String caFingerprint) {
     return believed().stream().map(ClusterCa::fingerprint).anyMatch(caFingerprint::equals);
   }
 
-  /**
-   * The issuer's fingerprint, as pinned by join tokens.
-   */
+  /** The issuer's fingerprint, as pinned by join tokens. */
   public String caFingerprint() {
     return ClusterCa.fingerprint(caCertificate);
   }
 
-  /**
-   * Omits the key.
-   */
+  /** Omits the key. */
   @Override
   public String toString() {
     return "NodeIdentity[" + name + " " + id.shortForm() + " of " + cluster + "]";

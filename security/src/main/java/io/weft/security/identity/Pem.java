@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * PEM encoding of keys and certificates (RFC 7468).
- */
+/** PEM encoding of keys and certificates (RFC 7468). */
 public final class Pem {
   /** Label of a certificate. */
   public static final String CERTIFICATE = "CERTIFICATE";
@@ -26,9 +24,7 @@ public final class Pem {
 
   private Pem() {}
 
-  /**
-   * Encodes DER as PEM.
-   */
+  /** Encodes DER as PEM. */
   public static byte[] encode(String label, byte[] der) {
     Base64.Encoder encoder = Base64.getMimeEncoder(LINE_CHARACTERS, new byte[] {'\n'});
     String text =
@@ -51,9 +47,7 @@ public final class Pem {
     return decodeAll(label, text).getFirst();
   }
 
-  /**
-   * Decodes all blocks with the label; throws if there are none.
-   */
+  /** Decodes all blocks with the label; throws if there are none. */
   static List<byte[]> decodeAll(String label, byte[] text) throws IOException {
     Matcher block =
         Pattern.compile("(?s)-----BEGIN %1$s-----(.*?)-----END %1$s-----".formatted(label))
@@ -81,6 +75,7 @@ public final class Pem {
 
   /**
    * Parses a DER certificate.
+   *
    * @throws CertificateException if it is malformed
    */
   public static X509Certificate certificate(byte[] der) throws CertificateException {

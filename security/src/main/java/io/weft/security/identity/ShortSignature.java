@@ -17,6 +17,7 @@ import org.bouncycastle.crypto.signers.ECDSASigner;
 /**
  * ECDSA on P-256 with SHA-256 (FIPS 186-5) in IEEE P1363 format: always {@value #BYTES} bytes,
  * where DER needs up to 72.
+ *
  * <p>The JDK signs, for its timing resistance. Bouncy Castle verifies.
  */
 public final class ShortSignature {
@@ -30,6 +31,7 @@ public final class ShortSignature {
 
   /**
    * Signs the concatenation of the parts.
+   *
    * @throws IllegalArgumentException if the key is not an EC key
    */
   public static byte[] sign(PrivateKey key, byte[]... parts) {
@@ -45,14 +47,13 @@ public final class ShortSignature {
     }
   }
 
-  /**
-   * Verifies signatures against one public key.
-   */
+  /** Verifies signatures against one public key. */
   public static final class Verifier {
     private final ECPublicKeyParameters key;
 
     /**
      * Validates the key.
+     *
      * @throws IllegalArgumentException if it is not a point on P-256
      */
     public Verifier(PublicKey key) {
@@ -65,9 +66,7 @@ public final class ShortSignature {
               CURVE.getCurve().validatePoint(point.getAffineX(), point.getAffineY()), P256);
     }
 
-    /**
-     * Verifies a signature of the concatenated parts. Never throws on malformed input.
-     */
+    /** Verifies a signature of the concatenated parts. Never throws on malformed input. */
     public boolean verifies(byte[] signature, byte[]... parts) {
       if (signature.length != BYTES) {
         return false;

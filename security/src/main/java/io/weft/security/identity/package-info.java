@@ -1,6 +1,4 @@
-/**
- * Node identities, certificates and the cluster CA.
- */
+/** Node identities, certificates and the cluster CA. */
 @NullMarked
 package io.weft.security.identity;
 

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The authenticated plaintext header of an encrypted datagram, big-endian: 
+ * The authenticated plaintext header of an encrypted datagram, big-endian:
+ *
  * <pre>
  *   0  magic "WF"          2
  *   2  version             1
@@ -17,7 +18,6 @@ import java.util.Arrays;
  *  52  counter             8
  *  60  sealed payload, 16-byte tag
  * </pre>
- *
  */
 final class DatagramHeader {
   static final int BYTES = 60;

@@ -21,20 +21,17 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Encrypts and decrypts gossip datagrams with AES-256-GCM (NIST SP 800-38D), using the header as
  * associated data. Thread-safe.
+ *
  * <p>No key and nonce pair repeats (INV-SEC-2): the nonce is a counter, and each sender derives its
  * own key with HKDF (RFC 5869) from the epoch's secret, the cluster name, its ID and a generation
  * chosen randomly at startup. <em>Never create two keyrings with the same generation.</em> Change
  * secrets with {@link #use}, which preserves the counter.
  */
 public final class GossipKeyring {
-  /**
-   * Size of the header and tag.
-   */
+  /** Size of the header and tag. */
   public static final int OVERHEAD_BYTES = DatagramHeader.BYTES + 16;
 
-  /**
-   * Capacity of the LRU cache of sender keys and replay windows.
-   */
+  /** Capacity of the LRU cache of sender keys and replay windows. */
   public static final int MAX_CACHED_SENDERS = 4096;
 
   private static final int TAG_BITS = 128;
@@ -64,6 +61,7 @@ public final class GossipKeyring {
 
   /**
    * Creates the keyring for one process lifetime.
+   *
    * @param cluster the cluster's name, bound into every datagram
    * @param self the sender's ID
    * @param generation must never have been used by this node
@@ -86,17 +84,13 @@ public final class GossipKeyring {
     this.sealKey = derive(keys.sealEpoch(), self, generation);
   }
 
-  /**
-   * Creates a keyring that encrypts with the newest secret.
-   */
+  /** Creates a keyring that encrypts with the newest secret. */
   public GossipKeyring(
       String cluster, NodeId self, long generation, SortedMap<Integer, byte[]> secrets) {
     this(cluster, self, generation, GossipKeys.newestSeals(secrets));
   }
 
-  /**
-   * Replaces the secrets during a rotation. Datagrams of removed epochs are then rejected.
-   */
+  /** Replaces the secrets during a rotation. Datagrams of removed epochs are then rejected. */
   public synchronized void use(GossipKeys newKeys) {
     GossipKeys oldKeys = keys;
     keys = newKeys;
@@ -111,16 +105,12 @@ public final class GossipKeyring {
     return keys;
   }
 
-  /**
-   * Counts datagrams with an unknown epoch, which suggest a missed rotation.
-   */
+  /** Counts datagrams with an unknown epoch, which suggest a missed rotation. */
   public synchronized long unknownKeys() {
     return unknownKeys;
   }
 
-  /**
-   * Encrypts a payload, adding {@link #OVERHEAD_BYTES}.
-   */
+  /** Encrypts a payload, adding {@link #OVERHEAD_BYTES}. */
   public synchronized byte[] seal(byte[] plain) {
     if (counter == Long.MAX_VALUE) {
       throw new IllegalStateException("nonces are exhausted for this generation");
@@ -138,9 +128,7 @@ public final class GossipKeyring {
     return datagram;
   }
 
-  /**
-   * Authenticates and decrypts a datagram. Never throws on malformed input.
-   */
+  /** Authenticates and decrypts a datagram. Never throws on malformed input. */
   public synchronized Opened open(byte[] datagram) {
     if (datagram.length < OVERHEAD_BYTES) {
       return new Opened.Rejected(Opened.Cause.TOO_SHORT);

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 /**
  * The cluster's shared gossip secrets. A lossless rotation distributes a new key, switches
  * encryption to it, and then removes the old one.
+ *
  * @param secrets 32 bytes for each of 1 to {@link #MAX_EPOCHS} accepted epochs
  * @param sealEpoch the epoch used for encryption
  * @param revision the registry log index of the last change; 0 for the initial keyring
@@ -21,15 +22,14 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
   /** Length in bytes of a secret. */
   public static final int SECRET_BYTES = 32;
 
-  /**
-   * The active epoch, the previous or next one, and a spare.
-   */
+  /** The active epoch, the previous or next one, and a spare. */
   public static final int MAX_EPOCHS = 3;
 
   /**
    * Copies and validates the secrets.
+   *
    * @throws IllegalArgumentException if their number or length is wrong, an epoch or the revision
-   * is negative, or the active epoch is missing
+   *     is negative, or the active epoch is missing
    */
   public GossipKeys {
     if (secrets.isEmpty() || secrets.size() > MAX_EPOCHS) {
@@ -58,16 +58,12 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     secrets = copy;
   }
 
-  /**
-   * Creates keys with revision 0, meaning initial or unknown.
-   */
+  /** Creates keys with revision 0, meaning initial or unknown. */
   public GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch) {
     this(secrets, sealEpoch, 0);
   }
 
-  /**
-   * Creates keys that encrypt with the newest secret.
-   */
+  /** Creates keys that encrypt with the newest secret. */
   public static GossipKeys newestSeals(SortedMap<Integer, byte[]> secrets) {
     if (secrets.isEmpty()) {
       throw new IllegalArgumentException("the gossip keyring is empty");
@@ -82,9 +78,7 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     return secret;
   }
 
-  /**
-   * Returns a deep copy of the secrets.
-   */
+  /** Returns a deep copy of the secrets. */
   @Override
   public SortedMap<Integer, byte[]> secrets() {
     TreeMap<Integer, byte[]> copy = new TreeMap<>();
@@ -97,27 +91,21 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     return secrets.containsKey(epoch);
   }
 
-  /**
-   * Returns a copy that also accepts this secret.
-   */
+  /** Returns a copy that also accepts this secret. */
   public GossipKeys with(int epoch, byte[] secret) {
     TreeMap<Integer, byte[]> more = new TreeMap<>(secrets);
     more.put(epoch, secret);
     return new GossipKeys(more, sealEpoch, revision);
   }
 
-  /**
-   * Returns a copy with only these epochs and the active one.
-   */
+  /** Returns a copy with only these epochs and the active one. */
   public GossipKeys only(Set<Integer> epochs) {
     TreeMap<Integer, byte[]> fewer = new TreeMap<>(secrets);
     fewer.keySet().removeIf(epoch -> epoch != sealEpoch && !epochs.contains(epoch));
     return new GossipKeys(fewer, sealEpoch, revision);
   }
 
-  /**
-   * Compares the secrets by content, and the active epoch and revision.
-   */
+  /** Compares the secrets by content, and the active epoch and revision. */
   public boolean sameAs(GossipKeys other) {
     return sealEpoch == other.sealEpoch
         && revision == other.revision
@@ -125,9 +113,7 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
         && secrets.keySet().stream().allMatch(epoch -> hasSame(other, epoch));
   }
 
-  /**
-   * Returns a hash that identifies a secret and is safe to publish.
-   */
+  /** Returns a hash that identifies a secret and is safe to publish. */
   public static byte[] fingerprint(int epoch, byte[] secret) {
     byte[] purpose = "weft gossip key 1".getBytes(StandardCharsets.US_ASCII);
     byte[] input =
@@ -151,9 +137,7 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
     return mine != null && theirs != null && MessageDigest.isEqual(mine, theirs);
   }
 
-  /**
-   * Omits the secrets.
-   */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return "GossipKeys[epochs "

@@ -19,6 +19,7 @@ public final class KeyringFile {
 
   /**
    * Replaces the file.
+   *
    * @throws IOException if the write fails; the old content remains
    */
   public static void save(Path file, GossipKeys keys) throws IOException {
@@ -27,6 +28,7 @@ public final class KeyringFile {
 
   /**
    * Loads the secrets.
+   *
    * @throws NoSuchFileException if the file is missing
    * @throws IOException if it is unreadable or malformed; the message never contains a secret
    */
@@ -38,9 +40,7 @@ public final class KeyringFile {
     }
   }
 
-  /**
-   * Returns the file format, which is also sent over TLS to joining and returning hosts.
-   */
+  /** Returns the file format, which is also sent over TLS to joining and returning hosts. */
   public static byte[] encode(GossipKeys keys) {
     StringBuilder text =
         new StringBuilder(HEAD)
@@ -60,6 +60,7 @@ public final class KeyringFile {
 
   /**
    * Parses the output of {@link #encode}.
+   *
    * @throws IllegalArgumentException if it is malformed; the message never contains a secret
    */
   public static GossipKeys decode(byte[] text) {

@@ -20,6 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * A cluster's name and shared secret. HKDF (RFC 5869) derives the gossip key, a CA, and a key pair
  * for each member name, so a member keeps its identity across restarts without storage.
+ *
  * <p>Anyone with the secret can impersonate any member. To prevent that, use individual keys and a
  * managed {@link ClusterCa}.
  */
@@ -29,9 +30,7 @@ public final class ClusterSecret {
 
   private static final byte[] SALT = "weft cluster secret 1".getBytes(StandardCharsets.US_ASCII);
 
-  /**
-   * There is no rotation: a different secret is a different cluster.
-   */
+  /** There is no rotation: a different secret is a different cluster. */
   private static final int EPOCH = 0;
 
   private final String cluster;
@@ -44,6 +43,7 @@ public final class ClusterSecret {
 
   /**
    * Generates a random secret.
+   *
    * @throws IllegalArgumentException if the cluster name is invalid
    */
   public static ClusterSecret generate(String cluster) {
@@ -54,6 +54,7 @@ public final class ClusterSecret {
 
   /**
    * Parses the output of {@link #format}: the name, a colon and 64 hexadecimal digits.
+   *
    * @throws IllegalArgumentException if it is malformed; the message never contains the secret
    */
   public static ClusterSecret parse(String text) {
@@ -73,9 +74,7 @@ public final class ClusterSecret {
     return new ClusterSecret(text.substring(0, colon), secret);
   }
 
-  /**
-   * Returns the text form, which contains the secret.
-   */
+  /** Returns the text form, which contains the secret. */
   public String format() {
     return cluster + ":" + HexFormat.of().formatHex(secret);
   }
@@ -85,9 +84,7 @@ public final class ClusterSecret {
     return cluster;
   }
 
-  /**
-   * Derives the datagram encryption key.
-   */
+  /** Derives the datagram encryption key. */
   public GossipKeys gossipKeys() {
     TreeMap<Integer, byte[]> secrets = new TreeMap<>();
     secrets.put(EPOCH, derive("gossip", "", GossipKeys.SECRET_BYTES));
@@ -96,6 +93,7 @@ public final class ClusterSecret {
 
   /**
    * Derives a member's identity. A name always yields the same key.
+   *
    * @param now the issue time; the certificate lasts for {@link ClusterCa#NODE_VALIDITY}
    * @throws IllegalArgumentException if the name is invalid
    */
@@ -113,9 +111,7 @@ public final class ClusterSecret {
     return KeyPairs.derive(derive(purpose, name, KeyPairs.SEED_BYTES));
   }
 
-  /**
-   * No component contains a zero byte, so the HKDF info is unambiguous.
-   */
+  /** No component contains a zero byte, so the HKDF info is unambiguous. */
   private byte[] derive(String purpose, String name, int bytes) {
     byte[] info = (purpose + "\0" + cluster + "\0" + name).getBytes(StandardCharsets.UTF_8);
     try {
@@ -130,9 +126,7 @@ public final class ClusterSecret {
     }
   }
 
-  /**
-   * Omits the secret.
-   */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "ClusterSecret[" + cluster + "]";

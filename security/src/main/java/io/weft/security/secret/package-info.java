@@ -1,6 +1,4 @@
-/**
- * Clusters secured by a shared secret instead of a managed CA.
- */
+/** Clusters secured by a shared secret instead of a managed CA. */
 @NullMarked
 package io.weft.security.secret;
 

@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accepts a certificate that is signed by a trusted CA, currently valid, for this cluster,
  * consistent with its key, and not revoked. Peers are identified by ID, not host name.
+ *
  * <p>A joining host knows only the CA's fingerprint, and takes the CA from the server's chain.
  */
 final class ClusterTrust extends X509ExtendedTrustManager {
-  /**
-   * Clock skew allowed in validity checks.
-   */
+  /** Clock skew allowed in validity checks. */
   static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
   /** The node's certificate, and the CA's if the peer sends it. */
@@ -184,9 +183,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
     check(chain);
   }
 
-  /**
-   * One issuer suffices, since all of a cluster's CAs have the same subject.
-   */
+  /** One issuer suffices, since all of a cluster's CAs have the same subject. */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return knownCa == null ? new X509Certificate[0] : new X509Certificate[] {knownCa};

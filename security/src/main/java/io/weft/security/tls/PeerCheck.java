@@ -2,14 +2,10 @@ package io.weft.security.tls;
 
 import io.weft.security.identity.NodeId;
 
-/**
- * Authorizes peers beyond certificate validation. Called on handshake threads.
- */
+/** Authorizes peers beyond certificate validation. Called on handshake threads. */
 @FunctionalInterface
 public interface PeerCheck {
-  /**
-   * Revokes no node.
-   */
+  /** Revokes no node. */
   PeerCheck NONE = id -> false;
 
   /** Whether the node with this id has been revoked. */

@@ -16,23 +16,17 @@ import javax.net.ssl.SSLSession;
 public final class PeerIdentity {
   private PeerIdentity() {}
 
-  /**
-   * The peer's ID; empty if it presented no certificate, like a joining host.
-   */
+  /** The peer's ID; empty if it presented no certificate, like a joining host. */
   public static Optional<NodeId> of(SSLSession session) {
     return certificateOf(session).map(NodeCertificate::id);
   }
 
-  /**
-   * The peer's name; empty if it presented no certificate.
-   */
+  /** The peer's name; empty if it presented no certificate. */
   public static Optional<String> nameOf(SSLSession session) {
     return certificateOf(session).map(NodeCertificate::name);
   }
 
-  /**
-   * The peer's certificate subject; empty if it presented none.
-   */
+  /** The peer's certificate subject; empty if it presented none. */
   public static Optional<NodeCertificate> certificateOf(SSLSession session) {
     return leaf(session)
         .map(
@@ -46,9 +40,7 @@ public final class PeerIdentity {
             });
   }
 
-  /**
-   * The CA in the peer's chain, if any. A joining host may trust it, since its token pinned it.
-   */
+  /** The CA in the peer's chain, if any. A joining host may trust it, since its token pinned it. */
   public static Optional<X509Certificate> caOf(SSLSession session) {
     try {
       Certificate[] chain = session.getPeerCertificates();

@@ -44,23 +44,17 @@ public final class TlsContexts {
     return server(identity, peerCheck, InstantSource.system());
   }
 
-  /**
-   * Creates a server context that checks validity against the given clock.
-   */
+  /** Creates a server context that checks validity against the given clock. */
   public static SslContext server(NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
     return context(keys(identity), trust(identity, peerCheck, clock), false);
   }
 
-  /**
-   * Creates a client context that presents its certificate and trusts only cluster members.
-   */
+  /** Creates a client context that presents its certificate and trusts only cluster members. */
   public static SslContext client(NodeIdentity identity, PeerCheck peerCheck) {
     return client(identity, peerCheck, InstantSource.system());
   }
 
-  /**
-   * Creates a client context that checks validity against the given clock.
-   */
+  /** Creates a client context that checks validity against the given clock. */
   public static SslContext client(NodeIdentity identity, PeerCheck peerCheck, InstantSource clock) {
     return context(keys(identity), trust(identity, peerCheck, clock), true);
   }
@@ -73,6 +67,7 @@ public final class TlsContexts {
   /**
    * Creates a client context for a joining host, which has no certificate. The server's chain must
    * end in the pinned CA.
+   *
    * @param caFingerprint from the join token: 64 lowercase hexadecimal digits
    * @param cluster the required cluster name, or null for any
    */
@@ -93,9 +88,7 @@ public final class TlsContexts {
     return ClusterTrust.ofMember(identity.believed(), identity.cluster(), peerCheck, clock);
   }
 
-  /**
-   * Avoids Netty's builder, which first probes the JDK's TLS with an RSA key.
-   */
+  /** Avoids Netty's builder, which first probes the JDK's TLS with an RSA key. */
   private static SslContext context(KeyManager[] keys, ClusterTrust trust, boolean dials) {
     try {
       SSLContext context = SSLContext.getInstance("TLS", JSSE);

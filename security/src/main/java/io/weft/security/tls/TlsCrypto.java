@@ -8,9 +8,7 @@ import org.bouncycastle.jcajce.util.JcaJceHelper;
 import org.bouncycastle.jcajce.util.ProviderJcaJceHelper;
 import org.bouncycastle.tls.crypto.impl.jcajce.JcaTlsCryptoProvider;
 
-/**
- * Uses Bouncy Castle for TLS, except for the JDK's hardware-accelerated AES-GCM.
- */
+/** Uses Bouncy Castle for TLS, except for the JDK's hardware-accelerated AES-GCM. */
 final class TlsCrypto extends JcaTlsCryptoProvider {
   private static final String AES_GCM = "AES/GCM/NoPadding";
   private static final String JDK = "SunJCE";

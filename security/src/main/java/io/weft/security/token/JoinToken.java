@@ -7,6 +7,7 @@ import java.util.Locale;
  * A join token, written as {@code id.secret.hash} in shell-safe characters. The ID locates it in
  * the registry, the secret authenticates the bearer, and the hash pins the CA, so that the secret
  * is sent only to the right cluster.
+ *
  * @param id 10 lowercase base-32 characters (RFC 4648); not secret
  * @param secret 32 base-32 characters: 160 random bits
  * @param caFingerprint SHA-256 of the CA certificate's DER, as 64 lowercase hexadecimal digits
@@ -20,10 +21,11 @@ public record JoinToken(String id, String secret, String caFingerprint) {
 
   private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
   private static final String HEX = "0123456789abcdef";
-  private static final String MEND = "; copy the whole line that 'weft token create' printed";
+  private static final String REMEDY = "; copy the whole line that 'weft token create' printed";
 
   /**
    * Validates the parts.
+   *
    * @throws InvalidTokenException if one has the wrong length or alphabet
    */
   public JoinToken {
@@ -32,9 +34,7 @@ public record JoinToken(String id, String secret, String caFingerprint) {
     check("third part (the CA's hash)", caFingerprint, FINGERPRINT_CHARACTERS, HEX, "0-9 and a-f");
   }
 
-  /**
-   * Generates a token that pins this CA.
-   */
+  /** Generates a token that pins this CA. */
   public static JoinToken create(String caFingerprint, SecureRandom random) {
     return new JoinToken(
         randomText(ID_CHARACTERS, random), randomText(SECRET_CHARACTERS, random), caFingerprint);
@@ -42,40 +42,35 @@ public record JoinToken(String id, String secret, String caFingerprint) {
 
   /**
    * Parses a token, ignoring case and surrounding whitespace.
+   *
    * @throws InvalidTokenException if it is malformed
    */
   public static JoinToken parse(String text) {
     String token = text.strip().toLowerCase(Locale.ROOT);
     if (token.isEmpty()) {
-      throw new InvalidTokenException("the join token is empty" + MEND);
+      throw new InvalidTokenException("the join token is empty" + REMEDY);
     }
     String[] parts = token.split("\\.", -1);
     if (parts.length != 3) {
       throw new InvalidTokenException(
           "a join token has three parts with dots between them, this one has "
               + parts.length
-              + MEND);
+              + REMEDY);
     }
     return new JoinToken(parts[0], parts[1], parts[2]);
   }
 
-  /**
-   * Returns the text form, which contains the secret.
-   */
+  /** Returns the text form, which contains the secret. */
   public String format() {
     return id + "." + secret + "." + caFingerprint;
   }
 
-  /**
-   * The hash that the registry stores instead of the secret.
-   */
+  /** The hash that the registry stores instead of the secret. */
   public byte[] secretHash() {
     return TokenSecrets.hash(secret);
   }
 
-  /**
-   * Omits the secret.
-   */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "JoinToken[" + id + "]";
@@ -91,11 +86,11 @@ public record JoinToken(String id, String secret, String caFingerprint) {
               + characters
               + " characters, it has "
               + part.length()
-              + MEND);
+              + REMEDY);
     }
     if (!part.chars().allMatch(c -> alphabet.indexOf(c) >= 0)) {
       throw new InvalidTokenException(
-          "the join token's " + what + " has characters other than " + alphabetName + MEND);
+          "the join token's " + what + " has characters other than " + alphabetName + REMEDY);
     }
   }
 

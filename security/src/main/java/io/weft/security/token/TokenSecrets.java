@@ -24,9 +24,7 @@ public final class TokenSecrets {
     }
   }
 
-  /**
-   * Checks a secret against a hash in constant time.
-   */
+  /** Checks a secret against a hash in constant time. */
   public static boolean matches(byte[] hash, String secret) {
     return MessageDigest.isEqual(hash, hash(secret));
   }

@@ -1,6 +1,4 @@
-/**
- * Join tokens, which admit a new host and pin the cluster's CA.
- */
+/** Join tokens, which admit a new host and pin the cluster's CA. */
 @NullMarked
 package io.weft.security.token;
 

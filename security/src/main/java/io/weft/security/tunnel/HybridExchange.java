@@ -25,6 +25,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Hybrid X25519 (RFC 7748) and ML-KEM-768 (FIPS 203) key exchange; an attacker must break both.
  * HKDF-SHA256 (RFC 5869) combines the secrets, ML-KEM's first, with a hash of the transcript and
  * both IDs.
+ *
  * <p>Shares are raw keys: 32 + 1184 bytes in an offer, 32 + 1088 in an answer. The exchange is
  * unauthenticated, and relies on the link.
  */
@@ -45,16 +46,12 @@ public final class HybridExchange implements KeyExchange {
 
   private final SecureRandom random;
 
-  /**
-   * Uses the platform's default random source.
-   */
+  /** Uses the platform's default random source. */
   public HybridExchange() {
     this(new SecureRandom());
   }
 
-  /**
-   * A seeded source makes the exchange repeatable, for simulations only.
-   */
+  /** A seeded source makes the exchange repeatable, for simulations only. */
   public HybridExchange(SecureRandom random) {
     this.random = random;
   }
@@ -130,9 +127,7 @@ public final class HybridExchange implements KeyExchange {
     return generator.generateKeyPair();
   }
 
-  /**
-   * Rejects keys that yield an all-zero secret (RFC 7748, section 6.1).
-   */
+  /** Rejects keys that yield an all-zero secret (RFC 7748, section 6.1). */
   private static byte[] agree(PrivateKey mine, PublicKey theirs) throws GeneralSecurityException {
     KeyAgreement agreement = KeyAgreement.getInstance("X25519");
     agreement.init(mine);

@@ -10,9 +10,7 @@ import java.util.List;
  * one, the older ones drain and are removed. Newer, unconfirmed ones stay.
  */
 final class InboundKeys {
-  /**
-   * Reached only if links repeatedly break during an exchange.
-   */
+  /** Reached only if links repeatedly break during an exchange. */
   static final int MAX = 8;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -24,9 +22,10 @@ final class InboundKeys {
 
   /**
    * An inbound SA.
-   * @param doubtful the peer has since reported sending on an older SA
+   *
+   * @param likelyUnused the peer has since reported sending on an older SA
    */
-  private record Inbound(int spi, long removeAtNanos, boolean doubtful) {}
+  private record Inbound(int spi, long removeAtNanos, boolean likelyUnused) {}
 
   InboundKeys(NodeId peer, SpiPool spis) {
     this.peer = peer;
@@ -40,9 +39,9 @@ final class InboundKeys {
 
   void install(SaKeys keys, TunnelKeyEffects out) {
     if (installed.size() == MAX) {
-      Inbound least = leastMissed();
-      installed.remove(least);
-      remove(least, out);
+      Inbound evicted = evictionCandidate();
+      installed.remove(evicted);
+      remove(evicted, out);
     }
     installed.add(new Inbound(keys.spi(), NEVER, false));
     out.installInbound(peer, keys);
@@ -52,22 +51,24 @@ final class InboundKeys {
    * Prefers a draining SA, then the newest that is probably unused, and only then one that the peer
    * may be using.
    */
-  private Inbound leastMissed() {
+  private Inbound evictionCandidate() {
     Inbound draining = null;
-    Inbound doubtful = null;
+    Inbound likelyUnused = null;
     for (Inbound each : installed) {
       if (each.removeAtNanos != NEVER
           && (draining == null || each.removeAtNanos < draining.removeAtNanos)) {
         draining = each;
       }
-      if (each.doubtful) {
-        doubtful = each;
+      if (each.likelyUnused) {
+        likelyUnused = each;
       }
     }
     if (draining != null) {
       return draining;
     }
-    return doubtful != null ? doubtful : installed.get(installed.get(0).spi == confirmed ? 1 : 0);
+    return likelyUnused != null
+        ? likelyUnused
+        : installed.get(installed.get(0).spi == confirmed ? 1 : 0);
   }
 
   /**
@@ -96,9 +97,7 @@ final class InboundKeys {
     }
   }
 
-  /**
-   * Confirms that the peer sends on this SA, and schedules the removal of older ones.
-   */
+  /** Confirms that the peer sends on this SA, and schedules the removal of older ones. */
   void confirm(int spi, long removeOlderAtNanos) {
     if (installed.stream().noneMatch(inbound -> inbound.spi == spi)) {
       return; // already evicted; the remaining SAs are newer and must stay
@@ -110,7 +109,7 @@ final class InboundKeys {
       installed.set(
           i,
           new Inbound(
-              older.spi, Math.min(older.removeAtNanos, removeOlderAtNanos), older.doubtful));
+              older.spi, Math.min(older.removeAtNanos, removeOlderAtNanos), older.likelyUnused));
     }
     installed.set(i, new Inbound(spi, NEVER, false));
   }
@@ -142,6 +141,6 @@ final class InboundKeys {
 
   private void remove(Inbound inbound, TunnelKeyEffects out) {
     out.removeInbound(peer, inbound.spi);
-    spis.giveBack(inbound.spi);
+    spis.release(inbound.spi);
   }
 }

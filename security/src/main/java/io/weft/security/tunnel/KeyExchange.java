@@ -8,30 +8,26 @@ import java.security.GeneralSecurityException;
  * one.
  */
 public interface KeyExchange {
-  /**
-   * Starts an exchange with a new ephemeral key.
-   */
+  /** Starts an exchange with a new ephemeral key. */
   Offer offer();
 
   /**
    * Responds to an offer.
+   *
    * @param share the initiator's key share
    * @param transcript identifies the exchange
    * @throws GeneralSecurityException if the share is malformed
    */
   Answer answer(byte[] share, Transcript transcript) throws GeneralSecurityException;
 
-  /**
-   * The initiator's state.
-   */
+  /** The initiator's state. */
   interface Offer {
-    /**
-     * The key share to send.
-     */
+    /** The key share to send. */
     byte[] share();
 
     /**
      * Derives the secrets from the responder's share.
+     *
      * @throws GeneralSecurityException if the share is malformed
      */
     Secrets complete(byte[] answerShare, Transcript transcript) throws GeneralSecurityException;
@@ -39,6 +35,7 @@ public interface KeyExchange {
 
   /**
    * The responder's result.
+   *
    * @param share the key share to send back
    * @param secrets the shared secrets
    */
@@ -47,6 +44,7 @@ public interface KeyExchange {
 
   /**
    * Context bound into the keys, so that one exchange cannot be substituted for another.
+   *
    * @param offerer the initiator
    * @param answerer the responder
    * @param instance identifies the initiator's process
@@ -56,14 +54,13 @@ public interface KeyExchange {
 
   /**
    * A 32-byte key and a 4-byte salt for each direction.
+   *
    * @param toAnswerer for traffic from the initiator
    * @param toOfferer for traffic from the responder
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Secrets(byte[] toAnswerer, byte[] toOfferer) {
-    /**
-     * Key material per direction.
-     */
+    /** Key material per direction. */
     public static final int DIRECTION_BYTES = SaKeys.KEY_BYTES + SaKeys.SALT_BYTES;
 
     @Override

@@ -14,7 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key exchange with one peer, between offerer O and answerer A: 
+ * The key exchange with one peer, between offerer O and answerer A:
+ *
  * <pre>
  *   O  offer(SPI o, share)  ─────►  A   makes the keys, installs inbound a
  *   O  ◄─────  answer(SPI a, share)  A
@@ -27,15 +28,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Neither side sends on an SA until the peer has installed it, or removes one until the peer has
  * stopped using it (INV-SEC-3). The offerer retransmits offer and ready, and every copy gets a
  * response. A stalled exchange is replaced by a new one with new keys.
+ *
  * <p>Up to three exchanges can be open: {@code offering} (local, awaiting answer), {@code
  * answering} (remote, awaiting ready) and {@code confirming} (local, awaiting done). If offers
  * cross, the lower ID's wins. A newer exchange clears the slots of older ones, so neither side
  * reverts to an older SA. Sequence numbers identify stale offers.
  */
 final class PeerKeys {
-  /**
-   * Transmissions of one message before the exchange restarts.
-   */
+  /** Transmissions of one message before the exchange restarts. */
   static final int MAX_SENDS = 5;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -45,7 +45,7 @@ final class PeerKeys {
   private final NodeId peer;
   private final TunnelKeyCore.Shared shared;
   private final InboundKeys inbound;
-  private final Renewal renewal = new Renewal();
+  private final RekeySchedule schedule = new RekeySchedule();
 
   private boolean linked;
   private long offerAtNanos = NEVER;
@@ -55,10 +55,8 @@ final class PeerKeys {
   private @Nullable Confirming confirming;
   private @Nullable ExchangeId newestAnswered;
 
-  /**
-   * An exchange whose answer was abandoned unconfirmed; its offer may still be retransmitted.
-   */
-  private @Nullable ExchangeId unheard;
+  /** An exchange whose answer was abandoned unconfirmed; its offer may still be retransmitted. */
+  private @Nullable ExchangeId abandoned;
 
   private @Nullable Ready lastReady;
 
@@ -83,9 +81,7 @@ final class PeerKeys {
 
   private record Confirming(ExchangeId exchange, long rotation, int inboundSpi, Retry retry) {}
 
-  /**
-   * A message awaiting a response.
-   */
+  /** A message awaiting a response. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Retry(byte[] message, int sends, long atNanos) {}
 
@@ -99,7 +95,7 @@ final class PeerKeys {
     abandonExchanges();
     linked = true;
     failures = 0;
-    if (isOursFirst()) {
+    if (hasLowerId()) {
       startOffer(nowNanos, out);
     } else {
       offerAtNanos = nowNanos + shared.config().offerGraceMillis() * NANOS_PER_MILLI;
@@ -120,29 +116,25 @@ final class PeerKeys {
     }
   }
 
-  /**
-   * Requests keys from an exchange that starts after this call.
-   */
+  /** Requests keys from an exchange that starts after this call. */
   void renew(long nowNanos, TunnelKeyEffects out) {
     if (isExchanging()) {
-      renewal.neededAgain();
+      schedule.requestUrgent();
     }
     rekey(nowNanos, out);
   }
 
-  /**
-   * Like {@link #renew}, but rate-limited.
-   */
+  /** Like {@link #renew}, but rate-limited. */
   void rotate(long nowNanos, TunnelKeyEffects out) {
     if (isExchanging()) {
-      renewal.askedAgain(nowNanos);
-    } else if (!renewal.isResting()) {
+      schedule.requestRoutine(nowNanos);
+    } else if (!schedule.isCoolingDown()) {
       rekey(nowNanos, out);
     }
   }
 
   private void rekey(long nowNanos, TunnelKeyEffects out) {
-    renewal.begun();
+    schedule.started();
     if (linked && !isExchanging()) {
       startOffer(nowNanos, out);
     }
@@ -168,10 +160,10 @@ final class PeerKeys {
     }
     try {
       switch (message.get()) {
-        case Offer offer -> offered(nowNanos, offer, out);
-        case Answer answer -> answered(nowNanos, answer, out);
-        case Ready ready -> ready(nowNanos, ready, out);
-        case Done done -> done(nowNanos, done.exchange());
+        case Offer offer -> onOffer(nowNanos, offer, out);
+        case Answer answer -> onAnswer(nowNanos, answer, out);
+        case Ready ready -> onReady(nowNanos, ready, out);
+        case Done done -> onDone(nowNanos, done.exchange());
       }
     } catch (GeneralSecurityException e) {
       // An invalid share. No state has changed, so the exchange retries as after a loss.
@@ -179,15 +171,15 @@ final class PeerKeys {
     }
   }
 
-  private void offered(long nowNanos, Offer offer, TunnelKeyEffects out)
+  private void onOffer(long nowNanos, Offer offer, TunnelKeyEffects out)
       throws GeneralSecurityException {
-    if (isOld(offer.exchange()) && !offer.exchange().equals(unheard)) {
+    if (isOld(offer.exchange()) && !offer.exchange().equals(abandoned)) {
       if (answering != null && answering.exchange.equals(offer.exchange())) {
         out.send(peer, answering.answer);
       }
       return;
     }
-    if (offering != null && isOursFirst()) {
+    if (offering != null && hasLowerId()) {
       if (failures > 1) {
         out.send(peer, offering.retry.message); // the link works again, so skip the backoff
       }
@@ -196,7 +188,7 @@ final class PeerKeys {
     KeyExchange.Answer made =
         shared.exchange().answer(offer.share(), transcript(peer, shared.self(), offer.exchange()));
     dropOffering();
-    int spi = shared.spis().take();
+    int spi = shared.spis().allocate();
     int processors = Math.min(offer.processors(), shared.config().processors());
     byte[] message =
         new Answer(offer.exchange(), spi, outboundSpi, processors, made.share()).encode();
@@ -209,14 +201,14 @@ final class PeerKeys {
             message,
             nowNanos + shared.config().answerPatienceMillis() * NANOS_PER_MILLI);
     newestAnswered = offer.exchange();
-    unheard = null;
+    abandoned = null;
     offerAtNanos = NEVER;
     inbound.peerSendsOn(offer.sendsOn(), drainedAt(nowNanos));
     inbound.install(direction(spi, made.secrets().toAnswerer(), processors), out);
     out.send(peer, message);
   }
 
-  private void answered(long nowNanos, Answer answer, TunnelKeyEffects out)
+  private void onAnswer(long nowNanos, Answer answer, TunnelKeyEffects out)
       throws GeneralSecurityException {
     Offering ours = offering;
     if (ours == null || !ours.exchange.equals(answer.exchange())) {
@@ -239,7 +231,7 @@ final class PeerKeys {
     out.send(peer, message);
   }
 
-  private void ready(long nowNanos, Ready ready, TunnelKeyEffects out) {
+  private void onReady(long nowNanos, Ready ready, TunnelKeyEffects out) {
     Answering theirs = answering;
     // A different SPI means that the peer used a forgotten answer, so its keys differ.
     if (theirs != null
@@ -256,7 +248,7 @@ final class PeerKeys {
     }
   }
 
-  private void done(long nowNanos, ExchangeId exchange) {
+  private void onDone(long nowNanos, ExchangeId exchange) {
     Confirming ours = confirming;
     if (ours != null && ours.exchange.equals(exchange)) {
       confirming = null;
@@ -264,9 +256,7 @@ final class PeerKeys {
     }
   }
 
-  /**
-   * Called once the peer is known to send on this inbound SA.
-   */
+  /** Called once the peer is known to send on this inbound SA. */
   private void complete(long nowNanos, long begunInRotation, int spi) {
     rotation = begunInRotation;
     failures = 0;
@@ -275,7 +265,7 @@ final class PeerKeys {
       return; // pending rekey requests may also be newer than that exchange
     }
     long age = shared.config().rekeyMillis() * NANOS_PER_MILLI;
-    renewal.completed(nowNanos, nowNanos + age - shared.random().nextLong(age / 10 + 1));
+    schedule.completed(nowNanos, nowNanos + age - shared.random().nextLong(age / 10 + 1));
   }
 
   private long drainedAt(long nowNanos) {
@@ -300,12 +290,12 @@ final class PeerKeys {
       return;
     }
     if (answering != null && answering.giveUpAtNanos <= nowNanos) {
-      unheard = answering.exchange;
+      abandoned = answering.exchange;
       answering = null; // its inbound stays: the peer may be sending on it
       offerAtNanos = nowNanos;
     }
     if (confirming != null && confirming.retry.atNanos <= nowNanos) {
-      Retry next = again(nowNanos, confirming.retry, out);
+      Retry next = retransmit(nowNanos, confirming.retry, out);
       confirming =
           next == null
               ? null
@@ -316,7 +306,7 @@ final class PeerKeys {
       }
     }
     if (offering != null && offering.retry.atNanos <= nowNanos) {
-      Retry next = again(nowNanos, offering.retry, out);
+      Retry next = retransmit(nowNanos, offering.retry, out);
       if (next == null) {
         dropOffering();
         offerAtNanos = nowNanos;
@@ -328,7 +318,7 @@ final class PeerKeys {
     if (offerAtNanos <= nowNanos) {
       startOffer(nowNanos, out);
     }
-    if (renewal.dueNanos() <= nowNanos) {
+    if (schedule.dueNanos() <= nowNanos) {
       rekey(nowNanos, out);
     }
   }
@@ -338,7 +328,7 @@ final class PeerKeys {
     if (!linked) {
       return next;
     }
-    next = Math.min(next, Math.min(offerAtNanos, renewal.dueNanos()));
+    next = Math.min(next, Math.min(offerAtNanos, schedule.dueNanos()));
     next = answering == null ? next : Math.min(next, answering.giveUpAtNanos);
     next = confirming == null ? next : Math.min(next, confirming.retry.atNanos);
     return offering == null ? next : Math.min(next, offering.retry.atNanos);
@@ -364,7 +354,7 @@ final class PeerKeys {
       return;
     }
     ExchangeId exchange = shared.nextExchange();
-    int spi = shared.spis().take();
+    int spi = shared.spis().allocate();
     KeyExchange.Offer secret = shared.exchange().offer();
     // Older releases drop offers with a CPU count, so eventually retry without one.
     int processors = failures < MAX_SENDS ? shared.config().processors() : 0;
@@ -380,10 +370,8 @@ final class PeerKeys {
     out.send(peer, message);
   }
 
-  /**
-   * Retransmits, or returns null at the limit.
-   */
-  private @Nullable Retry again(long nowNanos, Retry retry, TunnelKeyEffects out) {
+  /** Retransmits, or returns null at the limit. */
+  private @Nullable Retry retransmit(long nowNanos, Retry retry, TunnelKeyEffects out) {
     if (retry.sends >= MAX_SENDS) {
       return null;
     }
@@ -392,9 +380,7 @@ final class PeerKeys {
     return new Retry(retry.message, retry.sends + 1, retryAt(nowNanos, failures));
   }
 
-  /**
-   * Exponential backoff with equal jitter, so that hosts do not synchronize.
-   */
+  /** Exponential backoff with equal jitter, so that hosts do not synchronize. */
   private long retryAt(long nowNanos, int sends) {
     long doubled = shared.config().retryMillis() << Math.min(Math.max(0, sends - 1), MAX_DOUBLINGS);
     long wait = Math.min(doubled, shared.config().maxRetryMillis()) * NANOS_PER_MILLI;
@@ -404,17 +390,17 @@ final class PeerKeys {
   private void abandonExchanges() {
     dropOffering();
     if (answering != null) {
-      unheard = answering.exchange; // the peer may not have seen the link go down
+      abandoned = answering.exchange; // the peer may not have seen the link go down
     }
     answering = null;
     confirming = null;
     offerAtNanos = NEVER;
-    renewal.forgetWishes();
+    schedule.clearRequests();
   }
 
   private void dropOffering() {
     if (offering != null) {
-      shared.spis().giveBack(offering.spi);
+      shared.spis().release(offering.spi);
       offering = null;
     }
   }
@@ -423,7 +409,7 @@ final class PeerKeys {
     return offering != null || answering != null || confirming != null || offerAtNanos != NEVER;
   }
 
-  private boolean isOursFirst() {
+  private boolean hasLowerId() {
     return shared.self().compareTo(peer) < 0;
   }
 

@@ -4,6 +4,7 @@ import java.util.Arrays;
 
 /**
  * The keys of a one-way ESP security association (SA), for AES-GCM (RFC 4106).
+ *
  * @param spi chosen by the receiver; at least 256 (RFC 4303, section 2.1)
  * @param key32 32 bytes
  * @param salt4 4 bytes
@@ -11,22 +12,19 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // copied in and out, and compared by content below
 public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
-  /**
-   * Maximum number of per-CPU SAs. Their SPIs follow the base SPI.
-   */
+  /** Maximum number of per-CPU SAs. Their SPIs follow the base SPI. */
   public static final int MAX_PROCESSORS = 64;
 
   public static final int KEY_BYTES = 32;
 
   public static final int SALT_BYTES = 4;
 
-  /**
-   * Lower SPIs are reserved (RFC 4303, section 2.1).
-   */
+  /** Lower SPIs are reserved (RFC 4303, section 2.1). */
   public static final int MIN_SPI = 256;
 
   /**
    * Copies and validates the keys.
+   *
    * @throws IllegalArgumentException if a length or the SPI is invalid
    */
   public SaKeys {
@@ -43,9 +41,7 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
     salt4 = salt4.clone();
   }
 
-  /**
-   * Creates an SA shared by all CPUs.
-   */
+  /** Creates an SA shared by all CPUs. */
   public SaKeys(int spi, byte[] key32, byte[] salt4) {
     this(spi, key32, salt4, 0);
   }
@@ -74,9 +70,7 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
     return spi;
   }
 
-  /**
-   * Omits the keys.
-   */
+  /** Omits the keys. */
   @Override
   public String toString() {
     return "SaKeys[spi " + spi + "]";

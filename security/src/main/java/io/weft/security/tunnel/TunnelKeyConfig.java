@@ -2,6 +2,7 @@ package io.weft.security.tunnel;
 
 /**
  * Rekey limits and key exchange timeouts.
+ *
  * @param rekeyPackets packets sent before a rekey
  * @param rekeyBytes bytes sent before a rekey
  * @param rekeyMillis maximum key age, reduced by up to 10% of jitter
@@ -9,7 +10,7 @@ package io.weft.security.tunnel;
  * @param maxRetryMillis maximum retransmission delay
  * @param offerGraceMillis how long the higher ID waits for the peer's offer on a new link
  * @param answerPatienceMillis how long an answer may stay unconfirmed before this host starts its
- * own exchange
+ *     own exchange
  * @param drainMillis how long a replaced inbound SA still accepts packets in flight
  * @param processors number of per-CPU SAs to offer (RFC 9611); the smaller side's count applies
  */
@@ -26,8 +27,9 @@ public record TunnelKeyConfig(
 
   /**
    * Validates the settings.
+   *
    * @throws IllegalArgumentException if one is out of range, or the maximum delay is below the
-   * initial one
+   *     initial one
    */
   public TunnelKeyConfig {
     positive("rekeyPackets", rekeyPackets);
@@ -54,9 +56,7 @@ public record TunnelKeyConfig(
     return forProcessors(0);
   }
 
-  /**
-   * The defaults, with this many per-CPU SAs.
-   */
+  /** The defaults, with this many per-CPU SAs. */
   public static TunnelKeyConfig forProcessors(int processors) {
     return new TunnelKeyConfig(
         1L << 30, 1L << 40, 3_600_000, 1_000, 30_000, 500, 20_000, 10_000, processors);

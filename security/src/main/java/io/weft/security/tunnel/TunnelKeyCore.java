@@ -17,9 +17,7 @@ public final class TunnelKeyCore {
   private boolean deadlineStale = true;
   private long deadlineNanos;
 
-  /**
-   * State shared by all peers' exchanges.
-   */
+  /** State shared by all peers' exchanges. */
   static final class Shared {
     private final NodeId self;
     private final TunnelKeyConfig config;
@@ -70,6 +68,7 @@ public final class TunnelKeyCore {
 
   /**
    * Creates a core without peers.
+   *
    * @param self this host's ID
    * @param config rekey limits and timeouts
    * @param exchange {@link HybridExchange} in production
@@ -82,6 +81,7 @@ public final class TunnelKeyCore {
 
   /**
    * Processes one input.
+   *
    * @param nowNanos a monotonic time with any origin
    */
   public void step(long nowNanos, TunnelKeyInput in, TunnelKeyEffects out) {
@@ -142,9 +142,7 @@ public final class TunnelKeyCore {
     }
   }
 
-  /**
-   * When the next {@link TunnelKeyInput.Timer} is due; {@link Long#MAX_VALUE} for never.
-   */
+  /** When the next {@link TunnelKeyInput.Timer} is due; {@link Long#MAX_VALUE} for never. */
   public long nextDeadlineNanos() {
     if (deadlineStale) {
       deadlineStale = false;
@@ -165,9 +163,7 @@ public final class TunnelKeyCore {
     return shared.rotations;
   }
 
-  /**
-   * Returns each peer's status, sorted by ID.
-   */
+  /** Returns each peer's status, sorted by ID. */
   public List<TunnelKeyStatus> statuses() {
     return peers.values().stream().map(PeerKeys::status).toList();
   }

@@ -7,28 +7,18 @@ import io.weft.security.identity.NodeId;
  * installing an inbound SA before sending the message that lets the peer use it.
  */
 public interface TunnelKeyEffects {
-  /**
-   * Sends a best-effort message over the peer's link.
-   */
+  /** Sends a best-effort message over the peer's link. */
   void send(NodeId peer, byte[] payload);
 
-  /**
-   * Adds an inbound SA, keeping the existing ones.
-   */
+  /** Adds an inbound SA, keeping the existing ones. */
   void installInbound(NodeId peer, SaKeys keys);
 
-  /**
-   * Switches outbound traffic to this SA.
-   */
+  /** Switches outbound traffic to this SA. */
   void useOutbound(NodeId peer, SaKeys keys);
 
-  /**
-   * Removes an inbound SA, so that its packets are dropped.
-   */
+  /** Removes an inbound SA, so that its packets are dropped. */
   void removeInbound(NodeId peer, int spi);
 
-  /**
-   * Removes an outbound SA that was replaced, or whose peer is gone.
-   */
+  /** Removes an outbound SA that was replaced, or whose peer is gone. */
   void removeOutbound(NodeId peer, int spi);
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * A key exchange message, sent over an authenticated link.
+ *
  * <p>The big-endian header has the version (1 byte), kind (1), exchange instance (8) and number
  * (8). Offer and answer add the sender's new inbound SPI (4), its current outbound SPI or 0 (4),
  * and its share. Ready adds the accepted answer's SPI (4). Kinds 5 and 6 are offer and answer with
@@ -18,6 +19,7 @@ sealed interface TunnelMessage {
 
   /**
    * Identifies an exchange.
+   *
    * @param instance random for each run of the offerer
    * @param number the offerer's sequence number
    */
@@ -27,6 +29,7 @@ sealed interface TunnelMessage {
 
   /**
    * The offerer's share and new inbound SPI, which is usable only after {@link Ready}.
+   *
    * @param sendsOn the sender's current outbound SPI; 0 for none
    * @param processors see {@link TunnelKeyConfig#processors}
    */
@@ -36,6 +39,7 @@ sealed interface TunnelMessage {
 
   /**
    * The answerer's share and new inbound SPI, which is already installed.
+   *
    * @param sendsOn as in an offer
    * @param processors the negotiated count; at most the offered one
    */
@@ -45,13 +49,12 @@ sealed interface TunnelMessage {
 
   /**
    * The offerer has installed its inbound SA and sends on the new outbound one.
+   *
    * @param spi identifies the answer, since a peer that lost its state can answer one offer twice
    */
   record Ready(ExchangeId exchange, int spi) implements TunnelMessage {}
 
-  /**
-   * The answerer also sends on the new SA.
-   */
+  /** The answerer also sends on the new SA. */
   record Done(ExchangeId exchange) implements TunnelMessage {}
 
   default byte[] encode() {
@@ -65,9 +68,7 @@ sealed interface TunnelMessage {
     };
   }
 
-  /**
-   * Returns empty for malformed input.
-   */
+  /** Returns empty for malformed input. */
   static Optional<TunnelMessage> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (bytes.length < HEAD_BYTES || bytes.length > MAX_BYTES || in.get() != VERSION) {

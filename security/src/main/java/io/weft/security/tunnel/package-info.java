@@ -1,6 +1,4 @@
-/**
- * Pairwise negotiation and lossless rotation of tunnel keys.
- */
+/** Pairwise negotiation and lossless rotation of tunnel keys. */
 @NullMarked
 package io.weft.security.tunnel;
 

@@ -97,8 +97,8 @@ class MutantsTest {
                 "tombstones are collected early, a peer behind them gets no baseline, and no sums"
                     + " differ",
                 new Answers(gossip + "GossipConfig", "tombstoneMillis", 1),
-                new DoesNothing(gossip + "core.OwnerRecords", "sweep"),
-                new DoesNothing(gossip + "core.Sync", "settle")),
+                new DoesNothing(gossip + "core.OwnerRecords", "sweep("),
+                new DoesNothing(gossip + "core.AntiEntropy", "resolveConflicts")),
             "INV-SYN-1",
             EVERYDAY),
         Arguments.of(
@@ -129,7 +129,7 @@ class MutantsTest {
         Arguments.of(
             Mutant.of(
                 "the beginning of a new life's records counts as all of them",
-                new Answers(gossip + "core.Leftovers", "outlastTheHead", 0)),
+                new Answers(gossip + "core.StaleRecords", "keptAfterCatchUp", 0)),
             "INV-NET-4",
             "mutants/restarts-with-many-records.yaml"),
         Arguments.of(

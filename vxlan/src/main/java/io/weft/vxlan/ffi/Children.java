@@ -13,9 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * Spawns child processes that inherit a descriptor, which {@link ProcessBuilder} cannot do.
- */
+/** Spawns child processes that inherit a descriptor, which {@link ProcessBuilder} cannot do. */
 public final class Children {
   private static final MethodHandle SPAWN =
       handle(
@@ -41,14 +39,10 @@ public final class Children {
 
   private static final short POSIX_SPAWN_SETSID = 0x80;
 
-  /**
-   * Fits posix_spawnattr_t (336 bytes) and posix_spawn_file_actions_t (80).
-   */
+  /** Fits posix_spawnattr_t (336 bytes) and posix_spawn_file_actions_t (80). */
   private static final int OPAQUE_BYTES = 512;
 
-  /**
-   * Margin for descriptors that other threads open just before the spawn.
-   */
+  /** Margin for descriptors that other threads open just before the spawn. */
   private static final int SPARE_DESCRIPTORS = 1024;
 
   private Children() {}
@@ -56,6 +50,7 @@ public final class Children {
   /**
    * posix_spawnp(3): starts a program in a new session with this process's environment, and returns
    * its PID. Its only descriptor is {@code input}, as standard input.
+   *
    * @param arguments includes argv[0]
    * @throws LibcException if the program is not on the PATH or cannot run
    */
@@ -97,9 +92,7 @@ public final class Children {
     return child[0];
   }
 
-  /**
-   * Prevents a zombie.
-   */
+  /** Prevents a zombie. */
   private static void reap(int pid) {
     Downcall.Body wait = (state, _) -> (int) WAITPID.invokeExact(state, pid, MemorySegment.NULL, 0);
     while (Downcall.call(wait) == -Errno.EINTR) {

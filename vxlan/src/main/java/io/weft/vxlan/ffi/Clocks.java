@@ -7,9 +7,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/**
- * The kernel's clock status.
- */
+/** The kernel's clock status. */
 public final class Clocks {
   private static final MethodHandle ADJTIMEX =
       Downcall.handle("adjtimex", FunctionDescriptor.of(JAVA_INT, ADDRESS));
@@ -21,9 +19,7 @@ public final class Clocks {
 
   private Clocks() {}
 
-  /**
-   * Whether a service such as chrony synchronizes the clock, per adjtimex(2). True if unknown.
-   */
+  /** Whether a service such as chrony synchronizes the clock, per adjtimex(2). True if unknown. */
   public static boolean isSynchronised() {
     return Downcall.call(
             (state, memory) -> {

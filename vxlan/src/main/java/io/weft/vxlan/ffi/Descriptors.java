@@ -15,9 +15,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
 import java.util.Objects;
 
-/**
- * System calls on file descriptors.
- */
+/** System calls on file descriptors. */
 public final class Descriptors {
   private static final MethodHandle OPEN =
       variadic("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT), 2);
@@ -46,9 +44,7 @@ public final class Descriptors {
 
   private Descriptors() {}
 
-  /**
-   * open(2); creates files with mode 0600.
-   */
+  /** open(2); creates files with mode 0600. */
   public static int open(String path, int flags) {
     return checked(
         "open " + path,
@@ -57,9 +53,7 @@ public final class Descriptors {
                 (int) OPEN.invokeExact(state, memory.allocateFrom(path), flags, OWNER_ONLY)));
   }
 
-  /**
-   * close(2). Errors are ignored, since the caller cannot recover from them.
-   */
+  /** close(2). Errors are ignored, since the caller cannot recover from them. */
   public static void close(int fd) {
     int _ = Downcall.call((state, memory) -> (int) CLOSE.invokeExact(state, fd));
   }
@@ -79,9 +73,7 @@ public final class Descriptors {
     return tryWrite(fd, from, 0, length);
   }
 
-  /**
-   * Writes from an offset without allocating a slice. The segment must stay alive.
-   */
+  /** Writes from an offset without allocating a slice. The segment must stay alive. */
   public static long tryWrite(int fd, MemorySegment from, long at, long length) {
     long address = from.address() + Objects.checkFromIndexSize(at, length, from.byteSize());
     if (!from.isNative() || !from.scope().isAlive()) {
@@ -101,9 +93,7 @@ public final class Descriptors {
     return checked("write", tryWrite(fd, from, length));
   }
 
-  /**
-   * ioctl(2). Pass an integer argument with {@link MemorySegment#ofAddress}.
-   */
+  /** ioctl(2). Pass an integer argument with {@link MemorySegment#ofAddress}. */
   public static int tryIoctl(int fd, long request, MemorySegment argument) {
     return Downcall.call((state, memory) -> (int) IOCTL.invokeExact(state, fd, request, argument));
   }
@@ -115,6 +105,7 @@ public final class Descriptors {
   /**
    * poll(2) on an array of {@code struct pollfd} (int fd, short events, short revents). Returns the
    * number ready, 0 on timeout, or -errno.
+   *
    * @param timeoutMillis -1 waits indefinitely
    */
   public static int tryPoll(MemorySegment pollfds, int count, int timeoutMillis) {

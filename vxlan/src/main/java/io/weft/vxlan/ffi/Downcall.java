@@ -13,6 +13,7 @@ import java.lang.invoke.VarHandle;
 
 /**
  * Creates and invokes libc downcall handles that capture errno.
+ *
  * <p>Per-packet calls invoke their handles directly, because {@link #call} allocates a lambda.
  */
 @SuppressWarnings("restricted")
@@ -33,9 +34,7 @@ final class Downcall {
 
   private Downcall() {}
 
-  /**
-   * Receives the call state buffer, and an arena that is freed after the call.
-   */
+  /** Receives the call state buffer, and an arena that is freed after the call. */
   interface Body {
     int run(MemorySegment state, Arena memory) throws Throwable;
   }
@@ -56,23 +55,17 @@ final class Downcall {
         Linker.Option.firstVariadicArg(fixedArguments));
   }
 
-  /**
-   * This thread's call state buffer.
-   */
+  /** This thread's call state buffer. */
   static MemorySegment state() {
     return STATE.get();
   }
 
-  /**
-   * Returns the result, or -errno.
-   */
+  /** Returns the result, or -errno. */
   static long outcome(MemorySegment state, long result) {
     return result < 0 ? -(int) ERRNO_FIELD.get(state, 0L) : result;
   }
 
-  /**
-   * Returns the call's result, or -errno.
-   */
+  /** Returns the call's result, or -errno. */
   static int call(Body body) {
     MemorySegment state = STATE.get();
     try (Arena memory = Arena.ofConfined()) {
@@ -82,9 +75,7 @@ final class Downcall {
     }
   }
 
-  /**
-   * Throws if the outcome is -errno.
-   */
+  /** Throws if the outcome is -errno. */
   static int checked(String name, int outcome) {
     return (int) checked(name, (long) outcome);
   }
@@ -96,9 +87,7 @@ final class Downcall {
     return outcome;
   }
 
-  /**
-   * Downcall handles do not throw, so this indicates a bug in this package.
-   */
+  /** Downcall handles do not throw, so this indicates a bug in this package. */
   static AssertionError broken(Throwable cause) {
     return new AssertionError("a downcall failed outside the call", cause);
   }

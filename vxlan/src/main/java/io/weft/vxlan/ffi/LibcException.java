@@ -1,8 +1,6 @@
 package io.weft.vxlan.ffi;
 
-/**
- * A failed system call.
- */
+/** A failed system call. */
 public final class LibcException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -27,9 +25,7 @@ public final class LibcException extends RuntimeException {
     return errno;
   }
 
-  /**
-   * Whether the process lacks a privilege.
-   */
+  /** Whether the process lacks a privilege. */
   public boolean notPermitted() {
     return errno == Errno.EPERM || errno == Errno.EACCES;
   }

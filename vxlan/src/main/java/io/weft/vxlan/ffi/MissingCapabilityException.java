@@ -1,8 +1,6 @@
 package io.weft.vxlan.ffi;
 
-/**
- * The process lacks a privilege. The message names it and the remedy.
- */
+/** The process lacks a privilege. The message names it and the remedy. */
 public final class MissingCapabilityException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -10,11 +8,12 @@ public final class MissingCapabilityException extends RuntimeException {
 
   /**
    * @param capability such as {@code "CAP_NET_ADMIN"} or {@code "/dev/net/tun"}
-   * @param doing completes "cannot ...", such as {@code "create a network namespace"}
-   * @param mend one sentence
+   * @param action completes "cannot ...", such as {@code "create a network namespace"}
+   * @param remedy one sentence
    */
-  public MissingCapabilityException(String capability, String doing, String mend, Throwable cause) {
-    super("cannot " + doing + ": " + capability + " is missing; " + mend, cause);
+  public MissingCapabilityException(
+      String capability, String action, String remedy, Throwable cause) {
+    super("cannot " + action + ": " + capability + " is missing; " + remedy, cause);
     this.capability = capability;
   }
 

@@ -8,13 +8,12 @@ import java.util.Objects;
 /**
  * Bounds-checked native memory for the packet path, freed when unreachable. Offsets and lengths are
  * in bytes. Accessors use network byte order, unless their name contains {@code host}.
+ *
  * <p>{@link MemorySegment} access goes through dozens of methods, and is slow until C2 has compiled
  * it (docs/internals/runtime.md).
  */
 public final class NativeBuffer {
-  /**
-   * A cache line, and the widest vector register.
-   */
+  /** A cache line, and the widest vector register. */
   private static final int ALIGNMENT_BYTES = 64;
 
   private static final boolean SWAPPED = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
@@ -24,9 +23,7 @@ public final class NativeBuffer {
   private final long address;
   private final int size;
 
-  /**
-   * Allocates zeroed, 64-byte-aligned memory.
-   */
+  /** Allocates zeroed, 64-byte-aligned memory. */
   public NativeBuffer(int size) {
     this.size = size;
     bytes =
@@ -53,16 +50,12 @@ public final class NativeBuffer {
     return segment;
   }
 
-  /**
-   * This buffer must stay reachable while native code uses the address.
-   */
+  /** This buffer must stay reachable while native code uses the address. */
   public long address() {
     return address;
   }
 
-  /**
-   * Checks a range's bounds on behalf of native code, and returns its address.
-   */
+  /** Checks a range's bounds on behalf of native code, and returns its address. */
   public long address(int at, int length) {
     return address + Objects.checkFromIndexSize(at, /* size= */ length, /* length= */ size);
   }

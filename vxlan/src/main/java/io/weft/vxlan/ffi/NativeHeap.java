@@ -5,18 +5,14 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 
-/**
- * Tunes the malloc heap, which the JIT compilers use (docs/internals/runtime.md).
- */
+/** Tunes the malloc heap, which the JIT compilers use (docs/internals/runtime.md). */
 public final class NativeHeap {
   /** From malloc.h. */
   private static final int M_TRIM_THRESHOLD = -1;
 
   private static final int M_MMAP_THRESHOLD = -3;
 
-  /**
-   * The initial value of both thresholds in glibc.
-   */
+  /** The initial value of both thresholds in glibc. */
   private static final int THRESHOLD_BYTES = 128 << 10;
 
   private NativeHeap() {}

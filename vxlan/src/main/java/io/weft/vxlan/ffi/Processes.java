@@ -15,9 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/**
- * System calls for processes, namespaces and mounts.
- */
+/** System calls for processes, namespaces and mounts. */
 public final class Processes {
   private static final MethodHandle UNSHARE =
       handle("unshare", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
@@ -44,9 +42,7 @@ public final class Processes {
   private static final MethodHandle SCHED_SETSCHEDULER =
       handle("sched_setscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
 
-  /**
-   * SCHED_RR | SCHED_RESET_ON_FORK.
-   */
+  /** SCHED_RR | SCHED_RESET_ON_FORK. */
   private static final int ROUND_ROBIN = 2 | 0x40000000;
 
   public static final int CLONE_NEWNET = 0x40000000;
@@ -55,13 +51,11 @@ public final class Processes {
   public static final int MS_SHARED = 1 << 20;
   public static final int MNT_DETACH = 2;
 
-  /**
-   * Since Linux 5.9; the same on all architectures.
-   */
+  /** Since Linux 5.9; the same on all architectures. */
   private static final long SYS_CLOSE_RANGE = 436;
 
   private static final int CLOSE_RANGE_CLOEXEC = 4;
-  private static final int FIRST_OF_OURS = 3;
+  private static final int FIRST_NON_STDIO_FD = 3;
   private static final int SIG_SETMASK = 2;
 
   /** sizeof(sigset_t) of glibc; the kernel's own is shorter. */
@@ -69,9 +63,7 @@ public final class Processes {
 
   private Processes() {}
 
-  /**
-   * unshare(2) for the calling thread; CLONE_NEWNET works in a multithreaded process.
-   */
+  /** unshare(2) for the calling thread; CLONE_NEWNET works in a multithreaded process. */
   public static void unshare(int flags) {
     int _ =
         checked(
@@ -90,9 +82,7 @@ public final class Processes {
         });
   }
 
-  /**
-   * setsid(2); no effect on a process group leader.
-   */
+  /** setsid(2); no effect on a process group leader. */
   public static void leaveSession() {
     int _ = Downcall.call((state, memory) -> (int) SETSID.invokeExact(state));
   }
@@ -131,9 +121,7 @@ public final class Processes {
                         UMOUNT2.invokeExact(state, memory.allocateFrom(target.toString()), flags)));
   }
 
-  /**
-   * Sets the process's umask and returns the previous one.
-   */
+  /** Sets the process's umask and returns the previous one. */
   public static int umask(int mask) {
     return Downcall.call((state, memory) -> (int) UMASK.invokeExact(state, mask));
   }
@@ -141,6 +129,7 @@ public final class Processes {
   /**
    * execvpe(3) in the calling thread's namespaces. The program inherits only the standard streams,
    * and no blocked signals. Does not return on success.
+   *
    * @throws LibcException if the program is not on the PATH or cannot run
    */
   public static void exec(List<String> command, Map<String, String> environment) {
@@ -152,7 +141,7 @@ public final class Processes {
                   long _ =
                       (long)
                           CLOSE_RANGE.invokeExact(
-                              state, SYS_CLOSE_RANGE, FIRST_OF_OURS, -1, CLOSE_RANGE_CLOEXEC);
+                              state, SYS_CLOSE_RANGE, FIRST_NON_STDIO_FD, -1, CLOSE_RANGE_CLOEXEC);
                   // JVM threads block SIGQUIT, and the signal mask survives exec.
                   MemorySegment none = memory.allocate(SIGSET_BYTES);
                   int _ =
@@ -167,17 +156,13 @@ public final class Processes {
                 }));
   }
 
-  /**
-   * Builds an envp array.
-   */
+  /** Builds an envp array. */
   static MemorySegment variables(Arena memory, Map<String, String> environment) {
     return strings(
         memory, environment.entrySet().stream().map(v -> v.getKey() + "=" + v.getValue()).toList());
   }
 
-  /**
-   * Builds a null-terminated array of C strings.
-   */
+  /** Builds a null-terminated array of C strings. */
   static MemorySegment strings(Arena memory, List<String> list) {
     MemorySegment pointers = memory.allocate(ADDRESS, list.size() + 1L);
     for (int i = 0; i < list.size(); i++) {

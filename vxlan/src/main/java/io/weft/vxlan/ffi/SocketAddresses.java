@@ -46,6 +46,7 @@ public final class SocketAddresses {
 
   /**
    * Compares IP addresses without allocating.
+   *
    * @param other sized exactly for its family; {@code one} must be at least as long
    */
   public static boolean sameAddress(MemorySegment one, MemorySegment other) {

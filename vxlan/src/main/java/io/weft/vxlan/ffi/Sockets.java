@@ -14,9 +14,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Socket system calls and their constants (include/linux/socket.h).
- */
+/** Socket system calls and their constants (include/linux/socket.h). */
 public final class Sockets {
   private static final MethodHandle SOCKET =
       handle("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
@@ -190,9 +188,7 @@ public final class Sockets {
     }
   }
 
-  /**
-   * recvmmsg(2) without a timeout: messages received, or -errno.
-   */
+  /** recvmmsg(2) without a timeout: messages received, or -errno. */
   public static int tryRecvmmsg(int fd, MemorySegment messages, int count, int flags) {
     MemorySegment state = Downcall.state();
     try {

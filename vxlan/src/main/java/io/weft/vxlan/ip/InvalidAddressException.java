@@ -1,8 +1,6 @@
 package io.weft.vxlan.ip;
 
-/**
- * A malformed address or prefix. The message is one line for the user, and names the remedy.
- */
+/** A malformed address or prefix. The message is one line for the user, and names the remedy. */
 public final class InvalidAddressException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

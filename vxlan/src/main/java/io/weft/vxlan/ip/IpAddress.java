@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 
 /**
  * An IPv4 or IPv6 address that supports arithmetic. IPv4 sorts before IPv6.
+ *
  * @param bits 32 for IPv4, 128 for IPv6
  * @param value the address as an unsigned number
  */
@@ -74,9 +75,7 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
     return bits == IPV6_BITS;
   }
 
-  /**
-   * Throws if the result is outside the address space.
-   */
+  /** Throws if the result is outside the address space. */
   public IpAddress plus(BigInteger count) {
     return new IpAddress(bits, value.add(count));
   }

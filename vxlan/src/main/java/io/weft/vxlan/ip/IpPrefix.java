@@ -73,9 +73,7 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return new IpPrefix(address, Integer.parseInt(digits));
   }
 
-  /**
-   * The subnet of this length that contains the address.
-   */
+  /** The subnet of this length that contains the address. */
   public static IpPrefix around(IpAddress address, int length) {
     return new IpPrefix(new IpAddress(address.bits(), firstOf(address, length)), length);
   }
@@ -89,9 +87,7 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return ip.isIpv6();
   }
 
-  /**
-   * The number of addresses.
-   */
+  /** The number of addresses. */
   public BigInteger size() {
     return BigInteger.ONE.shiftLeft(ip.bits() - length);
   }
@@ -118,9 +114,7 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return BigInteger.ONE.shiftLeft(blockLength - length);
   }
 
-  /**
-   * Returns a sub-block by its zero-based index.
-   */
+  /** Returns a sub-block by its zero-based index. */
   public IpPrefix block(int blockLength, BigInteger number) {
     if (blockLength < length || number.compareTo(blockCount(blockLength)) >= 0) {
       throw new InvalidAddressException(

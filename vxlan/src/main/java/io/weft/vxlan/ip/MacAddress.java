@@ -15,9 +15,7 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
 
   public static final int BYTES = 6;
 
-  /**
-   * The default (flood) entry in a VXLAN forwarding database.
-   */
+  /** The default (flood) entry in a VXLAN forwarding database. */
   public static final MacAddress ZERO = new MacAddress(0);
 
   private static final HexFormat COLONS = HexFormat.ofDelimiter(":");
@@ -42,6 +40,7 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
 
   /**
    * Parses {@code 02:00:5e:10:00:01}.
+   *
    * @throws IllegalArgumentException if the text is malformed
    */
   public static MacAddress parse(String text) {

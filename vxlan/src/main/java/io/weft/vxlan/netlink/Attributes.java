@@ -30,6 +30,7 @@ public final class Attributes {
 
   /**
    * Parses from {@code offset}, aligned up to four bytes.
+   *
    * @throws MalformedMessageException if the lengths are inconsistent
    */
   static Attributes parse(ByteBuffer payload, int offset) {
@@ -69,9 +70,7 @@ public final class Attributes {
     return last;
   }
 
-  /**
-   * A copy of the payload; null when absent.
-   */
+  /** A copy of the payload; null when absent. */
   public byte @Nullable [] octets(int type) {
     ByteBuffer value = find(type);
     if (value == null) {
@@ -96,17 +95,13 @@ public final class Attributes {
     return Byte.toUnsignedInt(sized.get(0)) << 8 | Byte.toUnsignedInt(sized.get(1));
   }
 
-  /**
-   * In host byte order.
-   */
+  /** In host byte order. */
   public int u32(int type, int absent) {
     ByteBuffer value = find(type);
     return value == null ? absent : sized(value, 4, type).getInt(0);
   }
 
-  /**
-   * Reads a NUL-terminated string.
-   */
+  /** Reads a NUL-terminated string. */
   public String string(int type, String absent) {
     byte[] octets = octets(type);
     if (octets == null) {
@@ -119,9 +114,7 @@ public final class Attributes {
     return new String(octets, 0, length, StandardCharsets.UTF_8);
   }
 
-  /**
-   * Empty when absent.
-   */
+  /** Empty when absent. */
   public Attributes nested(int type) {
     ByteBuffer value = find(type);
     return value == null ? none() : parse(value, 0);

@@ -1,8 +1,6 @@
 package io.weft.vxlan.netlink;
 
-/**
- * A received netlink message is malformed.
- */
+/** A received netlink message is malformed. */
 public final class MalformedMessageException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -14,9 +14,7 @@ public final class MessageWriter {
   /** Length of {@code struct nlmsghdr}. */
   public static final int HEADER_BYTES = 16;
 
-  /**
-   * Far above any request that Weft sends.
-   */
+  /** Far above any request that Weft sends. */
   public static final int MAX_MESSAGE_BYTES = 16 * 1024;
 
   private static final int FIRST_CAPACITY_BYTES = 512;
@@ -26,39 +24,35 @@ public final class MessageWriter {
   private ByteBuffer buffer =
       ByteBuffer.allocate(FIRST_CAPACITY_BYTES).order(ByteOrder.nativeOrder());
 
-  /**
-   * Starts a message. NLM_F_REQUEST is always added to the flags.
-   */
+  /** Starts a message. NLM_F_REQUEST is always added to the flags. */
   public MessageWriter(int type, int flags) {
     buffer.putInt(0).putShort((short) type).putShort((short) (flags | Netlink.REQUEST));
     buffer.putInt(0).putInt(0);
   }
 
-  /**
-   * Sets NLM_F_ACK.
-   */
+  /** Sets NLM_F_ACK. */
   public MessageWriter acknowledged() {
     buffer.putShort(FLAGS_OFFSET, (short) (buffer.getShort(FLAGS_OFFSET) | Netlink.ACK));
     return this;
   }
 
   public MessageWriter u8(int value) {
-    room(1).put((byte) value);
+    ensureCapacity(1).put((byte) value);
     return this;
   }
 
   public MessageWriter u16(int value) {
-    room(2).putShort((short) value);
+    ensureCapacity(2).putShort((short) value);
     return this;
   }
 
   public MessageWriter u32(int value) {
-    room(4).putInt(value);
+    ensureCapacity(4).putInt(value);
     return this;
   }
 
   public MessageWriter u64(long value) {
-    room(8).putLong(value);
+    ensureCapacity(8).putLong(value);
     return this;
   }
 
@@ -71,19 +65,17 @@ public final class MessageWriter {
   }
 
   public MessageWriter bytes(byte[] value) {
-    room(value.length).put(value);
+    ensureCapacity(value.length).put(value);
     return this;
   }
 
-  /**
-   * Adds bytes, zero-padded to {@code width}.
-   */
+  /** Adds bytes, zero-padded to {@code width}. */
   public MessageWriter padded(byte[] value, int width) {
     return bytes(value).zeros(width - value.length);
   }
 
   public MessageWriter zeros(int count) {
-    room(count).put(new byte[count]);
+    ensureCapacity(count).put(new byte[count]);
     return this;
   }
 
@@ -135,9 +127,7 @@ public final class MessageWriter {
     return end(mark);
   }
 
-  /**
-   * Starts an attribute whose payload is everything written until {@link #end}. Calls may nest.
-   */
+  /** Starts an attribute whose payload is everything written until {@link #end}. Calls may nest. */
   public int begin(int type) {
     int mark = buffer.position();
     u16(0).u16(type);
@@ -154,9 +144,7 @@ public final class MessageWriter {
     return zeros(-length & 3);
   }
 
-  /**
-   * Fills in the length and sequence number, and returns the padded message.
-   */
+  /** Fills in the length and sequence number, and returns the padded message. */
   public byte[] finish(int sequence) {
     zeros(-buffer.position() & 3);
     buffer.putInt(0, buffer.position());
@@ -164,7 +152,7 @@ public final class MessageWriter {
     return Arrays.copyOf(buffer.array(), buffer.position());
   }
 
-  private ByteBuffer room(int octets) {
+  private ByteBuffer ensureCapacity(int octets) {
     if (buffer.remaining() < octets) {
       int needed = buffer.position() + octets;
       if (needed > MAX_MESSAGE_BYTES) {

@@ -1,8 +1,6 @@
 package io.weft.vxlan.netlink;
 
-/**
- * Constants from {@code linux/netlink.h}.
- */
+/** Constants from {@code linux/netlink.h}. */
 public final class Netlink {
 
   /** Protocol of links, addresses, neighbours and routes (NETLINK_ROUTE). */
@@ -17,14 +15,10 @@ public final class Netlink {
   /** NLM_F_REQUEST. */
   public static final int REQUEST = 0x1;
 
-  /**
-   * NLM_F_ACK: also acknowledge success.
-   */
+  /** NLM_F_ACK: also acknowledge success. */
   public static final int ACK = 0x4;
 
-  /**
-   * NLM_F_DUMP_INTR: the data changed during the dump.
-   */
+  /** NLM_F_DUMP_INTR: the data changed during the dump. */
   public static final int DUMP_INTERRUPTED = 0x10;
 
   /** NLM_F_DUMP: NLM_F_ROOT and NLM_F_MATCH. */
@@ -33,9 +27,7 @@ public final class Netlink {
   /** NLM_F_REPLACE. */
   public static final int REPLACE = 0x100;
 
-  /**
-   * NLM_F_EXCL: fail if the object exists.
-   */
+  /** NLM_F_EXCL: fail if the object exists. */
   public static final int EXCLUSIVE = 0x200;
 
   /** NLM_F_CREATE. */

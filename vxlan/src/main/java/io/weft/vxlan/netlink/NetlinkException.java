@@ -26,9 +26,7 @@ public final class NetlinkException extends RuntimeException {
     return errno;
   }
 
-  /**
-   * The extended ack message (NLMSGERR_ATTR_MSG); empty if there is none.
-   */
+  /** The extended ack message (NLMSGERR_ATTR_MSG); empty if there is none. */
   public String explanation() {
     return explanation;
   }

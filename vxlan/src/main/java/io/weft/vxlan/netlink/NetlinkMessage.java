@@ -8,6 +8,7 @@ import java.util.function.Function;
 
 /**
  * A received netlink message.
+ *
  * @param type {@code nlmsg_type}
  * @param flags {@code nlmsg_flags}
  * @param sequence the request's sequence number
@@ -17,6 +18,7 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
 
   /**
    * Splits a datagram into messages.
+   *
    * @throws MalformedMessageException if the lengths are inconsistent
    */
   public static List<NetlinkMessage> split(byte[] datagram) {
@@ -44,6 +46,7 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
 
   /**
    * Applies a decoder.
+   *
    * @throws MalformedMessageException if the message is truncated or invalid
    */
   public <T> T read(Function<NetlinkMessage, T> decoder) {
@@ -56,9 +59,7 @@ public record NetlinkMessage(int type, int flags, int sequence, ByteBuffer paylo
     }
   }
 
-  /**
-   * Parses the attributes that follow the fixed part.
-   */
+  /** Parses the attributes that follow the fixed part. */
   public Attributes attributes(int fixedBytes) {
     return Attributes.parse(payload, fixedBytes);
   }

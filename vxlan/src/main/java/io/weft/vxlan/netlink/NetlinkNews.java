@@ -18,10 +18,8 @@ import java.util.List;
 public final class NetlinkNews implements AutoCloseable {
   private static final int RECEIVE_BYTES = 16_384;
 
-  /**
-   * Exceeds the socket's capacity, and stops a steady stream from blocking the caller.
-   */
-  private static final int MOST_A_TIME = 8192;
+  /** Exceeds the socket's capacity, and stops a steady stream from blocking the caller. */
+  private static final int MAX_BATCH = 8192;
 
   private final MemorySegment buffer = Arena.ofAuto().allocate(RECEIVE_BYTES, 8);
   private final int fd;
@@ -29,6 +27,7 @@ public final class NetlinkNews implements AutoCloseable {
 
   /**
    * Subscribes in the calling thread's network namespace.
+   *
    * @param groups a bit mask
    * @throws LibcException EPROTONOSUPPORT if the kernel lacks the protocol
    */
@@ -49,9 +48,7 @@ public final class NetlinkNews implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the pending notifications in order, without blocking.
-   */
+  /** Returns the pending notifications in order, without blocking. */
   public List<NetlinkMessage> take() {
     return take(() -> {});
   }
@@ -61,24 +58,24 @@ public final class NetlinkNews implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the netlink socket is closed");
     }
-    List<NetlinkMessage> news = new ArrayList<>();
-    for (int i = 0; i < MOST_A_TIME; i++) {
+    List<NetlinkMessage> messages = new ArrayList<>();
+    for (int i = 0; i < MAX_BATCH; i++) {
       long length =
           Sockets.tryRecvfrom(
               fd, buffer, RECEIVE_BYTES, Sockets.MSG_DONTWAIT | Sockets.MSG_TRUNC, null, null);
       if (length == -Errno.EAGAIN) {
-        return news;
+        return messages;
       }
       if (length == -Errno.ENOBUFS || length > RECEIVE_BYTES) {
         lost.run();
       } else if (length >= 0) {
-        news.addAll(NetlinkMessage.split(buffer.asSlice(0, length).toArray(JAVA_BYTE)));
+        messages.addAll(NetlinkMessage.split(buffer.asSlice(0, length).toArray(JAVA_BYTE)));
       } else if (length != -Errno.EINTR) {
         throw new LibcException("receive from netlink", (int) -length);
       }
     }
     lost.run();
-    return news;
+    return messages;
   }
 
   @Override

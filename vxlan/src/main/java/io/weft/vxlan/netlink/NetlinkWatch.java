@@ -10,15 +10,17 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Runs a callback on netlink notifications, without decoding them. Its thread exits within a second
- * of {@link #close}.
+ * Calls somebody when the kernel tells of changes of some kind, whoever made them. What changed is
+ * not said: whoever wants to know looks. Has a thread of its own, which ends within a second of
+ * {@link #close}.
  */
 public final class NetlinkWatch implements AutoCloseable {
   /** Changes to IPsec policies (XFRMNLGRP_POLICY of {@code linux/xfrm.h}, as a bit). */
   public static final int XFRM_POLICIES = 1 << 3;
 
   /**
-   * NFNLGRP_NFTABLES of {@code linux/netfilter/nfnetlink.h}, as a bit. Also covers iptables-nft.
+   * Changes to the rules of nftables, which most hosts' iptables is made of today (NFNLGRP_NFTABLES
+   * of {@code linux/netfilter/nfnetlink.h}, as a bit).
    */
   public static final int NFTABLES = 1 << 6;
 
@@ -35,7 +37,7 @@ public final class NetlinkWatch implements AutoCloseable {
   public static final int NETCONF = 1 << 23 | 1 << 24;
 
   private static final int LOOK_UP_SECONDS = 1;
-  private static final int RECEIVE_BYTES = 4096; // truncation is harmless
+  private static final int RECEIVE_BYTES = 4096; // the rest of a longer message is of no interest
   private static final int ADDRESS_BYTES = 12;
 
   private final int fd;
@@ -49,9 +51,11 @@ public final class NetlinkWatch implements AutoCloseable {
 
   /**
    * Watches the calling thread's network namespace.
-   * @param groups a bit mask of the protocol's multicast groups
-   * @param changed called on the watch's thread, once per burst
-   * @throws LibcException EPROTONOSUPPORT if the kernel lacks the protocol
+   *
+   * @param protocol the one that the groups are of
+   * @param groups what to hear of
+   * @param changed called on the watch's thread, once for several changes in a row
+   * @throws LibcException EPROTONOSUPPORT when the kernel lacks the protocol
    */
   public static NetlinkWatch open(int protocol, int groups, Runnable changed) {
     NetlinkWatch watch =
@@ -68,7 +72,7 @@ public final class NetlinkWatch implements AutoCloseable {
       while (!closed) {
         if (heard(buffer, from, fromLength, 0)) {
           while (heard(buffer, from, fromLength, Sockets.MSG_DONTWAIT)) {
-            // Coalesce the burst.
+            // One look is enough for all of them.
           }
           changed.run();
         }
@@ -82,7 +86,7 @@ public final class NetlinkWatch implements AutoCloseable {
       MemorySegment buffer, MemorySegment from, MemorySegment fromLength, int flags) {
     fromLength.set(JAVA_INT, 0, ADDRESS_BYTES);
     long length = Sockets.tryRecvfrom(fd, buffer, RECEIVE_BYTES, flags, from, fromLength);
-    if (length >= 0 || length == -Errno.ENOBUFS) { // an overflow implies changes
+    if (length >= 0 || length == -Errno.ENOBUFS) { // too much at once: there were changes
       return true;
     }
     if (length == -Errno.EAGAIN || length == -Errno.EINTR) {

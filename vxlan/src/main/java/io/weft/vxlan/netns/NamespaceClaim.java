@@ -31,6 +31,7 @@ public final class NamespaceClaim implements AutoCloseable {
 
   /**
    * Claims the calling thread's network namespace.
+   *
    * @param name the lock's name; at most 107 ASCII characters
    * @return empty if it is already held
    * @throws LibcException on any other error

@@ -19,12 +19,13 @@ import java.util.function.Supplier;
 
 /**
  * A Linux network namespace, held by a file descriptor (network_namespaces(7)).
+ *
  * <p>Namespaces are per thread, so {@link #call} uses a new platform thread and never leaves a
  * pooled one in the wrong namespace. Sockets and devices stay in the namespace where they were
  * created, whichever thread uses them later.
  */
 public final class NetworkNamespace implements AutoCloseable {
-  private static final String MEND =
+  private static final String REMEDY =
       "run as root, or as an ordinary user inside 'unshare -Urnm', or give the service this"
           + " capability";
 
@@ -37,6 +38,7 @@ public final class NetworkNamespace implements AutoCloseable {
 
   /**
    * Opens a path such as {@code /run/netns/NAME} or {@code /proc/PID/ns/net}.
+   *
    * @throws LibcException if it does not exist
    */
   public static NetworkNamespace open(Path path) {
@@ -51,6 +53,7 @@ public final class NetworkNamespace implements AutoCloseable {
 
   /**
    * Creates an anonymous namespace, kept alive by this object and by any thread or socket in it.
+   *
    * @throws MissingCapabilityException without CAP_SYS_ADMIN
    */
   public static NetworkNamespace createPrivate() {
@@ -62,7 +65,7 @@ public final class NetworkNamespace implements AutoCloseable {
           } catch (LibcException e) {
             if (e.notPermitted()) {
               throw new MissingCapabilityException(
-                  "CAP_SYS_ADMIN", "create a network namespace", MEND, e);
+                  "CAP_SYS_ADMIN", "create a network namespace", REMEDY, e);
             }
             throw e;
           }
@@ -126,9 +129,7 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /**
-   * Moves the calling thread permanently. Use only on a dedicated thread.
-   */
+  /** Moves the calling thread permanently. Use only on a dedicated thread. */
   public void enterForGood() {
     enter(fd());
   }
@@ -138,7 +139,8 @@ public final class NetworkNamespace implements AutoCloseable {
       Processes.setns(fd, Processes.CLONE_NEWNET);
     } catch (LibcException e) {
       if (e.notPermitted()) {
-        throw new MissingCapabilityException("CAP_SYS_ADMIN", "enter a network namespace", MEND, e);
+        throw new MissingCapabilityException(
+            "CAP_SYS_ADMIN", "enter a network namespace", REMEDY, e);
       }
       throw e;
     }
@@ -177,6 +179,7 @@ public final class NetworkNamespace implements AutoCloseable {
 
   /**
    * The descriptor, for IFLA_NET_NS_FD. This object keeps ownership.
+   *
    * @throws IllegalStateException after {@link #close}
    */
   public int fd() {
@@ -195,15 +198,14 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /**
-   * Uses the inode, since a bind mount changes the link's text.
-   */
+  /** Uses the inode, since a bind mount changes the link's text. */
   private static Object identity(int fd) throws IOException {
     return Files.getAttribute(Path.of("/proc/self/fd/" + fd), "unix:ino");
   }
 
   /**
    * Bind-mounts the namespace like {@code ip netns add}, so that it persists until {@link #unbind}.
+   *
    * @throws MissingCapabilityException without CAP_SYS_ADMIN over the mount namespace
    */
   public void bindTo(Path path) {
@@ -227,12 +229,13 @@ public final class NetworkNamespace implements AutoCloseable {
    * Makes a namespace directory a shared mount, as the first {@code ip netns add} after boot does.
    * Otherwise that command would later duplicate every mount in it, and {@link #unbind} could
    * remove only one of each pair.
+   *
    * @throws MissingCapabilityException without CAP_SYS_ADMIN over the mount namespace
    */
   public static void shareNames(Path directory) {
     try {
       Files.createDirectories(directory);
-      if (!isShared(directory)) {
+      if (!tryShare(directory)) {
         Processes.mount(
             directory.toString(), directory, "none", Processes.MS_BIND | Processes.MS_REC);
         share(directory);
@@ -244,10 +247,8 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns false if the directory is not a mount point.
-   */
-  private static boolean isShared(Path directory) {
+  /** Returns false if the directory is not a mount point. */
+  private static boolean tryShare(Path directory) {
     try {
       share(directory);
       return true;
@@ -265,7 +266,7 @@ public final class NetworkNamespace implements AutoCloseable {
 
   private static RuntimeException notPermitted(LibcException e) {
     return e.notPermitted()
-        ? new MissingCapabilityException("CAP_SYS_ADMIN", "name a network namespace", MEND, e)
+        ? new MissingCapabilityException("CAP_SYS_ADMIN", "name a network namespace", REMEDY, e)
         : e;
   }
 
@@ -293,9 +294,7 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /**
-   * Closes the descriptor. The kernel destroys the namespace with its last reference.
-   */
+  /** Closes the descriptor. The kernel destroys the namespace with its last reference. */
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {

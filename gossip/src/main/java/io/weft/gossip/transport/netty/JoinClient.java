@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * A blocking client for join requests from a host without a certificate. The TLS context pins the
  * cluster's CA, so nothing is sent until the server is authenticated.
  */
-@SuppressWarnings(
-    "FutureReturnValueIgnored") // failures arrive as channel events
+@SuppressWarnings("FutureReturnValueIgnored") // failures arrive as channel events
 public final class JoinClient {
   private JoinClient() {}
 
   /**
    * Sends one request on {@link Channel#JOIN} and waits for the response.
+   *
    * @param tls from {@code TlsContexts.joiner}
    * @param request at most {@link Transport#MAX_ANONYMOUS_MESSAGE_BYTES} bytes
    * @throws NotReachedException if the connection fails or the request times out
@@ -50,10 +50,10 @@ public final class JoinClient {
               + Transport.MAX_ANONYMOUS_MESSAGE_BYTES);
     }
     EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     try {
-      connect(loops, member, tls, request, timeoutMillis, answer);
-      return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+      connect(loops, member, tls, request, timeoutMillis, response);
+      return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new NotReachedException(
           "no response from " + member + " within " + timeoutMillis / 1_000 + " s", e);
@@ -61,7 +61,7 @@ public final class JoinClient {
       if (e.getCause() instanceof NotReachedException notReached) {
         throw notReached;
       }
-      String line = "cannot join through " + member + ": " + LinkHandler.words(e);
+      String line = "cannot join through " + member + ": " + LinkHandler.rootMessage(e);
       throw e.getCause() instanceof CutOffException
           ? new CutOffException(line, e)
           : new IOException(line, e);
@@ -79,8 +79,8 @@ public final class JoinClient {
       SslContext tls,
       byte[] request,
       long timeoutMillis,
-      CompletableFuture<byte[]> answer) {
-    LinkHandler handler = new LinkHandler(new Asker(request, answer), true, null);
+      CompletableFuture<byte[]> response) {
+    LinkHandler handler = new LinkHandler(new Request(request, response), true, null);
     new Bootstrap()
         .group(loops)
         .channel(NioSocketChannel.class)
@@ -101,8 +101,8 @@ public final class JoinClient {
                 String why =
                     f.cause() instanceof ConnectTimeoutException
                         ? "connection timed out"
-                        : LinkHandler.words(f.cause()).toLowerCase(Locale.ROOT);
-                answer.completeExceptionally(
+                        : LinkHandler.rootMessage(f.cause()).toLowerCase(Locale.ROOT);
+                response.completeExceptionally(
                     new NotReachedException(
                         "cannot connect to " + member + " (" + why + ")", f.cause()));
               }
@@ -110,7 +110,7 @@ public final class JoinClient {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Asker(byte[] request, CompletableFuture<byte[]> answer)
+  private record Request(byte[] request, CompletableFuture<byte[]> response)
       implements LinkHandler.Owner {
     @Override
     public void ready(LinkHandler link, @Nullable NodeId peer) {
@@ -123,14 +123,14 @@ public final class JoinClient {
     @Override
     public void message(LinkHandler link, Channel channel, byte[] payload) {
       if (channel == Channel.JOIN) {
-        answer.complete(payload);
+        response.complete(payload);
         link.end("answered");
       }
     }
 
     @Override
     public void ended(LinkHandler link, boolean wasReady, String cause) {
-      answer.completeExceptionally(
+      response.completeExceptionally(
           link.lost() ? new CutOffException(cause, null) : new IOException(cause));
     }
   }

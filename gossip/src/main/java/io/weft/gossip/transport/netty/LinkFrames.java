@@ -27,9 +27,7 @@ final class LinkFrames {
         .writeByte(HIGHEST_VERSION);
   }
 
-  /**
-   * Returns null for a valid hello.
-   */
+  /** Returns null for a valid hello. */
   static @org.jspecify.annotations.Nullable String helloError(ByteBuf in) {
     for (byte b : MAGIC) {
       if (in.readByte() != b) {

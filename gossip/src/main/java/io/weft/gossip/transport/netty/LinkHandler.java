@@ -25,24 +25,17 @@ import org.jspecify.annotations.Nullable;
  * peer without a certificate is disconnected unless it sends only short {@link Channel#JOIN}
  * messages.
  */
-@SuppressWarnings(
-    "FutureReturnValueIgnored") // failures arrive as channel events
+@SuppressWarnings("FutureReturnValueIgnored") // failures arrive as channel events
 final class LinkHandler extends ByteToMessageDecoder {
 
-  /**
-   * Callbacks, run on the link's event loop.
-   */
+  /** Callbacks, run on the link's event loop. */
   interface Owner {
-    /**
-     * The handshake and hello are complete; {@code peer} is null without a certificate.
-     */
+    /** The handshake and hello are complete; {@code peer} is null without a certificate. */
     void ready(LinkHandler link, @Nullable NodeId peer);
 
     void message(LinkHandler link, Channel channel, byte[] payload);
 
-    /**
-     * The link closed; {@code wasReady} is true if {@link #ready} was called.
-     */
+    /** The link closed; {@code wasReady} is true if {@link #ready} was called. */
     void ended(LinkHandler link, boolean wasReady, String cause);
   }
 
@@ -76,16 +69,12 @@ final class LinkHandler extends ByteToMessageDecoder {
     return context;
   }
 
-  /**
-   * Whether a peer or network failure closed the link, so that a retry may succeed.
-   */
+  /** Whether a peer or network failure closed the link, so that a retry may succeed. */
   boolean lost() {
     return lost;
   }
 
-  /**
-   * Closes the link deliberately, after earlier writes.
-   */
+  /** Closes the link deliberately, after earlier writes. */
   void end(String why) {
     lost = false;
     close(why);
@@ -110,7 +99,7 @@ final class LinkHandler extends ByteToMessageDecoder {
             // The peer closed the connection; channelInactive follows.
           }
           case SslHandshakeTimeoutException e -> close("the TLS handshake timed out");
-          default -> end("the TLS handshake failed: " + words(done.cause()));
+          default -> end("the TLS handshake failed: " + rootMessage(done.cause()));
         }
       }
     } else if (event instanceof IdleStateEvent idle) {
@@ -167,15 +156,15 @@ final class LinkHandler extends ByteToMessageDecoder {
       return;
     }
     int length = in.getInt(in.readerIndex());
-    int most =
+    int limit =
         1 + (peer == null ? Transport.MAX_ANONYMOUS_MESSAGE_BYTES : Transport.MAX_MESSAGE_BYTES);
-    if (length < 1 || length > most) {
+    if (length < 1 || length > limit) {
       in.skipBytes(in.readableBytes());
       end(
           "a frame of "
               + Integer.toUnsignedString(length)
               + " bytes; 1 to "
-              + most
+              + limit
               + " are allowed");
       return;
     }
@@ -200,9 +189,9 @@ final class LinkHandler extends ByteToMessageDecoder {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable error) {
     if (error instanceof IOException && !(error instanceof SSLException)) {
-      close(words(error));
+      close(rootMessage(error));
     } else {
-      end(words(error));
+      end(rootMessage(error));
     }
   }
 
@@ -215,7 +204,7 @@ final class LinkHandler extends ByteToMessageDecoder {
     }
   }
 
-  static String words(Throwable error) {
+  static String rootMessage(Throwable error) {
     Throwable root = error;
     while (root.getCause() != null && root.getCause() != root) {
       root = root.getCause();

@@ -11,8 +11,8 @@ import java.util.Map;
 final class LinkQuota {
   private static final int PREFIX_BYTES = 8;
 
-  private final int most;
-  private final int mostOfOneSource;
+  private final int limit;
+  private final int limitPerSource;
   private final Map<Source, Integer> bySource = new HashMap<>();
   private int open;
 
@@ -27,15 +27,15 @@ final class LinkQuota {
     }
   }
 
-  LinkQuota(int most, int mostOfOneSource) {
-    this.most = most;
-    this.mostOfOneSource = mostOfOneSource;
+  LinkQuota(int limit, int limitPerSource) {
+    this.limit = limit;
+    this.limitPerSource = limitPerSource;
   }
 
-  synchronized boolean take(InetAddress from) {
+  synchronized boolean tryAcquire(InetAddress from) {
     Source source = Source.of(from);
     int ofSource = bySource.getOrDefault(source, 0);
-    if (open >= most || ofSource >= mostOfOneSource) {
+    if (open >= limit || ofSource >= limitPerSource) {
       return false;
     }
     open++;
@@ -43,7 +43,7 @@ final class LinkQuota {
     return true;
   }
 
-  synchronized void giveBack(InetAddress from) {
+  synchronized void release(InetAddress from) {
     open--;
     bySource.computeIfPresent(Source.of(from), (s, count) -> count == 1 ? null : count - 1);
   }

@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
  * datagrams may be fragmented. Idle links send a keepalive every {@value #KEEPALIVE_SECONDS} s and
  * time out after {@value #DEAD_LINK_SECONDS} s of silence.
  */
-@SuppressWarnings(
-    "FutureReturnValueIgnored") // failures arrive as channel events
+@SuppressWarnings("FutureReturnValueIgnored") // failures arrive as channel events
 public final class NettyTransport implements Transport {
   static final int KEEPALIVE_SECONDS = 5;
 
@@ -52,42 +51,32 @@ public final class NettyTransport implements Transport {
 
   static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
-  /**
-   * Generous, because the first handshake takes seconds on a slow host or a cold JVM.
-   */
+  /** Generous, because the first handshake takes seconds on a slow host or a cold JVM. */
   static final int HANDSHAKE_TIMEOUT_MILLIS = DEAD_LINK_SECONDS * 1_000;
 
-  /**
-   * A link closes if its outbound queue exceeds this.
-   */
+  /** A link closes if its outbound queue exceeds this. */
   static final long MAX_PENDING_BYTES = 16L * 1024 * 1024;
 
   /** The backlog above which {@link #offer} drops, so that other messages do not wait long. */
   private static final long MAX_OFFERED_BYTES = 256L * 1024;
 
-  /**
-   * Limits concurrent inbound handshakes, which are unauthenticated.
-   */
+  /** Limits concurrent inbound handshakes, which are unauthenticated. */
   static final int MAX_HANDSHAKES = 64;
 
-  /**
-   * Does not slow a mass reconnect, since each member has its own address.
-   */
-  static final int MAX_HANDSHAKES_OF_ONE_SOURCE = 16;
+  /** Does not slow a mass reconnect, since each member has its own address. */
+  static final int MAX_HANDSHAKES_PER_SOURCE = 16;
 
   /**
    * Limits links without a certificate separately, so that they cannot block members' handshakes.
    */
   static final int MAX_JOINERS = 64;
 
-  static final int MAX_JOINERS_OF_ONE_SOURCE = 8;
+  static final int MAX_JOINERS_PER_SOURCE = 8;
 
-  /**
-   * Maximum lifetime of a link without a certificate.
-   */
+  /** Maximum lifetime of a link without a certificate. */
   static final int ANONYMOUS_SECONDS = 30;
 
-  private static final int MAX_WRITES_A_FLUSH = 256;
+  private static final int MAX_WRITES_PER_FLUSH = 256;
   private static final int EVENT_LOOP_THREADS = 2;
   private static final int BIND_TRIES = 16;
   private static final String OUTDATED = "this node's certificates have just changed";
@@ -101,12 +90,13 @@ public final class NettyTransport implements Transport {
   private final PeerAddress local;
   private final Map<Long, LinkHandler> links = new ConcurrentHashMap<>();
   private final AtomicLong nextAcceptedId = new AtomicLong(1);
-  private final LinkQuota handshakes = new LinkQuota(MAX_HANDSHAKES, MAX_HANDSHAKES_OF_ONE_SOURCE);
-  private final LinkQuota joiners = new LinkQuota(MAX_JOINERS, MAX_JOINERS_OF_ONE_SOURCE);
+  private final LinkQuota handshakes = new LinkQuota(MAX_HANDSHAKES, MAX_HANDSHAKES_PER_SOURCE);
+  private final LinkQuota joiners = new LinkQuota(MAX_JOINERS, MAX_JOINERS_PER_SOURCE);
   private volatile @Nullable TransportListener listener;
 
   /**
    * Binds UDP and TCP. Nothing is delivered before {@link #start}.
+   *
    * @param bind the listen and source address; port 0 picks a free port
    * @throws PortTakenException if the port is in use or the address is not local
    */
@@ -145,7 +135,7 @@ public final class NettyTransport implements Transport {
       }
       tcp.close().awaitUninterruptibly();
       if (bind.port() != 0 || tries >= BIND_TRIES) {
-        throw refused("UDP", bound, future.cause());
+        throw bindFailure("UDP", bound, future.cause());
       }
     }
   }
@@ -168,7 +158,7 @@ public final class NettyTransport implements Transport {
             .bind(bind.socketAddress())
             .awaitUninterruptibly();
     if (!future.isSuccess()) {
-      throw refused("TCP", bind, future.cause());
+      throw bindFailure("TCP", bind, future.cause());
     }
     return future.channel();
   }
@@ -199,9 +189,10 @@ public final class NettyTransport implements Transport {
         .awaitUninterruptibly();
   }
 
-  private PortTakenException refused(String protocol, PeerAddress bind, @Nullable Throwable cause) {
+  private PortTakenException bindFailure(
+      String protocol, PeerAddress bind, @Nullable Throwable cause) {
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    String why = cause == null ? "unknown" : LinkHandler.words(cause);
+    String why = cause == null ? "unknown" : LinkHandler.rootMessage(cause);
     return new PortTakenException(
         "cannot listen on "
             + protocol
@@ -221,7 +212,7 @@ public final class NettyTransport implements Transport {
   }
 
   private void accept(NioSocketChannel channel) {
-    if (!handshakes.take(channel.remoteAddress().getAddress())) {
+    if (!handshakes.tryAcquire(channel.remoteAddress().getAddress())) {
       channel.close();
       return;
     }
@@ -231,9 +222,7 @@ public final class NettyTransport implements Transport {
     pipeline(channel, serverTls.newHandler(channel.alloc()), handler);
   }
 
-  /**
-   * Also used by {@link JoinClient}, which would time out without keepalives.
-   */
+  /** Also used by {@link JoinClient}, which would time out without keepalives. */
   static void pipeline(NioSocketChannel channel, SslHandler tls, LinkHandler handler) {
     tls.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
     channel
@@ -241,7 +230,7 @@ public final class NettyTransport implements Transport {
         .addLast(
             tls,
             // Batches writes into one TLS record and one system call.
-            new FlushConsolidationHandler(MAX_WRITES_A_FLUSH, true),
+            new FlushConsolidationHandler(MAX_WRITES_PER_FLUSH, true),
             new IdleStateHandler(DEAD_LINK_SECONDS, KEEPALIVE_SECONDS, 0),
             handler);
   }
@@ -271,10 +260,10 @@ public final class NettyTransport implements Transport {
         .connect(to.socketAddress(), new InetSocketAddress(local.ip(), 0))
         .addListener(
             (ChannelFuture f) -> {
-              TransportListener heard = listener;
-              if (!f.isSuccess() && heard != null) {
-                heard.dialFailed(
-                    linkId, "cannot connect to " + to + ": " + LinkHandler.words(f.cause()));
+              TransportListener current = listener;
+              if (!f.isSuccess() && current != null) {
+                current.dialFailed(
+                    linkId, "cannot connect to " + to + ": " + LinkHandler.rootMessage(f.cause()));
               }
             });
   }
@@ -367,9 +356,9 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void ended(LinkHandler link, boolean wasReady, String cause) {
-      boolean told = links.remove(id) != null;
+      boolean wasOpen = links.remove(id) != null;
       TransportListener to = listener;
-      if (to != null && told) {
+      if (to != null && wasOpen) {
         to.closed(id, cause);
       } else if (to != null) {
         to.dialFailed(id, cause);
@@ -400,10 +389,10 @@ public final class NettyTransport implements Transport {
         link.end(OUTDATED);
         return;
       }
-      handshakes.giveBack(from.ip());
+      handshakes.release(from.ip());
       counted = null;
       if (peer == null) {
-        if (!joiners.take(from.ip())) {
+        if (!joiners.tryAcquire(from.ip())) {
           link.end("too many concurrent joins from that address");
           return;
         }
@@ -429,7 +418,7 @@ public final class NettyTransport implements Transport {
       LinkQuota quota = counted;
       if (quota != null) {
         counted = null;
-        quota.giveBack(from.ip());
+        quota.release(from.ip());
       }
       TransportListener to = listener;
       if (to != null && wasReady) {

@@ -2,9 +2,7 @@ package io.weft.gossip.transport.netty;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The transport cannot bind its address. The message is suitable for operators.
- */
+/** The transport cannot bind its address. The message is suitable for operators. */
 public final class PortTakenException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -14,20 +14,20 @@ class LinkQuotaTest {
 
   @Test
   void oneSourceHasItsOwnBoundAndAllHaveOneTogether() {
-    assertThat(quota.take(ip("10.0.0.1"))).isTrue();
-    assertThat(quota.take(ip("10.0.0.1"))).isTrue();
-    assertThat(quota.take(ip("10.0.0.1"))).isFalse();
-    assertThat(quota.take(ip("10.0.0.2"))).isTrue();
-    assertThat(quota.take(ip("10.0.0.3"))).as("three in all").isFalse();
-    quota.giveBack(ip("10.0.0.1"));
-    assertThat(quota.take(ip("10.0.0.3"))).isTrue();
+    assertThat(quota.tryAcquire(ip("10.0.0.1"))).isTrue();
+    assertThat(quota.tryAcquire(ip("10.0.0.1"))).isTrue();
+    assertThat(quota.tryAcquire(ip("10.0.0.1"))).isFalse();
+    assertThat(quota.tryAcquire(ip("10.0.0.2"))).isTrue();
+    assertThat(quota.tryAcquire(ip("10.0.0.3"))).as("three in all").isFalse();
+    quota.release(ip("10.0.0.1"));
+    assertThat(quota.tryAcquire(ip("10.0.0.3"))).isTrue();
   }
 
   @Test
   void theAddressesOfOneIpv6NetworkAreOneSource() {
-    assertThat(quota.take(ip("fd00::1"))).isTrue();
-    assertThat(quota.take(ip("fd00::2"))).isTrue();
-    assertThat(quota.take(ip("fd00::3"))).isFalse();
-    assertThat(quota.take(ip("fd00:0:0:1::3"))).isTrue();
+    assertThat(quota.tryAcquire(ip("fd00::1"))).isTrue();
+    assertThat(quota.tryAcquire(ip("fd00::2"))).isTrue();
+    assertThat(quota.tryAcquire(ip("fd00::3"))).isFalse();
+    assertThat(quota.tryAcquire(ip("fd00:0:0:1::3"))).isTrue();
   }
 }

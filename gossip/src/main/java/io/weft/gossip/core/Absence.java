@@ -1,0 +1,11 @@
+package io.weft.gossip.core;
+
+/** State of a member that failed or left. */
+final class Absence implements FailureState {
+  long sinceNanos;
+
+  /** Unacknowledged reconnect pings since the failure. */
+  int attempts;
+
+  long nextAttemptNanos;
+}

@@ -1,0 +1,188 @@
+package io.weft.gossip.core;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.wire.MemberItem;
+import io.weft.security.identity.NodeId;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's own membership: publishes its changes, and refutes accusations as {@link
+ * RefutationPolicy} and {@link FlapDamper} decide.
+ */
+final class LocalMember {
+  private final IdTable<MemberEntry> table;
+  private final MemberIndex index;
+  private final RecordStore store;
+  private final Buckets buckets;
+  private final Disseminator updates;
+  private final LocalHealth health;
+  private final FlapDamper damper;
+  private final MemberViews views;
+  private final RefutationPolicy policy = new RefutationPolicy();
+  private MemberItem self;
+  private long withheld;
+
+  LocalMember(
+      MemberItem self,
+      IdTable<MemberEntry> table,
+      MemberIndex index,
+      RecordStore store,
+      Buckets buckets,
+      Disseminator updates,
+      LocalHealth health,
+      FlapDamper damper,
+      MemberViews views) {
+    this.self = self;
+    this.table = table;
+    this.index = index;
+    this.store = store;
+    this.buckets = buckets;
+    this.updates = updates;
+    this.health = health;
+    this.damper = damper;
+    this.views = views;
+    buckets.add(self.id(), Buckets.hash(self));
+    store.ensureGeneration(self.id(), self.generation(), Long.MAX_VALUE);
+  }
+
+  MemberItem item() {
+    return self;
+  }
+
+  /** Number of refutations suppressed by flap damping. */
+  long withheld() {
+    return withheld;
+  }
+
+  @Nullable PeerAddress yieldedTo() {
+    return policy.yieldedTo();
+  }
+
+  Member view() {
+    return views.of(self, -1, false);
+  }
+
+  /** Handles gossip about this node. */
+  void onClaim(Step step, MemberItem item, NodeId sender) {
+    switch (policy.decide(item, self)) {
+      case IGNORE -> {}
+      case REFUTE -> refute(step, item, sender);
+      case NEW_GENERATION ->
+          startGeneration(
+              step,
+              Math.max(self.generation(), item.generation()) + 1,
+              "peers knew a later generation of this node; advanced past it");
+      case YIELD ->
+          emitUpdated(
+              step,
+              "another process is using this node's identity at "
+                  + item.address()
+                  + ", so this one yields; give each a unique identity");
+    }
+  }
+
+  private void refute(Step step, MemberItem item, NodeId sender) {
+    String accusation = "being reported " + item.state().toString().toLowerCase(Locale.ROOT);
+    boolean wasDamped = damper.isDamped();
+    boolean suppressed =
+        item.incarnation() == self.incarnation()
+            && damper.suppresses(step.nowNanos(), item.state(), index.presentOrFailedCount());
+    if (!suppressed || damper.isLossy()) {
+      health.worse(); // also while damped, or a lossy node would accuse many peers
+    }
+    if (suppressed) {
+      withheld++;
+      if (!wasDamped) {
+        emitUpdated(
+            step, "flap damping: not refuting " + accusation + " until connectivity is stable");
+      }
+      return;
+    }
+    publish(self.alive(self.generation(), item.incarnation() + 1));
+    emitRenewed(step, "refuted " + accusation + ", reported by " + sender.shortForm());
+  }
+
+  private void emitRenewed(Step step, String cause) {
+    step.out().emit(new GossipEvent.MemberRenewed(view(), cause));
+  }
+
+  private void emitUpdated(Step step, String cause) {
+    step.out().emit(new GossipEvent.MemberUpdated(view(), cause));
+  }
+
+  /** Republishes all records, because a peer holds a conflicting version. */
+  void onConflict(Step step, NodeId sender) {
+    if (self.state() != MemberState.LEFT) {
+      startGeneration(
+          step,
+          self.generation() + 1,
+          sender.shortForm() + " had conflicting records for this node; republished them");
+    }
+  }
+
+  /** Starts a new generation, because peers may consider this one departed. */
+  void rejoin(Step step) {
+    if (self.state() != MemberState.LEFT) {
+      startGeneration(
+          step, self.generation() + 1, "this node was marked as left but is still running");
+    }
+  }
+
+  private void startGeneration(Step step, long generation, String cause) {
+    publish(self.alive(generation, 0));
+    OwnerRecords records = store.get(self.id());
+    if (records != null) {
+      records.republish(step.nowNanos(), generation);
+    }
+    updates.forgetRecords(self.id());
+    updates.records(self.id(), 0);
+    emitRenewed(step, cause);
+  }
+
+  private void publish(MemberItem item) {
+    buckets.add(self.id(), Buckets.hash(item) - Buckets.hash(self));
+    self = item;
+    damper.reset();
+    updates.member(item);
+    table.values().forEach(e -> e.introduced = false);
+  }
+
+  /**
+   * Returns this node's item, or null if the receiver already has it.
+   *
+   * @param receiver null if unknown
+   */
+  @Nullable MemberItem itemFor(@Nullable MemberEntry receiver) {
+    return receiver != null && receiver.introduced && receiver.item.state() == MemberState.ALIVE
+        ? null
+        : self;
+  }
+
+  void leave() {
+    publish(self.with(MemberState.LEFT, null));
+  }
+
+  void moved(Step step, PeerAddress address) {
+    if (!address.equals(self.address())) {
+      if (self.incarnation() >= MemberItem.MAX_INCARNATION) {
+        startGeneration(
+            step,
+            self.generation() + 1,
+            "this node reached the limit of address changes per generation");
+      }
+      publish(
+          new MemberItem(
+              self.id(),
+              self.name(),
+              address,
+              self.state(),
+              self.incarnation() + 1,
+              self.generation(),
+              null));
+      emitUpdated(step, "this node's address changed");
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package io.weft.gossip.core;
+
+import io.weft.gossip.GossipConfig;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.PeerAddress;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pings failed members and unreached seeds indefinitely, so that a partition of any length heals
+ * unaided (INV-MEM-5). Sends a few pings per interval, with backoff capped at a few seconds.
+ */
+final class Reconnector {
+  /** Applies separately to failed members and to seeds. */
+  static final int MAX_PINGS_PER_INTERVAL = 3;
+
+  static final int MAX_SEEDS = 64;
+
+  /** The oldest unacknowledged pings are forgotten beyond this. */
+  static final int MAX_PENDING_PINGS = 1_024;
+
+  private static final int MAX_EXPONENT = 16;
+
+  private static final class Seed {
+    int tries;
+    long nextNanos;
+
+    /** Cached member at this address. */
+    @Nullable MemberEntry member;
+  }
+
+  private final GossipConfig config;
+  private final Members members;
+  private final Prober prober;
+  private final RandomGenerator random;
+  private final TreeMap<PeerAddress, Seed> seeds = new TreeMap<>();
+  private final TreeSet<Long> pendingPings = new TreeSet<>();
+
+  /** The change count at which there was nothing to reconnect, or -1. */
+  private long settledAt = -1;
+
+  Reconnector(GossipConfig config, Members members, Prober prober, RandomGenerator random) {
+    this.config = config;
+    this.members = members;
+    this.prober = prober;
+    this.random = random;
+  }
+
+  void join(Step step, List<PeerAddress> addresses) {
+    // Later seeds displace earlier ones, whose names may resolve elsewhere by now.
+    for (var old = seeds.keySet().iterator();
+        old.hasNext() && seeds.size() + addresses.size() > MAX_SEEDS; ) {
+      if (!addresses.contains(old.next())) {
+        old.remove();
+      }
+    }
+    for (PeerAddress address : addresses) {
+      if (!address.equals(members.self().address())
+          && seeds.size() < MAX_SEEDS
+          && !seeds.containsKey(address)) {
+        Seed seed = new Seed();
+        seeds.put(address, seed);
+        settledAt = -1;
+        pingSeed(step, address, seed);
+      }
+    }
+  }
+
+  /** Called each probe interval. */
+  void tick(Step step) {
+    long changes = members.index().changes();
+    if (settledAt != changes) {
+      pingFailed(step);
+      boolean settled = pingSeeds(step) && members.index().gone().isEmpty();
+      settledAt = settled ? changes : -1;
+    }
+  }
+
+  private void pingFailed(Step step) {
+    List<MemberEntry> failed = new ArrayList<>();
+    for (MemberEntry e : members.index().gone()) {
+      if (e.item.state() == MemberState.FAILED && e.absence().nextAttemptNanos <= step.nowNanos()) {
+        failed.add(e);
+      }
+    }
+    failed.sort(Comparator.comparingLong(e -> e.absence().nextAttemptNanos));
+    for (MemberEntry e : failed.subList(0, Math.min(failed.size(), MAX_PINGS_PER_INTERVAL))) {
+      Absence absence = e.absence();
+      absence.nextAttemptNanos = step.nowNanos() + backoffNanos(absence.attempts);
+      absence.attempts = Math.min(absence.attempts + 1, MAX_EXPONENT);
+      remember(prober.ping(step, e.item.address(), e));
+    }
+  }
+
+  /** Returns whether every seed is a present member. */
+  private boolean pingSeeds(Step step) {
+    boolean all = true;
+    List<Map.Entry<PeerAddress, Seed>> due = new ArrayList<>();
+    for (Map.Entry<PeerAddress, Seed> e : seeds.entrySet()) {
+      Seed seed = e.getValue();
+      if (hasPresentMember(e.getKey(), seed)) {
+        seed.tries = 0;
+        seed.nextNanos = step.nowNanos();
+      } else {
+        all = false;
+        if (seed.nextNanos <= step.nowNanos()) {
+          due.add(e);
+        }
+      }
+    }
+    // Longest waiting first, so that dead seeds cannot starve a live one.
+    due.sort(Comparator.comparingLong(e -> e.getValue().nextNanos));
+    for (var e : due.subList(0, Math.min(due.size(), MAX_PINGS_PER_INTERVAL))) {
+      pingSeed(step, e.getKey(), e.getValue());
+    }
+    return all;
+  }
+
+  private boolean hasPresentMember(PeerAddress address, Seed seed) {
+    MemberEntry known = seed.member;
+    if (known != null && known.present() && known.item.address().equals(address)) {
+      return true;
+    }
+    seed.member = null;
+    for (MemberEntry e : members.index().present()) {
+      if (e.item.address().equals(address)) {
+        seed.member = e;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether the ack matches a reconnect ping, which calls for a full exchange. */
+  boolean onAck(long sequence) {
+    return pendingPings.remove(sequence);
+  }
+
+  void ping(Step step, MemberEntry entry) {
+    remember(prober.ping(step, entry.item.address(), entry));
+  }
+
+  /** Pings an unknown peer over its new link. */
+  void pingUnknown(Step step, NodeId peer) {
+    remember(prober.pingOverLink(step, peer));
+  }
+
+  private void pingSeed(Step step, PeerAddress address, Seed seed) {
+    seed.nextNanos = step.nowNanos() + backoffNanos(seed.tries);
+    seed.tries = Math.min(seed.tries + 1, MAX_EXPONENT);
+    remember(prober.ping(step, address, null));
+  }
+
+  private void remember(long sequence) {
+    pendingPings.add(sequence);
+    if (pendingPings.size() > MAX_PENDING_PINGS) {
+      pendingPings.pollFirst();
+    }
+  }
+
+  private long backoffNanos(int tries) {
+    long ceiling =
+        Math.min(config.deadProbeMaxMillis(), config.probeIntervalMillis() << tries)
+            * Step.NANOS_PER_MILLI;
+    return ceiling / 2 + random.nextLong(ceiling / 2 + 1);
+  }
+}
