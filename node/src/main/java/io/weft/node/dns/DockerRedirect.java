@@ -1,9 +1,11 @@
 package io.weft.node.dns;
 
 import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
-import io.weft.vxlan.nftables.TableOwner;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
@@ -30,25 +32,25 @@ final class DockerRedirect {
   private DockerRedirect() {}
 
   /** Installs the table in the calling thread's namespace. */
-  static TableOwner install(InetSocketAddress udp, InetSocketAddress tcp) {
+  static LinuxNftables install(InetSocketAddress udp, InetSocketAddress tcp) {
     return create("weft-dns-", 0, udp, tcp, true);
   }
 
   /** The same for a standby resolver, which takes precedence over any agent's. */
-  static TableOwner installStandby(InetSocketAddress udp, InetSocketAddress tcp) {
+  static LinuxNftables installStandby(InetSocketAddress udp, InetSocketAddress tcp) {
     return create("weft-dns-standby-", -1, udp, tcp, true);
   }
 
   /** Keeps translating a resolver's responses after its main table is gone. */
-  static TableOwner installDrain(InetSocketAddress udp, InetSocketAddress tcp) {
+  static LinuxNftables installDrain(InetSocketAddress udp, InetSocketAddress tcp) {
     return create("weft-dns-drain-", -1, udp, tcp, false);
   }
 
-  private static TableOwner create(
+  private static LinuxNftables create(
       String prefix, int priority, InetSocketAddress udp, InetSocketAddress tcp, boolean queries) {
     // The port makes the name unique while a previous resolver is still closing.
-    return TableOwner.create(
-        prefix + udp.getPort(),
+    return LinuxNftables.writeOwned(
+        Table.inet(prefix + udp.getPort()),
         table -> {
           table.chain(ZONE_CHAIN, TableChange.OUTPUT, BEFORE_CONNTRACK + priority);
           table.natChain(NAT_CHAIN, TableChange.OUTPUT, BEFORE_DOCKER_DNAT + priority);
@@ -63,12 +65,12 @@ final class DockerRedirect {
         });
   }
 
-  private static void redirectQueries(TableChange table, int protocol, int port) {
+  private static void redirectQueries(Ruleset table, int protocol, int port) {
     sentTo(table.rule(ZONE_CHAIN), protocol, Resolver.ADDRESS).setConntrackZone(port).accept();
     sentTo(table.rule(NAT_CHAIN), protocol, Resolver.ADDRESS).dnatToPort(port);
   }
 
-  private static void trackResponses(TableChange table, int protocol, InetSocketAddress from) {
+  private static void trackResponses(Ruleset table, int protocol, InetSocketAddress from) {
     table
         .rule(ZONE_CHAIN)
         .from(IpPrefix.host(from.getAddress()))

@@ -11,7 +11,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.nftables.TableOwner;
+import io.weft.vxlan.nftables.LinuxNftables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,8 +35,8 @@ final class Resolver implements AutoCloseable {
   private final NetworkNamespace namespace;
   private final ChannelGroup channels;
   private final Responder responder;
-  private @Nullable TableOwner redirect;
-  private @Nullable TableOwner responses;
+  private @Nullable LinuxNftables redirect;
+  private @Nullable LinuxNftables responses;
 
   /** Starts serving. Takes ownership of {@code namespace}, even on failure. */
   Resolver(
@@ -63,7 +63,7 @@ final class Resolver implements AutoCloseable {
   }
 
   /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
-  private Optional<TableOwner> listen(boolean docker) {
+  private Optional<LinuxNftables> listen(boolean docker) {
     // Like Docker, leave port 53 free for a DNS server in the container.
     InetSocketAddress local =
         docker || loop.isStandby() ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;

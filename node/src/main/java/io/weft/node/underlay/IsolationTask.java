@@ -10,6 +10,8 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.gateway.HostIsolation;
 import io.weft.vxlan.gateway.ReversePaths;
 import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,8 @@ final class IsolationTask implements HostTask {
   private static final int WARNING_RUNS = 60;
 
   private final HostIsolation isolation;
-  private final ReversePaths reversePaths = new ReversePaths();
+  private final Nftables nftables = LinuxNftables.open();
+  private final ReversePaths reversePaths = new ReversePaths(nftables);
   private final int floodLimit;
   private final Consumer<HostInput> inputs;
   private @Nullable Problem failure;
@@ -37,7 +40,7 @@ final class IsolationTask implements HostTask {
   IsolationTask(int floodLimit, Consumer<HostInput> inputs) {
     this.floodLimit = floodLimit;
     this.inputs = inputs;
-    isolation = new HostIsolation(floodLimit);
+    isolation = new HostIsolation(nftables, floodLimit);
     reconcile(List.of());
   }
 

@@ -75,7 +75,7 @@ final class PolicyRig implements AutoCloseable {
 
   final class Node {
     final NetworkNamespace namespace = newNamespace();
-    final Kernel kernel = LinuxKernel.open(namespace);
+    Kernel kernel = LinuxKernel.open(namespace);
     private final PolicyPlanner planner = new PolicyPlanner();
     PolicyEnforcer enforcer = start();
 
@@ -91,6 +91,8 @@ final class PolicyRig implements AutoCloseable {
     /** Stops and starts the enforcer, which then has applied nothing. */
     void restart() {
       enforcer.close();
+      kernel.close();
+      kernel = LinuxKernel.open(namespace);
       enforcer = start();
     }
 

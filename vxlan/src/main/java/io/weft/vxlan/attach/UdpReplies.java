@@ -6,9 +6,11 @@ import static io.weft.vxlan.nftables.Field.SOURCE_PORT;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.NamedSet;
-import io.weft.vxlan.nftables.OwnTable;
 import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import java.util.List;
 import java.util.function.Supplier;
@@ -33,20 +35,20 @@ final class UdpReplies {
   static void apply(int device, List<IpPrefix> addresses, List<Integer> ports) {
     String name = "weft-replies-" + device;
     if (ports.isEmpty()) {
-      OwnTable.remove(name);
+      LinuxNftables.remove(Table.inet(name));
       return;
     }
-    new OwnTable(name)
-        .write(
-            table -> {
-              table.counter(COUNTER);
-              table.chain(INPUT, TableChange.INPUT, BEFORE_CONNTRACK);
-              table.routingChain(OUTPUT, BEFORE_CONNTRACK);
-              addresses.forEach(own -> ports.forEach(port -> write(table, own, port)));
-            });
+    LinuxNftables.write(
+        Table.inet(name),
+        table -> {
+          table.counter(COUNTER);
+          table.chain(INPUT, TableChange.INPUT, BEFORE_CONNTRACK);
+          table.routingChain(OUTPUT, BEFORE_CONNTRACK);
+          addresses.forEach(own -> ports.forEach(port -> write(table, own, port)));
+        });
   }
 
-  private static void write(TableChange table, IpPrefix own, int port) {
+  private static void write(Ruleset table, IpPrefix own, int port) {
     boolean ipv6 = own.isIpv6();
     Field from = Field.source(ipv6);
     Field to = Field.destination(ipv6);

@@ -4,10 +4,14 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.VxlanSettings;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableCounters;
+import io.weft.vxlan.nftables.TableReconciler;
 import io.weft.vxlan.xfrm.Xfrm;
 import java.util.List;
 import java.util.SortedMap;
@@ -59,25 +63,26 @@ final class GuardTable {
   private final NetworkNamespace host;
   private final int vxlanPort;
   private final int espPort;
-  private final OwnTable table = new OwnTable(NAME);
+  private final TableReconciler table;
   private List<ApplyFailure> failures = List.of();
   private boolean everSet;
   private long failedNanos;
 
-  GuardTable(NetworkNamespace host, int vxlanPort, int espPort) {
+  GuardTable(NetworkNamespace host, Nftables nftables, int vxlanPort, int espPort) {
+    table = new TableReconciler(nftables, Table.inet(NAME));
     this.espPort = espPort;
     this.host = host;
     this.vxlanPort = vxlanPort;
   }
 
-  /** Sees to it that the table stands, and says if it did not. See {@link #failures} afterwards. */
+  /** Installs the table, and reports a repair. See {@link #failures} afterwards. */
   List<String> guard() {
     if (!everSet && !failures.isEmpty() && System.nanoTime() - failedNanos < TRY_AGAIN_NANOS) {
       return List.of();
     }
     try {
       failures = List.of();
-      return host.call(this::reconcile);
+      return reconcile();
     } catch (LibcException | NetlinkException e) {
       failedNanos = System.nanoTime();
       String text =
@@ -89,21 +94,20 @@ final class GuardTable {
     }
   }
 
-  /** Why the table does not stand; empty when it does. */
+  /** Why the table is not installed; empty if it is. */
   List<ApplyFailure> failures() {
     return failures;
   }
 
   private List<String> reconcile() {
-    if (table.stands()) {
+    if (!table.apply(NAME, this::fill) && everSet) {
       return List.of();
     }
-    table.write(this::fill);
     everSet = true;
     return List.of("the table " + NAME + ", which drops plaintext frames, was modified or deleted");
   }
 
-  private void fill(TableChange change) {
+  private void fill(Ruleset change) {
     COUNTERS.forEach(change::counter);
     change.chain(INPUT, TableChange.INPUT, PRIORITY);
     change.chain(OUTPUT, TableChange.OUTPUT, PRIORITY);
@@ -136,7 +140,7 @@ final class GuardTable {
    * A decrypted frame passes the input hook again, where no table can override another's drop. It
    * therefore passes the host's firewall under the ESP port, which the operator has opened.
    */
-  private void disguise(TableChange change) {
+  private void disguise(Ruleset change) {
     change.chain(DISGUISE, TableChange.INPUT, DISGUISE_PRIORITY);
     frame(change, DISGUISE).openedBy(Xfrm.REQUEST_ID).setUdpPort(espPort).accept();
     change
@@ -148,7 +152,7 @@ final class GuardTable {
         .accept();
   }
 
-  private RuleWriter frame(TableChange change, String chain) {
+  private RuleWriter frame(Ruleset change, String chain) {
     return change.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort);
   }
 
@@ -167,6 +171,6 @@ final class GuardTable {
 
   /** Takes it from the calling thread's network namespace; after the last VXLAN device is gone. */
   static void remove() {
-    OwnTable.remove(NAME);
+    LinuxNftables.remove(Table.inet(NAME));
   }
 }

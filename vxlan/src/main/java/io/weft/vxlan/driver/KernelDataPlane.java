@@ -83,11 +83,14 @@ final class KernelDataPlane implements DataPlane {
     probes = new ProbeNetwork(config, host);
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
-    table = new GuardTable(namespace, config.vxlanPort(), config.espUdpPort());
+    table = new GuardTable(namespace, host.nftables(), config.vxlanPort(), config.espUdpPort());
     roaming =
         new KernelRoaming(
-            namespace, xfrm, new InetSocketAddress(config.local(), config.espUdpPort()));
-    forwarding = new KernelForwarding(namespace, config);
+            namespace,
+            host.nftables(),
+            xfrm,
+            new InetSocketAddress(config.local(), config.espUdpPort()));
+    forwarding = new KernelForwarding(namespace, host.nftables(), config);
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
   }

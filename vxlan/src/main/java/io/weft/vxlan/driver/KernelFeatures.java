@@ -2,8 +2,7 @@ package io.weft.vxlan.driver;
 
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.PolicyRouting;
-import io.weft.vxlan.nftables.FeatureProbe;
-import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.xfrm.LinuxXfrm;
@@ -29,11 +28,11 @@ final class KernelFeatures {
         return Optional.of("policy routing");
       }
     }
-    try (NftConnection nft = new NftConnection(PROBE)) {
-      if (!FeatureProbe.accepts(nft, guardAndPaths())) {
+    try (LinuxNftables nft = LinuxNftables.open()) {
+      if (!nft.accepts(guardAndPaths())) {
         return Optional.of("nf_tables with nft_xfrm and nft_objref");
       }
-      return FeatureProbe.accepts(nft, hold())
+      return nft.accepts(hold())
           ? Optional.empty()
           : Optional.of("the nf_tables bridge family with nft_queue and nft_limit");
     } catch (LibcException _) {

@@ -6,6 +6,8 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.hold.KernelHold;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.path.KernelPaths;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.xfrm.SaState;
@@ -28,26 +30,34 @@ final class KernelForwarding implements AutoCloseable {
       "cannot open tunnels on demand: %s; use a kernel with nft_queue, or the user driver";
 
   private final NetworkNamespace host;
+  private final Nftables nftables;
   private final KernelPaths paths;
   private volatile Consumer<SidebandMessage> agent = _ -> {};
   private @Nullable KernelHold hold;
   private Set<InetAddress> planned = Set.of();
   private Set<InetAddress> keyed = Set.of();
 
-  KernelForwarding(NetworkNamespace host, DataPlaneConfig config) {
+  KernelForwarding(NetworkNamespace host, Nftables nftables, DataPlaneConfig config) {
+    this.nftables = nftables;
     this.host = host;
-    paths = newPaths(config, message -> agent.accept(message));
+    paths = newPaths(nftables, config, message -> agent.accept(message));
     KernelHold.removeTable();
   }
 
-  private static KernelPaths newPaths(DataPlaneConfig config, Consumer<SidebandMessage> agent) {
+  private static KernelPaths newPaths(
+      Nftables nftables, DataPlaneConfig config, Consumer<SidebandMessage> agent) {
     return new KernelPaths(
-        new InetSocketAddress(config.local(), config.espUdpPort()), config.vxlanPort(), agent);
+        nftables,
+        new InetSocketAddress(config.local(), config.espUdpPort()),
+        config.vxlanPort(),
+        agent);
   }
 
   /** Removes what a previous agent left in the calling thread's network namespace. */
   static void removeAll(DataPlaneConfig config) {
-    newPaths(config, _ -> {}).remove();
+    try (LinuxNftables nftables = LinuxNftables.open()) {
+      newPaths(nftables, config, _ -> {}).remove();
+    }
     KernelHold.removeTable();
   }
 
@@ -93,7 +103,7 @@ final class KernelForwarding implements AutoCloseable {
         HOLD_FAILED,
         () -> {
           if (hold == null) {
-            hold = new KernelHold(message -> agent.accept(message));
+            hold = new KernelHold(nftables, message -> agent.accept(message));
           }
           hold.apply(desired.networks(), keyed);
           return List.of();

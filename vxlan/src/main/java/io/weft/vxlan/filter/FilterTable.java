@@ -5,12 +5,15 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableState;
 import java.net.InetAddress;
@@ -77,20 +80,14 @@ final class FilterTable {
   /** Puts these rules in the place of all former ones. */
   void write(PortFilter filter) {
     int device = device();
-    try {
-      // The chain stays: a packet could pass a new one before the commit, and the old one after it.
-      fill(new TableChange(name).flush(), device, filter);
-    } catch (LibcException e) {
-      // Somebody may have made chains of our names and of another kind.
-      fill(new TableChange(name).delete().create(), device, filter);
-    }
+    LinuxNftables.write(Table.inet(name), rules -> fill(rules, device, filter));
   }
 
   /** Lets these sources in beside those that it was written with, under the same revision. */
   void admit(List<Allowance> allowed) {
     TableChange change = new TableChange(name);
     change.flush(NEWCOMERS);
-    peers(change, NEWCOMERS, PORTS, Field::source, allowed);
+    peers(change::rule, NEWCOMERS, PORTS, Field::source, allowed);
     change.commit();
   }
 
@@ -108,7 +105,7 @@ final class FilterTable {
     }
   }
 
-  private static void fill(TableChange change, int device, PortFilter filter) {
+  private static void fill(Ruleset change, int device, PortFilter filter) {
     if (filter.allowed().isPresent()) {
       change.chain(INGRESS, TableChange.PREROUTING, PRIORITY);
       change.chain(NEWCOMERS);
@@ -125,11 +122,10 @@ final class FilterTable {
       allow(change, EGRESS, EGRESS + "-" + PORTS, Field::destination, filter.egress().get());
       change.rule(EGRESS).drop(REVISION + filter.revision());
     }
-    change.commit();
   }
 
   private static void allow(
-      TableChange change,
+      Ruleset change,
       String chain,
       String portChains,
       Function<Boolean, Field> peer,
@@ -143,10 +139,10 @@ final class FilterTable {
     for (int type : NEIGHBOUR_DISCOVERY) {
       change.rule(chain).family(true).protocol(ICMPV6).icmpType(type).accept();
     }
-    peers(change, chain, portChains, peer, allowed);
+    peers(change::rule, chain, portChains, peer, allowed);
   }
 
-  private static void ports(TableChange change, String chain, List<PortRange> ports) {
+  private static void ports(Ruleset change, String chain, List<PortRange> ports) {
     change.chain(chain);
     if (ports.isEmpty()) {
       change.rule(chain).accept();
@@ -171,7 +167,7 @@ final class FilterTable {
    * Single addresses go into a set for each family: one look-up a packet, however many they are.
    */
   private static void peers(
-      TableChange change,
+      Function<String, RuleWriter> rule,
       String chain,
       String portChains,
       Function<Boolean, Field> peer,
@@ -185,8 +181,7 @@ final class FilterTable {
               .computeIfAbsent(source.isIpv6(), ipv6 -> new ArrayList<>())
               .add(source.address());
         } else {
-          change
-              .rule(chain)
+          rule.apply(chain)
               .family(source.isIpv6())
               .within(peer.apply(source.isIpv6()), source, List.of())
               .jump(ports);
@@ -194,7 +189,7 @@ final class FilterTable {
       }
       byFamily.forEach(
           (ipv6, addresses) ->
-              change.rule(chain).family(ipv6).oneOf(peer.apply(ipv6), addresses).jump(ports));
+              rule.apply(chain).family(ipv6).oneOf(peer.apply(ipv6), addresses).jump(ports));
     }
   }
 }

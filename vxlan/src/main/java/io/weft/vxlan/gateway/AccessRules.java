@@ -5,6 +5,7 @@ import static io.weft.vxlan.desired.DeviceNames.GATEWAY;
 
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.TableChange;
 import java.net.InetAddress;
 import java.util.List;
@@ -44,7 +45,7 @@ record AccessRules(
   private static final int ICMPV6 = 58;
   private static final List<Integer> NEIGHBOUR_DISCOVERY = List.of(135, 136);
 
-  void fill(TableChange table) {
+  void fill(Ruleset table) {
     table.counter(DROPPED);
     table.chain(INPUT, TableChange.INPUT, FILTER_PRIORITY);
     table.chain(FORWARD, TableChange.FORWARD, FILTER_PRIORITY);
@@ -60,7 +61,7 @@ record AccessRules(
     }
   }
 
-  private void isolateExposed(TableChange table) {
+  private void isolateExposed(Ruleset table) {
     drop(table.rule(FORWARD).inByName(EXPOSED));
     drop(table.rule(FORWARD).outByName(EXPOSED));
     // Linux accepts a local address on any interface, but policy filters only this one.
@@ -70,7 +71,7 @@ record AccessRules(
   }
 
   /** Runs before conntrack, so that a forged packet cannot touch another endpoint's connection. */
-  private static void checkSources(TableChange table) {
+  private static void checkSources(Ruleset table) {
     table.chain(SOURCES, TableChange.PREROUTING, RAW_PRIORITY);
     for (IpPrefix range : List.of(GatewayLink.RANGE_V4, GatewayLink.RANGE_V6)) {
       drop(table.rule(SOURCES).inByName(GATEWAY).from(range).failsReversePath());
@@ -78,7 +79,7 @@ record AccessRules(
   }
 
   /** Policy does not see the gateway link, so it carries nothing between host and endpoint. */
-  private static void isolateHost(TableChange table) {
+  private static void isolateHost(Ruleset table) {
     table.chain(OUTPUT, TableChange.OUTPUT, FILTER_PRIORITY);
     for (int type : NEIGHBOUR_DISCOVERY) {
       table.rule(INPUT).protocol(ICMPV6).icmpType(type).accept();
@@ -89,7 +90,7 @@ record AccessRules(
     drop(table.rule(OUTPUT).outByName(GATEWAY));
   }
 
-  private void outbound(TableChange table) {
+  private void outbound(Ruleset table) {
     table.chain(OUTBOUND);
     table.rule(FORWARD).inByName(GATEWAY).jump(OUTBOUND);
     drop(table.rule(OUTBOUND).invalid()); // would leave without NAT
@@ -102,7 +103,7 @@ record AccessRules(
     drop(table.rule(OUTBOUND));
   }
 
-  private void inbound(TableChange table) {
+  private void inbound(Ruleset table) {
     table.chain(INBOUND);
     table.rule(FORWARD).outByName(GATEWAY).jump(INBOUND);
     table.rule(INBOUND).reply().accept();
@@ -110,7 +111,7 @@ record AccessRules(
     drop(table.rule(INBOUND));
   }
 
-  private void guardUplinks(TableChange table) {
+  private void guardUplinks(Ruleset table) {
     for (RepliesOnly uplink : repliesOnly) {
       if (uplink.bridge()) {
         // With br_netfilter, frames between a bridge's ports pass this hook too.
@@ -120,7 +121,7 @@ record AccessRules(
     }
   }
 
-  private static void masquerade(TableChange table) {
+  private static void masquerade(Ruleset table) {
     table.natChain(NAT, TableChange.POSTROUTING, SRCNAT_PRIORITY);
     table.rule(NAT).from(GatewayLink.RANGE_V4).masquerade();
     table.rule(NAT).from(GatewayLink.RANGE_V6).masquerade();

@@ -12,7 +12,7 @@ import static io.weft.vxlan.gateway.AccessRules.drop;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.Ruleset;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
   static final IpPrefix LOOPBACK_RANGE = IpPrefix.parse("127.0.0.0/8");
 
-  void fill(TableChange table, List<Integer> uplinks, int vxlanPort) {
+  void fill(Ruleset table, List<Integer> uplinks, int vxlanPort) {
     checkSources(table);
     toHost(table, vxlanPort);
     fromHost(table);
@@ -36,7 +36,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
   }
 
   /** Policy trusts the network's addresses, and its connections share the host's conntrack zone. */
-  private void checkSources(TableChange table) {
+  private void checkSources(Ruleset table) {
     String foreign = chain(table, "foreign");
     table.rule(foreign).inByName(DeviceNames.exposed(vni) + '\0').accept();
     drop(table.rule(foreign).notInBy(LOOPBACK));
@@ -54,7 +54,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     drop(table.rule(SOURCES).inBy(bridge).to(LOOPBACK_RANGE));
   }
 
-  private void toHost(TableChange table, int vxlanPort) {
+  private void toHost(Ruleset table, int vxlanPort) {
     String chain = chain(table, "to-host");
     table.rule(INPUT).inBy(bridge).jump(chain);
     drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
@@ -65,7 +65,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     drop(table.rule(chain));
   }
 
-  private void fromHost(TableChange table) {
+  private void fromHost(Ruleset table) {
     if (gateway.defaultRoute()) {
       return;
     }
@@ -80,7 +80,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     drop(table.rule(chain));
   }
 
-  private void outbound(TableChange table, List<Integer> uplinks, int vxlanPort) {
+  private void outbound(Ruleset table, List<Integer> uplinks, int vxlanPort) {
     String chain = chain(table, "outbound");
     String uplink = chain(table, "to-uplink");
     table.rule(FORWARD).inBy(bridge).jump(chain);
@@ -105,7 +105,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     drop(table.rule(chain));
   }
 
-  private void inbound(TableChange table, List<Integer> uplinks) {
+  private void inbound(Ruleset table, List<Integer> uplinks) {
     String chain = chain(table, "inbound");
     table.rule(FORWARD).outBy(bridge).jump(chain);
     acceptReplies(table, chain);
@@ -121,7 +121,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     drop(table.rule(chain));
   }
 
-  private void masquerade(TableChange table, List<Integer> uplinks) {
+  private void masquerade(Ruleset table, List<Integer> uplinks) {
     String chain = chain(table, "nat");
     table.rule(chain).outBy(bridge).accept();
     for (IpPrefix subnet : gateway.subnets()) {
@@ -141,13 +141,13 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
         .filter(subnet -> subnet.isIpv6() == family.isIpv6());
   }
 
-  private String chain(TableChange table, String purpose) {
+  private String chain(Ruleset table, String purpose) {
     String name = purpose + "-" + vni;
     table.chain(name);
     return name;
   }
 
-  private static void acceptReplies(TableChange table, String chain) {
+  private static void acceptReplies(Ruleset table, String chain) {
     table.rule(chain).reply().accept();
     table.rule(chain).related().accept();
   }

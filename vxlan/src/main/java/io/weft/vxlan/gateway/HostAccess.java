@@ -18,7 +18,8 @@ import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.nftables.TableReconciler;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class HostAccess implements Manager, AutoCloseable {
   private final Kernel host;
   private final int vxlanPort;
   private final Forwarding forwarding;
-  private final OwnTable table = new OwnTable(TABLE);
+  private final TableReconciler table;
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
   private HostLinks known = new HostLinks(swept, List.of());
   private @Nullable AccessRules written;
@@ -55,6 +56,7 @@ public final class HostAccess implements Manager, AutoCloseable {
   /** The state file should last until the next boot. */
   public HostAccess(Kernel host, int vxlanPort, Path stateFile) {
     this.host = host;
+    table = new TableReconciler(host.nftables(), Table.inet(TABLE));
     this.vxlanPort = vxlanPort;
     this.forwarding = new Forwarding(stateFile);
     this.bridges = new GatewayBridges(host);
@@ -171,21 +173,17 @@ public final class HostAccess implements Manager, AutoCloseable {
     List<Sysctl> owned =
         forwarding.claim(forwards ? neededForwarding(links, families) : List.of(), forwards);
     if (!forwards && links.exposed().isEmpty()) {
-      OwnTable.remove(TABLE);
+      table.remove();
       written = null;
       idle = true;
       return UNCHANGED;
     }
     List<String> repaired = new ArrayList<>();
-    boolean damaged = written != null && !table.stands();
-    if (damaged) {
+    AccessRules rules = rules(links, owned, routed);
+    if (table.apply(rules, rules::fill)) {
       repaired.add("the table " + TABLE + " was changed or removed");
     }
-    AccessRules rules = rules(links, owned, routed);
-    if (damaged || !rules.equals(written)) {
-      table.write(rules::fill);
-      written = rules;
-    }
+    written = rules;
     owned.forEach(sysctl -> sysctl.set(true));
     List<ApplyFailure> failures = configure(routed, links);
     if (forwards) {

@@ -2,11 +2,14 @@ package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.nftables.Field;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.NamedSet;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.Nftables;
+import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableCounters;
+import io.weft.vxlan.nftables.TableReconciler;
 import java.util.List;
 
 /**
@@ -46,13 +49,14 @@ public final class HostIsolation {
 
   private static final List<String> PORTS = List.of(DeviceNames.PORT, DeviceNames.VXLAN);
 
-  private final OwnTable bridge = new OwnTable(Table.bridge(TABLE));
-  private final OwnTable inet = new OwnTable(TABLE);
+  private final TableReconciler bridge;
+  private final TableReconciler inet;
   private final int floodLimit;
-  private List<String> learning = List.of();
 
   /** Allows each endpoint this many flooded frames per second; 0 for any number. */
-  public HostIsolation(int floodLimit) {
+  public HostIsolation(Nftables nftables, int floodLimit) {
+    bridge = new TableReconciler(nftables, Table.bridge(TABLE));
+    inet = new TableReconciler(nftables, Table.inet(TABLE));
     this.floodLimit = floodLimit;
   }
 
@@ -60,37 +64,33 @@ public final class HostIsolation {
    * Installs or repairs the tables.
    *
    * @param learningDevices the VXLAN devices that flood unknown unicast
-   * @return whether a table was missing or modified
+   * @return whether a table was repaired
    */
   public boolean reconcile(List<String> learningDevices) {
-    boolean inetDamaged = !inet.stands();
-    if (inetDamaged) {
-      // A port outside its bridge hands frames straight to the IP stack.
-      inet.write(table -> dropFromPorts(table, PREROUTING, TableChange.PREROUTING));
-    }
-    boolean bridgeDamaged = !bridge.stands();
-    if (bridgeDamaged || !learningDevices.equals(learning)) {
-      bridge.write(
-          table -> {
-            table.chain(INPUT, TableChange.INPUT, PRIORITY);
-            table.rule(INPUT).has(Field.MARK, ADMITTED, ADMITTED).accept();
-            dropFromPorts(table, INPUT, TableChange.INPUT);
-            if (floodLimit > 0) {
-              limitFlooding(table, learningDevices);
-            }
-          });
-      learning = learningDevices;
-    }
+    // A port outside its bridge hands frames straight to the IP stack.
+    boolean inetDamaged =
+        inet.apply(TABLE, table -> dropFromPorts(table, PREROUTING, TableChange.PREROUTING));
+    boolean bridgeDamaged =
+        bridge.apply(
+            learningDevices,
+            table -> {
+              table.chain(INPUT, TableChange.INPUT, PRIORITY);
+              table.rule(INPUT).has(Field.MARK, ADMITTED, ADMITTED).accept();
+              dropFromPorts(table, INPUT, TableChange.INPUT);
+              if (floodLimit > 0) {
+                limitFlooding(table, learningDevices);
+              }
+            });
     return inetDamaged || bridgeDamaged;
   }
 
-  private static void dropFromPorts(TableChange table, String chain, int hook) {
+  private static void dropFromPorts(Ruleset table, String chain, int hook) {
     table.counter(HOST_DROPS);
     table.chain(chain, hook, PRIORITY);
     PORTS.forEach(prefix -> table.rule(chain).inByName(prefix).count(HOST_DROPS).drop());
   }
 
-  private void limitFlooding(TableChange table, List<String> learningDevices) {
+  private void limitFlooding(Ruleset table, List<String> learningDevices) {
     table.counter(FLOOD_DROPS);
     table.chain(FLOOD);
     // Address resolution has its own budget, so that a multicast sender can still be reached.
@@ -148,8 +148,8 @@ public final class HostIsolation {
 
   /** Removes the tables; call it after the last device is gone. */
   public static void remove() {
-    OwnTable.remove(Table.bridge(TABLE));
-    OwnTable.remove(TABLE);
+    LinuxNftables.remove(Table.bridge(TABLE));
+    LinuxNftables.remove(Table.inet(TABLE));
     ReversePaths.remove();
   }
 }

@@ -5,8 +5,10 @@ import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import java.net.InetAddress;
 import java.util.List;
@@ -38,33 +40,33 @@ public final class PublishedPorts {
   public static void publish(
       String endpointId, int vni, List<IpPrefix> addresses, List<Mapping> mappings) {
     new Sysctl(false, DeviceNames.bridge(vni), "route_localnet").set(true);
-    new OwnTable(table(endpointId))
-        .write(
-            table -> {
-              table.counter(FORWARDED);
-              table.chain(PORTS);
-              table.natChain("prerouting", TableChange.PREROUTING, DSTNAT_PRIORITY);
-              table.natChain("output", TableChange.OUTPUT, DSTNAT_PRIORITY);
-              table.natChain("postrouting", TableChange.POSTROUTING, SRCNAT_PRIORITY);
-              // A neighbour could otherwise reach a port that is published on localhost.
-              table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
-              table.rule("prerouting").toHost().jump(PORTS);
-              table.rule("output").toHost().jump(PORTS);
-              table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed
-              for (IpPrefix own : addresses) {
-                mappings.forEach(mapping -> forward(table, own, mapping));
-                // A reply within the network would bypass the NAT.
-                table
-                    .rule("postrouting")
-                    .from(IpPrefix.around(own.ip(), own.length()))
-                    .to(own.address())
-                    .has(Field.MARK, PUBLISHED, PUBLISHED)
-                    .masquerade();
-              }
-            });
+    LinuxNftables.write(
+        Table.inet(table(endpointId)),
+        table -> {
+          table.counter(FORWARDED);
+          table.chain(PORTS);
+          table.natChain("prerouting", TableChange.PREROUTING, DSTNAT_PRIORITY);
+          table.natChain("output", TableChange.OUTPUT, DSTNAT_PRIORITY);
+          table.natChain("postrouting", TableChange.POSTROUTING, SRCNAT_PRIORITY);
+          // A neighbour could otherwise reach a port that is published on localhost.
+          table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
+          table.rule("prerouting").toHost().jump(PORTS);
+          table.rule("output").toHost().jump(PORTS);
+          table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed
+          for (IpPrefix own : addresses) {
+            mappings.forEach(mapping -> forward(table, own, mapping));
+            // A reply within the network would bypass the NAT.
+            table
+                .rule("postrouting")
+                .from(IpPrefix.around(own.ip(), own.length()))
+                .to(own.address())
+                .has(Field.MARK, PUBLISHED, PUBLISHED)
+                .masquerade();
+          }
+        });
   }
 
-  private static void forward(TableChange table, IpPrefix own, Mapping mapping) {
+  private static void forward(Ruleset table, IpPrefix own, Mapping mapping) {
     InetAddress host = mapping.hostAddress();
     if (host != null && IpAddress.of(host).isIpv6() != own.isIpv6()) {
       return;
@@ -80,7 +82,7 @@ public final class PublishedPorts {
   }
 
   public static void remove(String endpointId) {
-    OwnTable.remove(table(endpointId));
+    LinuxNftables.remove(Table.inet(table(endpointId)));
   }
 
   private static String table(String endpointId) {

@@ -3,9 +3,12 @@ package io.weft.vxlan.gateway;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.MarkRoutes;
 import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
+import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableReconciler;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -23,9 +26,13 @@ public final class ReversePaths {
   private static final int FIREWALLD_PRIORITY = 10;
   private static final int ALL_BITS = -1;
 
-  private final OwnTable table = new OwnTable(TABLE);
+  private final TableReconciler table;
   private List<Integer> written = List.of();
   private boolean clean;
+
+  public ReversePaths(Nftables nftables) {
+    table = new TableReconciler(nftables, Table.inet(TABLE));
+  }
 
   /** Serves these IPv6 networks, once firewalld runs. */
   public void reconcile(List<Integer> vnis) {
@@ -39,10 +46,8 @@ public final class ReversePaths {
       return;
     }
     clean = false;
-    if (!vnis.equals(written) || !table.stands()) {
-      table.write(change -> fill(change, vnis));
-      written = vnis;
-    }
+    table.apply(vnis, rules -> fill(rules, vnis));
+    written = vnis;
     vnis.forEach(vni -> new Sysctl(true, DeviceNames.bridge(vni), "disable_ipv6").set(false));
     MarkRoutes.apply(
         vnis.stream().collect(Collectors.toMap(MarkRoutes::mark, DeviceNames::bridge)));
@@ -53,7 +58,7 @@ public final class ReversePaths {
     return written.contains(vni);
   }
 
-  private static void fill(TableChange change, List<Integer> vnis) {
+  private static void fill(Ruleset change, List<Integer> vnis) {
     change.counter(MARKED);
     change.chain(MARK, TableChange.PREROUTING, FIREWALLD_PRIORITY - 1);
     change.chain(UNMARK, TableChange.PREROUTING, FIREWALLD_PRIORITY + 1);
@@ -74,7 +79,7 @@ public final class ReversePaths {
   }
 
   static void remove() {
-    OwnTable.remove(TABLE);
+    LinuxNftables.remove(Table.inet(TABLE));
     MarkRoutes.remove();
   }
 }

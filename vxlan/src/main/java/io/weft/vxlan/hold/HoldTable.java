@@ -4,15 +4,15 @@ import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.ManagedTable;
 import io.weft.vxlan.nftables.NamedSet;
-import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.SetContents;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableReconciler;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Sends frames for peers without keys to the {@link BridgeQueue}, before VXLAN sees them. */
-final class HoldTable implements AutoCloseable {
+final class HoldTable {
   static final Table TABLE = Table.bridge("weft-hold");
 
   private static final NamedSet ENDPOINTS =
@@ -45,12 +45,15 @@ final class HoldTable implements AutoCloseable {
   /** The ICMPv6 types of MLD, router solicitations and neighbour advertisements. */
   private static final List<Integer> ANNOUNCEMENTS = List.of(130, 131, 132, 143, 133, 136);
 
-  private final NftConnection connection = new NftConnection(TABLE.name());
-  private final ManagedTable table = new ManagedTable(connection, TABLE, false);
+  private final TableReconciler table;
   private final Ruleset rules = rules();
   private final SetContents contents = new SetContents();
   private Map<Integer, DesiredNetwork> networks = Map.of();
   private Set<InetAddress> keyed = Set.of();
+
+  HoldTable(Nftables nftables) {
+    table = new TableReconciler(nftables, TABLE);
+  }
 
   private static Ruleset rules() {
     Ruleset rules = new Ruleset(TABLE);
@@ -111,9 +114,6 @@ final class HoldTable implements AutoCloseable {
     }
     networks = next;
     keyed = nowKeyed;
-    if (connection.takeModified()) {
-      table.invalidate();
-    }
     table.apply(rules, contents, contents.takeChanges());
   }
 
@@ -135,10 +135,5 @@ final class HoldTable implements AutoCloseable {
     } else {
       contents.remove(element);
     }
-  }
-
-  @Override
-  public void close() {
-    connection.close();
   }
 }

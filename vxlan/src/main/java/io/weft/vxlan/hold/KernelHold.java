@@ -4,7 +4,8 @@ import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.ffi.PollThread;
 import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.hold.BridgeQueue.Frame;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.relay.HoldQueue;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
@@ -25,7 +26,7 @@ public final class KernelHold implements AutoCloseable {
   private static final int EXPIRY_CHECK_MILLIS = 250;
 
   private final BridgeQueue queue = new BridgeQueue();
-  private final HoldTable table = new HoldTable();
+  private final HoldTable table;
   private final HoldQueue<Frame> held;
   private final PollThread reader;
 
@@ -35,7 +36,8 @@ public final class KernelHold implements AutoCloseable {
   private Map<Integer, DesiredNetwork> networkByPort = Map.of();
   private Set<InetAddress> keyed = Set.of();
 
-  public KernelHold(Consumer<SidebandMessage> agent) {
+  public KernelHold(Nftables nftables, Consumer<SidebandMessage> agent) {
+    table = new HoldTable(nftables);
     held = new HoldQueue<>(agent, this::expired);
     reader = new PollThread("weft-hold", queue.fd(), this::poll);
   }
@@ -97,14 +99,13 @@ public final class KernelHold implements AutoCloseable {
 
   /** Removes the table, which a killed agent leaves behind. */
   public static void removeTable() {
-    OwnTable.remove(HoldTable.TABLE);
+    LinuxNftables.remove(HoldTable.TABLE);
   }
 
   @Override
   public void close() {
     reader.close();
     queue.close();
-    table.close();
     removeTable();
   }
 }

@@ -8,6 +8,7 @@ import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkNews;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.nftables.Nftables;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -75,6 +76,12 @@ public final class CachedKernel implements Kernel {
   @Override
   public void resync() {
     dumpCause = "resync";
+    kernel.resync();
+  }
+
+  @Override
+  public Nftables nftables() {
+    return kernel.nftables();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.vxlan.nftables.Nftables;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +23,8 @@ public interface Kernel extends AutoCloseable {
 
   /** Discards anything cached, so that the next read goes to the kernel. */
   default void resync() {}
+
+  Nftables nftables();
 
   /** All devices. */
   List<LinkState> links();

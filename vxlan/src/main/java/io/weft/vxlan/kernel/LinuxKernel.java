@@ -10,6 +10,8 @@ import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,9 +27,11 @@ import java.util.function.Supplier;
 public final class LinuxKernel implements Kernel {
 
   private final NetlinkSocket socket;
+  private final LinuxNftables nftables;
 
   private LinuxKernel(NetlinkSocket socket) {
     this.socket = socket;
+    nftables = new LinuxNftables(socket::runInNamespace);
   }
 
   /**
@@ -169,7 +173,18 @@ public final class LinuxKernel implements Kernel {
   }
 
   @Override
+  public Nftables nftables() {
+    return nftables;
+  }
+
+  @Override
+  public void resync() {
+    nftables.resync();
+  }
+
+  @Override
   public void close() {
+    nftables.close();
     socket.close();
   }
 

@@ -9,8 +9,10 @@ import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.Sockets;
+import io.weft.vxlan.netns.NetworkNamespace;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +55,7 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int NETLINK_CAP_ACK = 10;
   private static final int NETLINK_EXT_ACK = 11;
   private static final int ERROR_MESSAGE = 1;
+  private static final int SIOCGSKNS = 0x894C;
 
   /** Most sockets live for one request, and closing a shared arena interrupts every thread. */
   private static final Queue<Buffers> SPARE = new ArrayBlockingQueue<>(2);
@@ -244,6 +247,21 @@ public final class NetlinkSocket implements AutoCloseable {
           default -> found.add(message);
         }
       }
+    }
+  }
+
+  /** Runs a task in this socket's network namespace. Needs CAP_NET_ADMIN there. */
+  public void runInNamespace(Runnable task) {
+    int handle = Descriptors.ioctl(fd, SIOCGSKNS, buffers().peer);
+    try (NetworkNamespace own = NetworkNamespace.open(Path.of("/proc/self/fd/" + handle));
+        NetworkNamespace current = NetworkNamespace.current()) {
+      if (own.sameAs(current)) {
+        task.run();
+      } else {
+        own.run(task);
+      }
+    } finally {
+      Descriptors.close(handle);
     }
   }
 

@@ -39,18 +39,11 @@ final class NetfilterBatch {
    * @throws LibcException why the kernel refused
    */
   static void commit(List<MessageWriter> messages) {
-    Descriptors.close(commitAndKeepSocket(messages));
-  }
-
-  /** Commits and returns the socket, which the caller must close. */
-  static int commitAndKeepSocket(List<MessageWriter> messages) {
     int fd = open();
     try {
       commit(fd, messages);
-      return fd;
-    } catch (RuntimeException e) {
+    } finally {
       Descriptors.close(fd);
-      throw e;
     }
   }
 

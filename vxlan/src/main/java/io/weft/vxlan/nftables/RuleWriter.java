@@ -11,12 +11,16 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
-/** One rule of a {@link TableChange}: conditions that must all hold, and then one verdict. */
+/** One rule: conditions that must all hold, and then one verdict. */
 public final class RuleWriter {
   /** NFTA_RULE_USERDATA. */
   static final int USERDATA = 7;
+
+  /** A type of user data that nft(8) ignores; see {@link TableListing}. */
+  static final byte LABEL = 0x77;
 
   private static final int REG = Expressions.REG;
   private static final int META_MARK = 3;
@@ -80,6 +84,8 @@ public final class RuleWriter {
   private final MessageWriter rule;
   private final Expressions expressions;
   private final int start;
+  private final List<Ruleset.AnonymousSet> sets = new ArrayList<>();
+  private String comment = "";
 
   RuleWriter(RuleSink sink, String chain) {
     this.sink = sink;
@@ -420,7 +426,13 @@ public final class RuleWriter {
 
   /** Ends the rule without a verdict. */
   public void end() {
-    sink.append(chain, rule.end(start));
+    int userData = rule.end(start).begin(USERDATA);
+    if (comment.isEmpty()) {
+      rule.u8(LABEL).u8(0);
+    } else {
+      rule.u8(0).u8(comment.length() + 1).bytes(ascii(comment)).u8(0);
+    }
+    sink.append(chain, new Ruleset.Rule(rule.end(userData), sets, comment));
   }
 
   /** Passes it to an NFQUEUE, or accepts it if that has no reader. */
@@ -440,8 +452,8 @@ public final class RuleWriter {
 
   /** The same with a comment, as of {@link #drop(String)}. */
   public void accept(String comment) {
+    this.comment = comment;
     accept();
-    comment(comment);
   }
 
   /** Asks another chain, and goes on here if that has no verdict. */
@@ -456,14 +468,8 @@ public final class RuleWriter {
 
   /** The same, with a comment of under 128 ASCII characters in the form that nft(8) shows. */
   public void drop(String comment) {
+    this.comment = comment;
     drop();
-    comment(comment);
-  }
-
-  private void comment(String comment) {
-    byte[] text = ascii(comment);
-    int mark = rule.begin(USERDATA);
-    rule.u8(0).u8(text.length + 1).bytes(text).u8(0).end(mark);
   }
 
   private RuleWriter association(int direction, int key) {
@@ -498,7 +504,12 @@ public final class RuleWriter {
   }
 
   private RuleWriter among(int keyType, List<byte[]> keys) {
-    int set = sink.anonymousSet(keyType, keys);
+    int set = sink.nextAnonymousSet++;
+    sets.add(
+        new Ruleset.AnonymousSet(
+            set,
+            keyType,
+            keys.stream().map(key -> SetElement.of(TableChange.SET_NAME, key)).toList()));
     return expression(
         "lookup",
         () ->

@@ -1,8 +1,9 @@
 package io.weft.vxlan.nftables;
 
 import io.weft.vxlan.netlink.MessageWriter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,19 +12,49 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The chains, sets and counters that a {@link ManagedTable} should have. */
+/** The chains, sets and counters that a table should have. */
 public final class Ruleset extends RuleSink {
-  record Hook(int number, int priority, String type) {}
+  public record Hook(int number, int priority, String type) {}
 
-  static final class Chain {
-    final @Nullable Hook hook;
-    final List<MessageWriter> rules = new ArrayList<>();
+  /** A constant set that is deleted with its rule. */
+  record AnonymousSet(int id, int keyType, List<SetElement> keys) {}
 
-    /** For comparison; sending a rule changes its header. */
-    final List<ByteBuffer> encoded = new ArrayList<>();
+  /** An encoded rule. */
+  public static final class Rule {
+    final MessageWriter message;
+    final List<AnonymousSet> sets;
+    private final String comment;
 
+    /** For comparison; sending the message changes its header. */
+    private final byte[] encoded;
+
+    Rule(MessageWriter message, List<AnonymousSet> sets, String comment) {
+      this.message = message;
+      this.sets = List.copyOf(sets);
+      this.comment = comment;
+      encoded = message.finish(0);
+    }
+
+    public String comment() {
+      return comment;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Rule rule
+          && Arrays.equals(encoded, rule.encoded)
+          && sets.equals(rule.sets);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(encoded);
+    }
+  }
+
+  record Chain(@Nullable Hook hook, List<Rule> rules) {
     Chain(@Nullable Hook hook) {
-      this.hook = hook;
+      this(hook, new ArrayList<>());
     }
   }
 
@@ -51,8 +82,16 @@ public final class Ruleset extends RuleSink {
     chains.putIfAbsent(name, new Chain(new Hook(hook, priority, "nat")));
   }
 
+  /** Adds an output chain after which a readdressed packet is routed again. */
+  public void routingChain(String name, int priority) {
+    chains.putIfAbsent(name, new Chain(new Hook(TableChange.OUTPUT, priority, "route")));
+  }
+
   /** Adds a finished part, whose rules need not be encoded again. */
   public void include(Ruleset part) {
+    if (part.nextAnonymousSet != FIRST_ANONYMOUS_SET) {
+      throw new IllegalArgumentException("a part must use named sets");
+    }
     chains.putAll(part.chains);
     sets.putAll(part.sets);
     counters.addAll(part.counters);
@@ -81,14 +120,19 @@ public final class Ruleset extends RuleSink {
   }
 
   @Override
-  void append(String name, MessageWriter rule) {
-    Chain chain = Objects.requireNonNull(chains.get(name));
-    chain.rules.add(rule);
-    chain.encoded.add(ByteBuffer.wrap(rule.finish(0)));
+  void append(String name, Rule rule) {
+    Objects.requireNonNull(chains.get(name)).rules().add(rule);
   }
 
-  @Override
-  int anonymousSet(int keyType, List<byte[]> keys) {
-    throw new UnsupportedOperationException("a ruleset uses named sets");
+  /** How the kernel lists it, once installed. */
+  TableListing listing() {
+    Map<String, TableListing.Chain> listed = new HashMap<>();
+    chains.forEach(
+        (name, chain) ->
+            listed.put(
+                name,
+                new TableListing.Chain(
+                    chain.hook(), chain.rules().stream().map(Rule::comment).toList())));
+    return new TableListing(true, listed, sets.keySet(), counters);
   }
 }

@@ -1,16 +1,11 @@
 package io.weft.vxlan.nftables;
 
-import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.netlink.Attributes;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +17,6 @@ import java.util.stream.Stream;
  */
 public record SetElement(String set, String key, String value, String chain) {
   private static final int IFNAMSIZ = 16;
-  private static final int GETSET = 10;
   private static final int GETSETELEM = 13;
 
   /** An element with one value, or with a concatenation. */
@@ -70,30 +64,20 @@ public record SetElement(String set, String key, String value, String chain) {
     return key.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /**
-   * Reads the elements of the chosen sets in the calling thread's namespace; none without the
-   * table.
-   */
-  public static Set<SetElement> read(Table table, Predicate<String> sets) {
-    Set<SetElement> found = new HashSet<>();
-    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
-      List<String> names =
-          socket.dump(table.message(GETSET, Netlink.DUMP)).stream()
-              .map(set -> set.attributes(TableState.FIXED_BYTES).string(2, ""))
-              .filter(sets)
-              .toList();
-      for (String set : names) {
-        socket.dump(table.message(GETSETELEM, Netlink.DUMP).attributeString(2, set)).stream()
-            .flatMap(
-                message -> message.attributes(TableState.FIXED_BYTES).nested(3).items().stream())
-            .flatMap(element -> Stream.ofNullable(element.nested(1).octets(1)))
-            .forEach(key -> found.add(of(set, key)));
-      }
-    } catch (NetlinkException e) {
-      if (e.errno() != Errno.ENOENT) {
-        throw e;
-      }
-    }
-    return found;
+  static Stream<SetElement> read(NetlinkSocket socket, Table table, String set) {
+    return socket.dump(table.message(GETSETELEM, Netlink.DUMP).attributeString(2, set)).stream()
+        .flatMap(message -> message.attributes(TableState.FIXED_BYTES).nested(3).items().stream())
+        .map(
+            element ->
+                new SetElement(
+                    set,
+                    text(element.nested(1)),
+                    text(element.nested(2)),
+                    element.nested(2).nested(2).string(2, "")));
+  }
+
+  private static String text(Attributes data) {
+    byte[] value = data.octets(1);
+    return value == null ? "" : new String(value, StandardCharsets.ISO_8859_1);
   }
 }

@@ -5,12 +5,13 @@ import io.weft.vxlan.netlink.Netlink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Changes to one table, of which all come about at once or none. Messages and the numbers of their
- * attributes are those of {@code linux/netfilter/nf_tables.h}.
+ * Encodes one transaction on one table. Messages and the numbers of their attributes are those of
+ * {@code linux/netfilter/nf_tables.h}.
  */
-public final class TableChange extends RuleSink {
+public final class TableChange extends RuleSink implements TableEditor {
   /** The hook that sees all that comes in (NF_INET_PRE_ROUTING). */
   public static final int PREROUTING = 0;
 
@@ -59,7 +60,7 @@ public final class TableChange extends RuleSink {
   private final List<MessageWriter> messages = new ArrayList<>();
   private int sets;
 
-  /** Begins with making the table if there is none, so that nothing fails for want of it. */
+  /** Begins by creating the table if it is missing. */
   public TableChange(String table) {
     this(Table.inet(table));
   }
@@ -75,40 +76,40 @@ public final class TableChange extends RuleSink {
     create();
   }
 
-  /** Makes the table, or wakes one that is dormant. */
+  @Override
   public TableChange create() {
     add(NEWTABLE, Netlink.CREATE).attributeBe32(2, tableFlags);
     return this;
   }
 
-  /** Removes the table with all that is in it. */
+  @Override
   public TableChange delete() {
     add(DELTABLE, 0);
     return this;
   }
 
-  /** Removes the rules of all chains. */
+  @Override
   public TableChange flush() {
     add(DELRULE, 0);
     return this;
   }
 
-  /** Removes the rules of one chain. */
+  @Override
   public void flush(String chain) {
     add(DELRULE, 0).attributeString(2, chain);
   }
 
-  /** Makes a chain to jump to, if there is none. */
+  /** Adds a chain to jump to, if there is none. */
   public void chain(String name) {
     add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
   }
 
-  /** Makes a chain that a hook calls, if there is none; lower priorities are called first. */
+  /** Adds a chain that a hook calls, if there is none; lower priorities are called first. */
   public void chain(String name, int hook, int priority) {
     hook(name, hook, priority, "filter");
   }
 
-  /** The same at {@link #OUTPUT}, where what gets another destination is routed anew. */
+  /** The same at {@link #OUTPUT}, where a readdressed packet is routed again. */
   public void routingChain(String name, int priority) {
     hook(name, OUTPUT, priority, "route");
   }
@@ -118,36 +119,50 @@ public final class TableChange extends RuleSink {
     hook(name, hook, priority, "nat");
   }
 
-  void hook(String name, int hook, int priority, String type) {
+  @Override
+  public void addChain(String name, Ruleset.@Nullable Hook hook) {
+    if (hook == null) {
+      chain(name);
+    } else {
+      hook(name, hook.number(), hook.priority(), hook.type());
+    }
+  }
+
+  private void hook(String name, int hook, int priority, String type) {
     MessageWriter chain = add(NEWCHAIN, Netlink.CREATE).attributeString(3, name);
     int mark = chain.begin(4 | NESTED);
     chain.attributeBe32(1, hook).attributeBe32(2, priority).end(mark).attributeString(7, type);
   }
 
-  /** Makes a counter, if there is none. What it counts changes no {@link TableState}. */
+  @Override
   public void counter(String name) {
     MessageWriter counter =
         add(NEWOBJ, Netlink.CREATE).attributeString(2, name).attributeBe32(3, OBJECT_COUNTER);
     counter.end(counter.begin(4 | NESTED));
   }
 
-  void deleteChain(String name) {
+  @Override
+  public void deleteChain(String name) {
     add(DELCHAIN, 0).attributeString(3, name);
   }
 
-  void deleteSet(String name) {
+  @Override
+  public void deleteSet(String name) {
     add(DELSET, 0).attributeString(2, name);
   }
 
-  void deleteCounter(String name) {
+  @Override
+  public void deleteCounter(String name) {
     add(DELOBJ, 0).attributeString(2, name).attributeBe32(3, OBJECT_COUNTER);
   }
 
-  void addElements(String set, List<SetElement> added) {
+  @Override
+  public void addElements(String set, List<SetElement> added) {
     elements(() -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, set), added, true);
   }
 
-  void deleteElements(String set, List<SetElement> deleted) {
+  @Override
+  public void deleteElements(String set, List<SetElement> deleted) {
     elements(() -> add(DELSETELEM, 0).attributeString(2, set), deleted, false);
   }
 
@@ -166,7 +181,7 @@ public final class TableChange extends RuleSink {
   }
 
   List<MessageWriter> batch() {
-    // Only the last: an answer to each would overrun the socket of a large change.
+    // Only the last: a response to each would overrun the socket of a large change.
     messages.getLast().acknowledged();
     List<MessageWriter> batch = new ArrayList<>(messages);
     batch.addFirst(control(BATCH_BEGIN));
@@ -180,7 +195,7 @@ public final class TableChange extends RuleSink {
   }
 
   @Override
-  void declare(NamedSet set) {
+  public void declare(NamedSet set) {
     MessageWriter message =
         add(NEWSET, Netlink.CREATE)
             .attributeString(2, set.name())
@@ -209,20 +224,18 @@ public final class TableChange extends RuleSink {
     }
   }
 
-  @Override
-  int anonymousSet(int keyType, List<byte[]> keys) {
-    int id = ++sets;
+  private void addAnonymous(Ruleset.AnonymousSet set) {
     add(NEWSET, Netlink.CREATE)
         .attributeString(2, SET_NAME)
         .attributeBe32(3, SET_ANONYMOUS_CONSTANT)
-        .attributeBe32(4, keyType)
-        .attributeBe32(5, keys.getFirst().length)
-        .attributeBe32(10, id);
+        .attributeBe32(4, set.keyType())
+        .attributeBe32(5, set.keys().getFirst().key().length())
+        .attributeBe32(10, set.id());
     elements(
-        () -> add(NEWSETELEM, Netlink.CREATE).attributeString(2, SET_NAME).attributeBe32(4, id),
-        keys.stream().map(key -> SetElement.of(SET_NAME, key)).toList(),
+        () ->
+            add(NEWSETELEM, Netlink.CREATE).attributeString(2, SET_NAME).attributeBe32(4, set.id()),
+        set.keys(),
         false);
-    return id;
   }
 
   private static void elements(
@@ -239,8 +252,9 @@ public final class TableChange extends RuleSink {
   }
 
   @Override
-  void append(String chain, MessageWriter rule) {
-    messages.add(rule);
+  public void append(String chain, Ruleset.Rule rule) {
+    rule.sets.forEach(this::addAnonymous);
+    messages.add(rule.message);
   }
 
   private MessageWriter add(int type, int flags) {

@@ -27,7 +27,7 @@ public record TableState(String digest, List<String> comments) {
   public static final TableState OVERSIZED = new TableState("oversized", List.of());
 
   /** An endpoint may add rules without end. The most that a network's policies make is less. */
-  private static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
+  static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
 
   private static final int MAX_COMMENTS = 8;
 

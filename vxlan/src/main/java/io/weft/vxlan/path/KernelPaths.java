@@ -7,7 +7,7 @@ import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
 import io.weft.vxlan.kernel.PathRoutes;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.relay.RelayTable;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.xfrm.SaState;
@@ -29,22 +29,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KernelPaths implements AutoCloseable {
   private final InetSocketAddress esp;
-  private final int vxlanPort;
   private final Consumer<SidebandMessage> agent;
   private final PathRoutes routes;
   private final LongAdder dropped = new LongAdder();
-  private PathTable table;
+  private final PathTable table;
   private Map<InetAddress, Hop> hops = PathTable.readHops();
   private Map<InetAddress, Set<Integer>> inbound = Map.of();
   private boolean removed;
   private volatile @Nullable SidePort side;
 
   /** Adopts the hops of the previous agent (INV-NET-4). */
-  public KernelPaths(InetSocketAddress esp, int vxlanPort, Consumer<SidebandMessage> agent) {
+  public KernelPaths(
+      Nftables nftables, InetSocketAddress esp, int vxlanPort, Consumer<SidebandMessage> agent) {
     this.esp = esp;
-    this.vxlanPort = vxlanPort;
     this.agent = agent;
-    table = new PathTable(esp, vxlanPort);
+    table = new PathTable(nftables, esp, vxlanPort);
     routes = new PathRoutes(esp.getAddress(), vxlanPort);
   }
 
@@ -143,8 +142,7 @@ public final class KernelPaths implements AutoCloseable {
   public void remove() {
     if (!removed) {
       routes.remove();
-      OwnTable.remove(PathTable.NAME);
-      table = new PathTable(esp, vxlanPort);
+      table.remove();
       close();
       removed = true;
     }

@@ -6,9 +6,12 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.nftables.RuleWriter;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableReconciler;
 import io.weft.vxlan.nftables.TableState;
 import io.weft.vxlan.xfrm.Xfrm;
 import java.net.InetAddress;
@@ -63,12 +66,12 @@ final class PathTable {
 
   private static final Pattern COMMENT = Pattern.compile("(\\S+) via (\\S+)(?: port (\\d+))?");
 
-  private final OwnTable table = new OwnTable(NAME);
+  private final TableReconciler table;
   private final InetSocketAddress esp;
   private final int vxlanPort;
-  private @Nullable Contents written;
 
-  PathTable(InetSocketAddress esp, int vxlanPort) {
+  PathTable(Nftables nftables, InetSocketAddress esp, int vxlanPort) {
+    table = new TableReconciler(nftables, Table.inet(NAME));
     this.esp = esp;
     this.vxlanPort = vxlanPort;
   }
@@ -108,20 +111,19 @@ final class PathTable {
 
   /** Installs the contents, and returns whether someone else had changed the table. */
   boolean apply(Contents desired) {
-    boolean modified = written != null && !table.stands();
-    if (modified || !desired.equals(written)) {
-      written = null;
-      table.write(
-          change -> {
-            writeInput(change, desired);
-            writeOutput(change, desired);
-          });
-      written = desired;
-    }
-    return modified;
+    return table.apply(
+        desired,
+        rules -> {
+          writeInput(rules, desired);
+          writeOutput(rules, desired);
+        });
   }
 
-  private void writeInput(TableChange change, Contents desired) {
+  void remove() {
+    table.remove();
+  }
+
+  private void writeInput(Ruleset change, Contents desired) {
     change.chain(INPUT, TableChange.INPUT, REWRITE_PRIORITY);
     desired
         .inbound()
@@ -146,7 +148,7 @@ final class PathTable {
         .accept();
   }
 
-  private void writeOutput(TableChange change, Contents desired) {
+  private void writeOutput(Ruleset change, Contents desired) {
     change.routingChain(OUTPUT, REWRITE_PRIORITY);
     change.chain(HOPS);
     change

@@ -1,7 +1,6 @@
 package io.weft.vxlan.policy;
 
-import io.weft.vxlan.nftables.FeatureProbe;
-import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.Table;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,9 +43,8 @@ public final class BrNetfilterModule {
     if (isLoaded()) {
       return;
     }
-    try (NftConnection nft = new NftConnection(TABLE)) {
-      if (FeatureProbe.accepts(nft, Table.ipv4(TABLE), false, rule -> rule.bridged().accept())
-          && isLoaded()) {
+    try (LinuxNftables nft = LinuxNftables.open()) {
+      if (nft.accepts(Table.ipv4(TABLE), false, rule -> rule.bridged().accept()) && isLoaded()) {
         // Its defaults would put the host's other bridges behind the firewall.
         for (String family : List.of("iptables", "ip6tables", "arptables")) {
           Files.writeString(sysctl(family), "0", StandardOpenOption.WRITE);

@@ -25,9 +25,9 @@ final class HostFilter implements AutoCloseable {
   private final PolicyTables tables;
   private final BridgeNetfilter bridges;
   private final DockerGateways gateways;
-  private final PolicySets sets = new PolicySets(PreviousRun.read());
-  private final PreviousRun previous = sets.previous;
-  private final Elements elements = sets.elements;
+  private final PolicySets sets;
+  private final PreviousRun previous;
+  private final Elements elements;
   private final Migration migration = new Migration();
   private KernelSupport kernel;
   private Layout applied;
@@ -38,7 +38,10 @@ final class HostFilter implements AutoCloseable {
     this.host = host;
     this.kernel = kernel;
     applied = new Layout(kernel, List.of(), List.of(), false);
-    tables = new PolicyTables(kernel);
+    sets = new PolicySets(PreviousRun.read(host.nftables()));
+    previous = sets.previous;
+    elements = sets.elements;
+    tables = new PolicyTables(host.nftables(), kernel);
     bridges = new BridgeNetfilter(host);
     gateways = new DockerGateways(host);
   }
@@ -63,8 +66,7 @@ final class HostFilter implements AutoCloseable {
           "this host's registry replica is older than its rules; wait until it reaches a voter");
     }
     try {
-      boolean damaged = tables.checkDamage(resync);
-      reconcile(desired, settled);
+      boolean damaged = reconcile(desired, settled);
       resync = false;
       List<String> repaired =
           damaged
@@ -77,7 +79,7 @@ final class HostFilter implements AutoCloseable {
     }
   }
 
-  private void reconcile(DesiredPolicy desired, boolean settled) {
+  private boolean reconcile(DesiredPolicy desired, boolean settled) {
     kernel =
         kernel.refresh(
             () -> desired.networks().stream().anyMatch(n -> bridges.hasServices(n.vni())));
@@ -107,7 +109,7 @@ final class HostFilter implements AutoCloseable {
     }
     List<ZoneMove> moves = zoneMoves(layout);
     moves.forEach(ZoneMove::prepare);
-    tables.apply(layout, elements.contents());
+    boolean repaired = tables.apply(layout, elements.contents());
     moves.forEach(ZoneMove::finish);
     Set<InetAddress> released = elements.takeReleased();
     if (kernel.hostSide() && !released.isEmpty()) {
@@ -116,6 +118,7 @@ final class HostFilter implements AutoCloseable {
     }
     applied = layout;
     migration.finish(desired, settled);
+    return repaired;
   }
 
   /**
@@ -161,6 +164,5 @@ final class HostFilter implements AutoCloseable {
   @Override
   public void close() {
     gateways.close();
-    tables.close();
   }
 }

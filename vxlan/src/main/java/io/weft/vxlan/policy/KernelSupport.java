@@ -2,8 +2,7 @@ package io.weft.vxlan.policy;
 
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.flow.FlowLog;
-import io.weft.vxlan.nftables.FeatureProbe;
-import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Table;
 import java.util.Optional;
@@ -44,30 +43,27 @@ public record KernelSupport(
   /** Probes the calling thread's network namespace. */
   public static KernelSupport probe() {
     Table bridge = Table.bridge(PROBE);
-    try (NftConnection nft = new NftConnection(PROBE)) {
-      if (!FeatureProbe.accepts(nft, bridge, false, RuleWriter::accept)) {
+    try (LinuxNftables nft = LinuxNftables.open()) {
+      if (!nft.accepts(bridge, false, RuleWriter::accept)) {
         return NONE;
       }
       return new KernelSupport(
           true,
           conntrack(nft),
-          FeatureProbe.accepts(nft, bridge, true, RuleWriter::accept),
-          FeatureProbe.accepts(
-              nft, bridge, false, rule -> rule.limit(1, 1).log(FlowLog.GROUP, PROBE).accept()));
+          nft.accepts(bridge, true, RuleWriter::accept),
+          nft.accepts(bridge, false, rule -> rule.limit(1, 1).log(FlowLog.GROUP, PROBE).accept()));
     } catch (LibcException _) {
       return NONE;
     }
   }
 
   /** Prefers nf_conntrack_bridge, which keeps bridged traffic out of the host's firewall. */
-  private static Conntrack conntrack(NftConnection nft) {
+  private static Conntrack conntrack(LinuxNftables nft) {
     Consumer<RuleWriter> stateful = rule -> rule.setConntrackZone(1).reply().accept();
-    if (!BrNetfilterModule.isGlobal()
-        && FeatureProbe.accepts(nft, Table.bridge(PROBE), false, stateful)) {
+    if (!BrNetfilterModule.isGlobal() && nft.accepts(Table.bridge(PROBE), false, stateful)) {
       return Conntrack.NF_CONNTRACK_BRIDGE;
     }
-    return BrNetfilterModule.isLoaded()
-            && FeatureProbe.accepts(nft, Table.inet(PROBE), false, stateful)
+    return BrNetfilterModule.isLoaded() && nft.accepts(Table.inet(PROBE), false, stateful)
         ? Conntrack.BR_NETFILTER
         : Conntrack.NONE;
   }

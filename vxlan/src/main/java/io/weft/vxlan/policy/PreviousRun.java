@@ -4,6 +4,7 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.Table;
 import java.math.BigInteger;
@@ -25,11 +26,11 @@ final class PreviousRun {
   private long revision = -1;
 
   /** The elements that matter, from the kernel. */
-  static Set<SetElement> read() {
+  static Set<SetElement> read(Nftables nftables) {
     Predicate<String> sets =
         set -> SetNames.isClusterWide(set) || set.matches("revision|migrating|(ports|isolated)-.*");
-    Set<SetElement> owned = SetElement.read(Table.bridge(PolicyTables.OWNED), sets);
-    return owned.isEmpty() ? SetElement.read(Table.bridge(PolicyTables.PLAIN), sets) : owned;
+    Set<SetElement> owned = nftables.elements(Table.bridge(PolicyTables.OWNED), sets);
+    return owned.isEmpty() ? nftables.elements(Table.bridge(PolicyTables.PLAIN), sets) : owned;
   }
 
   PreviousRun(Collection<SetElement> found) {

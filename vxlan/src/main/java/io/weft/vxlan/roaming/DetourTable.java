@@ -2,9 +2,12 @@ package io.weft.vxlan.roaming;
 
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.Nftables;
+import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableCounters;
+import io.weft.vxlan.nftables.TableReconciler;
 import io.weft.vxlan.nftables.TableState;
 import io.weft.vxlan.roaming.Detours.AtHome;
 import io.weft.vxlan.roaming.Detours.Detour;
@@ -56,13 +59,15 @@ final class DetourTable {
     }
   }
 
-  private final OwnTable table = new OwnTable(NAME);
+  private final TableReconciler table;
+  private boolean repaired;
   private final int espUdpPort;
   private List<Entry> written = List.of();
   private Map<String, Long> counted = Map.of();
   private boolean there;
 
-  DetourTable(int espUdpPort) {
+  DetourTable(Nftables nftables, int espUdpPort) {
+    table = new TableReconciler(nftables, Table.inet(NAME));
     this.espUdpPort = espUdpPort;
   }
 
@@ -104,7 +109,8 @@ final class DetourTable {
     Map<InetAddress, AtHome> listened = new HashMap<>();
     Map<String, Long> before = counted;
     counted = there ? TableCounters.read(NAME) : Map.of();
-    if (table.stands()) {
+    repaired = !written.isEmpty() && keep(written);
+    if (!repaired) {
       for (Entry entry : written) {
         String counter = counter(entry.peer());
         long more = counted.getOrDefault(counter, 0L) - before.getOrDefault(counter, 0L);
@@ -118,12 +124,13 @@ final class DetourTable {
 
   /** Sees to it that it has just these, and says whether others had changed it. */
   boolean keep(List<Entry> entries) {
-    boolean spoilt = !written.isEmpty() && !table.stands();
-    if (entries.isEmpty() && there) {
-      table.delete();
-    } else if (spoilt || !entries.equals(written)) {
-      written = List.of(); // should it fail, nothing is known to stand
-      table.write(change -> fill(change, entries));
+    boolean spoilt = repaired;
+    repaired = false;
+    if (entries.isEmpty()) {
+      table.remove();
+    } else {
+      written = List.of();
+      spoilt |= table.apply(entries, rules -> fill(rules, entries));
     }
     there = !entries.isEmpty();
     written = entries;
@@ -140,7 +147,7 @@ final class DetourTable {
     return null;
   }
 
-  private void fill(TableChange change, List<Entry> entries) {
+  private void fill(Ruleset change, List<Entry> entries) {
     change.chain(INPUT, TableChange.INPUT, PRIORITY);
     change.routingChain(OUTPUT, PRIORITY);
     for (Entry entry : entries) {

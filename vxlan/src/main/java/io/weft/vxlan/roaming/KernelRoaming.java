@@ -3,7 +3,9 @@ package io.weft.vxlan.roaming;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.nftables.OwnTable;
+import io.weft.vxlan.nftables.LinuxNftables;
+import io.weft.vxlan.nftables.Nftables;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.roaming.DetourTable.Entry;
 import io.weft.vxlan.roaming.Detours.Detour;
 import io.weft.vxlan.xfrm.Mapping;
@@ -56,11 +58,12 @@ public final class KernelRoaming implements AutoCloseable {
    * @param xfrm of that namespace
    * @param local this host's underlay address and port of ESP in UDP
    */
-  public KernelRoaming(NetworkNamespace host, Xfrm xfrm, InetSocketAddress local) {
+  public KernelRoaming(
+      NetworkNamespace host, Nftables nftables, Xfrm xfrm, InetSocketAddress local) {
     this.host = host;
     this.xfrm = xfrm;
     this.local = local.getAddress();
-    table = new DetourTable(local.getPort());
+    table = new DetourTable(nftables, local.getPort());
     former = host.call(table::adopt);
     mappings = host.call(Mappings::new);
   }
@@ -156,6 +159,6 @@ public final class KernelRoaming implements AutoCloseable {
 
   /** Takes what a former run has left from the calling thread's network namespace. */
   public static void removeTable() {
-    OwnTable.remove(DetourTable.NAME);
+    LinuxNftables.remove(Table.inet(DetourTable.NAME));
   }
 }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 public final class KernelBalancer implements AutoCloseable {
   private final Kernel host = CachedKernel.openForLinks();
   private final ServiceBridges bridges = new ServiceBridges(host);
-  private final ServiceTables tables = new ServiceTables();
+  private final ServiceTables tables = new ServiceTables(host.nftables());
   private final Connections connections = new Connections();
   private List<ServiceNetwork> applied = List.of();
   private Map<IpPort, Set<IpPort>> udpBackends = Map.of();
@@ -70,16 +70,12 @@ public final class KernelBalancer implements AutoCloseable {
    * @return whether someone else had modified the tables
    */
   public boolean apply(List<ServiceNetwork> networks) {
-    boolean damaged = tables.takeModified();
+    boolean damaged = complete && networks.equals(applied) && tables.apply();
     boolean changed = damaged || !complete || !networks.equals(applied);
     if (!bridges.takeDrift() && !changed && BrNetfilterModule.isLoaded()) {
       return false;
     }
     complete = false;
-    if (damaged) {
-      tables.invalidate();
-      udpBackends = Map.of(); // flows that began meanwhile were not translated
-    }
     if (!networks.isEmpty()) {
       bridges.requireNetfilter();
     }
@@ -92,10 +88,14 @@ public final class KernelBalancer implements AutoCloseable {
       countsRefusals = frontends(networks).anyMatch(Frontend::reportRefusals);
       List<ZoneMove> moves = zoneMoves(networks);
       moves.forEach(ZoneMove::prepare);
-      tables.apply(networks, needsSamples());
+      tables.render(networks, needsSamples());
+      damaged |= tables.apply();
       moves.forEach(ZoneMove::finish);
     }
     present.forEach((bridge, network) -> bridges.announce(network, bridge));
+    if (damaged) {
+      udpBackends = Map.of(); // flows that began meanwhile were not translated
+    }
     clearUdp(networks);
     clearUnanswered(networks);
     clearDenied(networks);
@@ -192,11 +192,12 @@ public final class KernelBalancer implements AutoCloseable {
     Set<SetElement> before = observed;
     observed =
         countsRefusals
-            ? SetElement.read(
-                ServiceRuleset.INET,
-                set ->
-                    set.startsWith(ServiceRuleset.REFUSED)
-                        || set.startsWith(ServiceRuleset.ACCEPTED))
+            ? host.nftables()
+                .elements(
+                    ServiceRuleset.INET,
+                    set ->
+                        set.startsWith(ServiceRuleset.REFUSED)
+                            || set.startsWith(ServiceRuleset.ACCEPTED))
             : Set.of();
     Map<IpPort, Integer> refused = new HashMap<>();
     Set<IpPort> accepting = new HashSet<>();
@@ -214,7 +215,6 @@ public final class KernelBalancer implements AutoCloseable {
   @Override
   public void close() {
     connections.close();
-    tables.close();
     bridges.close();
     host.close();
   }

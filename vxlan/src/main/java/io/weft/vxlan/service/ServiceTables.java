@@ -2,12 +2,11 @@ package io.weft.vxlan.service;
 
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceNetwork;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.nftables.ManagedTable;
-import io.weft.vxlan.nftables.NftConnection;
+import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.SetContents;
 import io.weft.vxlan.nftables.SetElement;
+import io.weft.vxlan.nftables.TableReconciler;
 import io.weft.vxlan.service.ServiceRuleset.Part;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -17,29 +16,28 @@ import java.util.Map;
 import java.util.Set;
 
 /** Keeps the nftables tables current. Only the frontends that changed are rendered and sent. */
-final class ServiceTables implements AutoCloseable {
+final class ServiceTables {
   private record Key(int vni, Frontend frontend) {}
 
-  private final NftConnection connection = new NftConnection(ServiceRuleset.INET.name());
-  private final ManagedTable inet = new ManagedTable(connection, ServiceRuleset.INET, false);
-  private final ManagedTable bridge = new ManagedTable(connection, ServiceRuleset.BRIDGE, false);
+  private final TableReconciler inet;
+  private final TableReconciler bridge;
   private final SetContents contents = new SetContents();
   private final Map<Key, Part> parts = new HashMap<>();
   private final BitSet ids = new BitSet();
   private List<SetElement> clients = List.of();
+  private List<Map.Entry<TableReconciler, Ruleset>> rulesets = List.of();
 
-  /** Whether someone else has changed the tables since the last call. */
-  boolean takeModified() {
-    return connection.takeModified();
+  ServiceTables(Nftables nftables) {
+    inet = new TableReconciler(nftables, ServiceRuleset.INET);
+    bridge = new TableReconciler(nftables, ServiceRuleset.BRIDGE);
   }
 
-  /** Makes the next {@link #apply} replace the tables. */
-  void invalidate() {
-    inet.invalidate();
-    bridge.invalidate();
+  /** Installs what was last rendered, and returns whether that was a repair. */
+  boolean apply() {
+    return TableReconciler.applyAll(rulesets, contents);
   }
 
-  void apply(List<ServiceNetwork> networks, boolean observe) {
+  void render(List<ServiceNetwork> networks, boolean observe) {
     updateParts(networks);
     clients.forEach(contents::remove);
     clients = networks.stream().flatMap(n -> ServiceRuleset.clients(n).stream()).toList();
@@ -48,17 +46,12 @@ final class ServiceTables implements AutoCloseable {
     Ruleset rules =
         unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, observe);
     parts.values().forEach(part -> rules.include(part.rules()));
-    Map<SetElement, Boolean> changes = contents.takeChanges();
-    try {
-      bridge.apply(
-          unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(networks),
-          contents,
-          changes);
-      inet.apply(rules, contents, changes);
-    } catch (LibcException e) {
-      invalidate(); // a table has missed these changes
-      throw e;
-    }
+    rulesets =
+        List.of(
+            Map.entry(
+                bridge,
+                unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(networks)),
+            Map.entry(inet, rules));
   }
 
   private void updateParts(List<ServiceNetwork> networks) {
@@ -81,10 +74,5 @@ final class ServiceTables implements AutoCloseable {
     ids.set(part.id());
     part.elements().forEach(contents::add);
     return part;
-  }
-
-  @Override
-  public void close() {
-    connection.close();
   }
 }

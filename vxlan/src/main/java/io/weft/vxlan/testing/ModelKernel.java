@@ -45,6 +45,7 @@ public final class ModelKernel implements Kernel {
   private final List<InterfaceAddress> addresses = new ArrayList<>();
   private final List<Route> routes = new ArrayList<>();
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
+  private final ModelNftables nftables = new ModelNftables();
   private int lastIndex = 1;
 
   /** The far end of a veth pair. */
@@ -113,6 +114,16 @@ public final class ModelKernel implements Kernel {
       }
     }
     return List.copyOf(failures);
+  }
+
+  @Override
+  public ModelNftables nftables() {
+    return nftables;
+  }
+
+  @Override
+  public void resync() {
+    nftables.resync();
   }
 
   @Override

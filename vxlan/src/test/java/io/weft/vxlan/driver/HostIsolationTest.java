@@ -4,6 +4,8 @@ import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -120,9 +122,12 @@ class HostIsolationTest {
   }
 
   private static void isolate(TwoHosts.Host host, List<String> learning) {
-    HostIsolation isolation = new HostIsolation(LIMIT);
-    assertThat(host.namespace.call(() -> isolation.reconcile(learning))).isTrue();
-    assertThat(host.namespace.call(() -> isolation.reconcile(learning))).isFalse();
+    try (Kernel kernel = LinuxKernel.open(host.namespace)) {
+      HostIsolation isolation = new HostIsolation(kernel.nftables(), LIMIT);
+      isolation.reconcile(learning);
+      kernel.resync();
+      assertThat(isolation.reconcile(learning)).isFalse();
+    }
   }
 
   private void roundTrip() throws IOException {
