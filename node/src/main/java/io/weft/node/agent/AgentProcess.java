@@ -275,6 +275,7 @@ final class AgentProcess implements AutoCloseable {
     HealthMonitor health = new HealthMonitor(calls, paths::statuses, paths.text()::cause);
     health.add(new HostProblems(settings.dataDir(), plane.kind()));
     health.add(worker::problems);
+    health.add(host::problems);
     health.add(balancer::problems);
     health.add(dns::problems);
     runtimes.forEach(runtime -> health.add(runtime::problems));

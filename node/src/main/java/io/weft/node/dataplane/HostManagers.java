@@ -1,14 +1,20 @@
 package io.weft.node.dataplane;
 
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.input.InputText;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverManager;
 import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.gateway.BridgeSysctls;
+import io.weft.vxlan.gateway.GatewayBridges;
 import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.gateway.LinuxForwardingState;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.policy.PolicyEnforcer;
 import java.nio.file.Path;
@@ -17,7 +23,7 @@ import java.util.function.Consumer;
 
 /** Assembles the managers of a host's kernel state. Closing it leaves that state in place. */
 public final class HostManagers implements AutoCloseable {
-  private final HostAccess access;
+  private final LinuxForwardingState forwarding;
   private final PortWirer ports;
   private final Managers managers;
 
@@ -28,18 +34,52 @@ public final class HostManagers implements AutoCloseable {
       PolicyEnforcer enforcer,
       Consumer<HostInput> inputs) {
     PolicyManager policy = new PolicyManager(enforcer, inputs);
-    access =
-        new HostAccess(kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding"));
+    forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
+    HostAccess access = new HostAccess(kernel, settings.vxlan().port(), forwarding);
     ports = new VethWirer(new PortWiring(kernel), policy, access);
     managers =
         new Managers(
             List.of(
                 new PortMonitor(kernel, id -> inputs.accept(new HostInput.Vanished(id))),
+                new HostIsolation(kernel.nftables(), settings.vxlan().floodLimit()),
                 // A reused address loses its permissions before any entry leads to it.
                 policy,
                 new DriverManager(plane),
+                // A bridge opens to the host only once the access rules guard it.
                 access,
-                new EndpointRoutes(Path.of(settings.socket() + ".routes"))));
+                new BridgeSysctls(kernel, access),
+                new GatewayBridges(kernel, access),
+                new EndpointRoutes(kernel)));
+  }
+
+  /** Reports the failures that do not fail a plan. Thread-safe. */
+  public void problems(Consumer<Problem> report) {
+    managers
+        .degraded()
+        .forEach((name, cause) -> report.accept(problem(name, InputText.excerpt(cause))));
+  }
+
+  private static Problem problem(String manager, String cause) {
+    String retrying = "remove the cause; the agent keeps retrying";
+    return switch (manager) {
+      case HostIsolation.NAME ->
+          Problem.warn(
+              "host-not-isolated",
+              "only sysctls keep overlay frames from this host, and flooding is unlimited: "
+                  + cause,
+              "use a kernel with nf_tables (bridge, inet, limit)");
+      case BridgeSysctls.NAME ->
+          Problem.warn(
+              "host-check-failed",
+              "cannot configure a bridge for localhost clients or firewalld: " + cause,
+              retrying);
+      case EndpointRoutes.NAME ->
+          Problem.warn(
+              "endpoint-routes",
+              "cannot update the routes of " + cause,
+              "attach it again if this persists");
+      default -> Problem.fail("dataplane-incomplete", cause, retrying);
+    };
   }
 
   public PortWirer ports() {
@@ -52,6 +92,6 @@ public final class HostManagers implements AutoCloseable {
 
   @Override
   public void close() {
-    access.close();
+    forwarding.close();
   }
 }

@@ -34,9 +34,6 @@ final class PolicyManager implements Manager {
 
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (scope == Scope.RESYNC) {
-      enforcer.resync();
-    }
     ApplyReport report = enforcer.apply(desired.policy(), desired.settled().byDefault());
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
     return ApplyReport.repaired(report.found()).and(report.failures());

@@ -6,7 +6,6 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.policy.BrNetfilterModule;
-import io.weft.vxlan.policy.BridgeNetfilter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,7 @@ public final class BridgeHooks {
 
   public static boolean areEnabled(LinkState bridge, boolean ipv6) {
     try {
-      return BrNetfilterModule.isGlobal(ipv6) || BridgeNetfilter.isEnabled(bridge.index());
+      return BrNetfilterModule.isGlobal(ipv6) || bridge.hasNetfilter();
     } catch (NetlinkException _) {
       return true; // deleted meanwhile
     }

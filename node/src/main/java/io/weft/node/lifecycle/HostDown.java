@@ -17,9 +17,11 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverUnavailableException;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.gateway.LinuxForwardingState;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -28,6 +30,7 @@ import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
 import io.weft.vxlan.service.KernelBalancer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,11 +120,10 @@ public final class HostDown {
       removeTunnels(config);
       KernelBalancer.removeAll(kernel);
       WeftConfig settings = config.settings();
-      try (HostAccess access =
-          new HostAccess(
-              kernel, settings.vxlan().port(), Path.of(settings.socket() + ".forwarding"))) {
-        access.plan(List.of()); // the gateways went with their bridges
-        access.reconcile();
+      try (var state = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"))) {
+        // The gateways went with their bridges.
+        new HostAccess(kernel, settings.vxlan().port(), state)
+            .apply(DesiredState.empty(InetAddress.getLoopbackAddress()), Scope.DRIFT);
       }
       PolicyEnforcer.stopHelper();
       // Attached endpoints may have a gateway, where their egress policy must still hold.

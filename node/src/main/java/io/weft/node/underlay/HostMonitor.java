@@ -35,14 +35,13 @@ public final class HostMonitor implements AutoCloseable {
   private volatile List<Problem> reported = List.of();
   private volatile boolean closed;
 
-  /** Isolates the host at once, so create it before the first plan is applied. */
   public HostMonitor(WeftConfig settings, InetAddress local, DataPlane plane, ControlLoop loop) {
     core = new CoreClient(loop);
     Consumer<HostInput> inputs = loop::put;
     inputs.accept(new UnderlayInput.Bound(local));
     tasks =
         List.of(
-            new IsolationTask(settings.vxlan().floodLimit(), inputs),
+            new FloodTask(settings.vxlan().floodLimit()),
             new LinkMtuTask(settings, local, plane, inputs),
             new EndpointTask(),
             new AdvertisedLinkTask(core),

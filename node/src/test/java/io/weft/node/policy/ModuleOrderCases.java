@@ -209,6 +209,7 @@ class ModuleOrderCases {
     }
 
     void balance() {
+      node.hairpin();
       Map<InetAddress, String> clients = new HashMap<>();
       Map<InetAddress, MacAddress> neighbours = new HashMap<>();
       for (Pod pod : rig.pods) {

@@ -37,6 +37,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Neighbour;
+import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
@@ -125,6 +126,14 @@ final class PolicyRig implements AutoCloseable {
       ApplyReport report = namespace.call(() -> enforcer.apply(desired, settled));
       assertThat(report.failures()).isEmpty();
       return report;
+    }
+
+    /** What the reconciler does to the ports of a network with services. */
+    void hairpin() {
+      PortSettings settings = new PortSettings(true, true, true, false);
+      kernel.links().stream()
+          .filter(link -> DeviceNames.isPort(link.name()) && link.master() != null)
+          .forEach(link -> kernel.change(new KernelChange.TunePort(link.name(), settings)));
     }
 
     String sh(String script) {

@@ -23,8 +23,12 @@ import io.weft.vxlan.desired.PortRange.Protocol;
 import io.weft.vxlan.desired.ReturnPaths;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.driver.DataPlaneConfig;
+import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.gateway.BridgeSysctls;
+import io.weft.vxlan.gateway.GatewayBridges;
 import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.gateway.LinuxForwardingState;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPort;
@@ -83,7 +87,7 @@ class PublishedPortsTest {
     server.close();
     for (Host host : hosts) {
       host.balancer.close();
-      host.access.close();
+      host.forwarding.close();
     }
   }
 
@@ -186,7 +190,8 @@ class PublishedPortsTest {
     final PolicyRig.Node node;
     final int number;
     final DesiredGateway gateway;
-    final HostAccess access;
+    final LinuxForwardingState forwarding;
+    final Managers gateways;
     final EndpointRoutes routes;
     final KernelBalancer balancer;
 
@@ -211,12 +216,15 @@ class PublishedPortsTest {
               List.of(),
               0,
               List.of());
-      access =
-          new HostAccess(
-              node.kernel,
-              DataPlaneConfig.DEFAULT_VXLAN_PORT,
-              state.resolve("forwarding" + number));
-      routes = new EndpointRoutes(state.resolve("routes" + number));
+      forwarding = new LinuxForwardingState(state.resolve("forwarding" + number));
+      var access = new HostAccess(node.kernel, DataPlaneConfig.DEFAULT_VXLAN_PORT, forwarding);
+      gateways =
+          new Managers(
+              List.of(
+                  access,
+                  new BridgeSysctls(node.kernel, access),
+                  new GatewayBridges(node.kernel, access)));
+      routes = new EndpointRoutes(node.kernel);
       balancer = node.namespace.call(KernelBalancer::new);
     }
 
@@ -235,15 +243,16 @@ class PublishedPortsTest {
                   PersistentMap.empty(AddressOrder.BY_OCTETS),
                   List.of(),
                   false,
-                  new DesiredRouting(gateway, Map.of())));
-      access.plan(networks);
-      assertThat(access.reconcile().failures()).isEmpty();
+                  new DesiredRouting(gateway, Map.of(), true)));
+      DesiredState desired =
+          new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of())
+              .withServices(Optional.of(List.of(services(frontends, preserve))));
+      assertThat(gateways.apply(desired, Scope.DRIFT).failures()).isEmpty();
+      node.hairpin();
       balancer.apply(List.of(services(frontends, preserve)));
       DesiredPolicy policy = policy(preserve);
       node.apply(policy, true);
-      routes.apply(
-          new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of()).filtered(policy),
-          Scope.CHANGES);
+      assertThat(routes.apply(desired.filtered(policy), Scope.CHANGES).failures()).isEmpty();
     }
 
     private ServiceNetwork services(List<Frontend> frontends, boolean preserve) {

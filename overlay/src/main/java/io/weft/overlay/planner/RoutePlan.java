@@ -78,7 +78,10 @@ final class RoutePlan {
                     .anyMatch(other -> other.kind() != NetworkKind.POOL && other.overlaps(subnet)));
     Map<IpPrefix, InetAddress> nextHops = new TreeMap<>();
     best.forEach((subnet, winner) -> nextHops.put(subnet, winner.via()));
-    return new DesiredRouting(own == null ? null : gateway(own, network, hosts.input()), nextHops);
+    return new DesiredRouting(
+        own == null ? null : gateway(own, network, hosts.input()),
+        nextHops,
+        network.subnet6() != null);
   }
 
   private static DesiredGateway gateway(

@@ -2,13 +2,30 @@ package io.weft.simulator.fleet;
 
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.attach.EndpointRoutes;
+import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.gateway.BridgeSysctls;
+import io.weft.vxlan.gateway.ForwardingState;
+import io.weft.vxlan.gateway.GatewayBridges;
+import io.weft.vxlan.gateway.HostAccess;
+import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.gateway.ModelForwardingState;
 import io.weft.vxlan.ip.AddressOrder;
+import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
@@ -39,7 +56,15 @@ final class HostKernel {
   private static final int GUARDS = 4;
 
   /** An endpoint's interfaces. */
-  record Port(String endpointId, int namespace, ModelKernel inside, WireOrder order) {}
+  record Port(String endpointId, int namespace, ModelKernel inside, WireOrder order) {
+    @Nullable InetAddress nextHop(IpPrefix subnet) {
+      return inside.routes(Route.MAIN_TABLE).stream()
+          .filter(route -> route.destination().equals(subnet))
+          .findFirst()
+          .map(Route::via)
+          .orElse(null);
+    }
+  }
 
   private final Reconciler reconciler = new Reconciler(VXLAN_PORT, true);
   private final Watch watch;
@@ -49,6 +74,8 @@ final class HostKernel {
   private PathTable paths = new PathTable();
   private IncrementalReconciler networks = incremental();
   private @Nullable XfrmReconciler associations;
+  private ForwardingState uplinks = new ModelForwardingState();
+  private Managers managers = new Managers(List.of(new Driver()));
   private InetAddress local;
   private final SortedMap<String, Port> ports = new TreeMap<>();
   private int nextNamespace = 1;
@@ -107,6 +134,16 @@ final class HostKernel {
     paths.agentStarted();
     features.agentStarted();
     networks = incremental();
+    HostAccess access = new HostAccess(kernel, VXLAN_PORT, uplinks);
+    managers =
+        new Managers(
+            List.of(
+                new HostIsolation(kernel.nftables(), 0),
+                new Driver(),
+                access,
+                new BridgeSysctls(kernel, access),
+                new GatewayBridges(kernel, access),
+                new EndpointRoutes(kernel)));
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
     if (kernel.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
@@ -119,6 +156,8 @@ final class HostKernel {
     kernel = new ModelKernel();
     foreign = new ForeignDevices(kernel, local);
     xfrm.clear();
+    uplinks = new ModelForwardingState();
+    managers = new Managers(List.of(new Driver()));
     paths = new PathTable();
     features = new FeatureTables();
     ports.clear();
@@ -133,14 +172,43 @@ final class HostKernel {
       failures.addAll(features.filter().apply(desired.policy(), desired.settled().byDefault()));
     }
     features.route(desired);
-    failures.addAll(reconcile(desired));
+    managers
+        .apply(desired, Scope.CHANGES)
+        .failures()
+        .forEach(f -> failures.add(new PlanFailure(f.device(), f.text())));
+    managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
     return failures;
   }
 
-  private List<PlanFailure> reconcile(DesiredState desired) {
+  private final class Driver implements Manager {
+    @Override
+    public String name() {
+      return "driver";
+    }
+
+    @Override
+    public ApplyReport apply(DesiredState desired, Scope scope) {
+      return ApplyReport.UNCHANGED.and(reconcile(desired));
+    }
+  }
+
+  /** The planned gateway, if its bridge has its MAC and addresses, and forwards. */
+  @Nullable DesiredGateway gateway(int vni) {
+    DesiredGateway planned = features.gateway(vni);
+    String bridge = DeviceNames.bridge(vni);
+    return planned != null
+            && planned.mac().equals(link(bridge).mac())
+            && planned.addresses().stream()
+                .allMatch(own -> kernel.addresses().contains(new InterfaceAddress(bridge, own)))
+            && kernel.sysctl(new Sysctl(false, bridge, "forwarding")).orElse(0) == 1
+        ? planned
+        : null;
+  }
+
+  private List<ApplyFailure> reconcile(DesiredState desired) {
     XfrmReconciler ipsec = associations;
     if (ipsec == null) {
-      return List.of(new PlanFailure(null, "the data plane is not open"));
+      return List.of(new ApplyFailure(null, "the data plane is not open"));
     }
     version++;
     paths.apply(desired);
@@ -153,7 +221,7 @@ final class HostKernel {
         watch.broken("INV-NET-3", "devices that are not Weft's were changed");
       }
       checkGuarded();
-      return failures(gone);
+      return ApplyReport.of(gone).failures();
     }
     ipsec.guard();
     lostKeys = ipsec.reconcile(desired).lost(); // what fails there is tried again
@@ -161,7 +229,7 @@ final class HostKernel {
     ReconcileReport devices = networks.reconcile(desired);
     checkGuarded();
     if (!audited) {
-      return failures(devices);
+      return ApplyReport.of(devices).failures();
     }
     KernelState after = dump();
     if (devices.converged()) {
@@ -173,16 +241,7 @@ final class HostKernel {
     if (!foreign.areIn(after)) {
       watch.broken("INV-NET-3", "devices that are not Weft's were changed");
     }
-    return failures(devices);
-  }
-
-  private static List<PlanFailure> failures(ReconcileReport report) {
-    List<PlanFailure> failures = new ArrayList<>();
-    report.plan().conflicts().forEach(c -> failures.add(new PlanFailure(c.device(), c.text())));
-    report
-        .failures()
-        .forEach(f -> failures.add(new PlanFailure(f.change().device(), f.toString())));
-    return failures;
+    return ApplyReport.of(devices).failures();
   }
 
   /** INV-SEC-1: no VXLAN device is up without the blocks in front of it. */
@@ -215,6 +274,8 @@ final class HostKernel {
                 order.ifName(),
                 order.mac(),
                 namespace)));
+    kernel.bind(order.netns(), namespace);
+    order.addresses().forEach(a -> inside.change(new KernelChange.PutAddress(order.ifName(), a)));
     inside.change(new KernelChange.SetUp(order.ifName(), true));
 
     kernel.change(new KernelChange.SetUp(name, true));
@@ -262,7 +323,7 @@ final class HostKernel {
   }
 
   private static final LinkState NO_LINK =
-      new LinkState(0, "", "", 0, null, false, null, false, "", null, null, null);
+      new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null);
 
   List<LinkState> links() {
     return kernel.links();

@@ -206,7 +206,7 @@ final class PacketWalk {
         return new Delivered(port.endpointId(), false, packet);
       }
     }
-    DesiredGateway gateway = kernel.features().gateway(vni);
+    DesiredGateway gateway = kernel.gateway(vni);
     if (gateway != null && gateway.mac().equals(mac)) {
       return new Delivered(gateway.endpointId(), false, packet);
     }

@@ -60,7 +60,7 @@ final class RoundTrips {
   }
 
   private static boolean hasGateway(FleetHost host, int vni, IpAddress ip) {
-    DesiredGateway gateway = host.kernel().features().gateway(vni);
+    DesiredGateway gateway = host.kernel().gateway(vni);
     return gateway != null && gateway.addresses().getFirst().ip().equals(ip);
   }
 

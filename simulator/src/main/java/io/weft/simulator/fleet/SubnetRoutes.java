@@ -97,8 +97,7 @@ final class SubnetRoutes {
                       if (usable.isEmpty()) {
                         return;
                       }
-                      InetAddress via =
-                          view.host().kernel().features().nextHop(client.vni, subnet.prefix());
+                      InetAddress via = client.port.nextHop(subnet.prefix());
                       if (via == null || !forwards(client, via, subnet.prefix())) {
                         String cause =
                             via == null
@@ -120,7 +119,7 @@ final class SubnetRoutes {
   private boolean forwards(Container client, InetAddress via, IpPrefix subnet) {
     return trips
         .router(client, IpAddress.of(via))
-        .map(host -> host.kernel().features().gateway(client.vni))
+        .map(host -> host.kernel().gateway(client.vni))
         .filter(gateway -> gateway.lans().stream().anyMatch(lan -> lan.subnet().equals(subnet)))
         .isPresent();
   }

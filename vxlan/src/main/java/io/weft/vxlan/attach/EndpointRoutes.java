@@ -1,214 +1,293 @@
 package io.weft.vxlan.attach;
 
-import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.kernel.PolicyRouting;
-import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.netns.NetworkNamespace;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Keeps the routes to advertised subnets, and the return route for outside clients, in the
- * endpoints' namespaces. It enters a namespace only after a change.
+ * Manages the routes and rules in endpoints' namespaces. It receives no notifications from there,
+ * so it enters one after a change or a failure, and audits those with routes at each resync.
  */
 public final class EndpointRoutes implements Manager {
-  private static final Logger LOG = LoggerFactory.getLogger(EndpointRoutes.class);
+  public static final String NAME = "endpoint-routes";
 
-  /** Until it is settled, a restarted agent may not know all advertisements (INV-NET-4). */
+  /** Bounds how long an audit can delay an attach. */
+  private static final int AUDITS_PER_PASS = 32;
+
+  /**
+   * An endpoint can cause failures itself, so after this many only a change or an audit retries.
+   */
+  private static final int PROMPT_ATTEMPTS = 10;
+
   private record Target(
-      Map<IpPrefix, InetAddress> nextHops,
-      List<IpPrefix> gateway,
-      boolean exported,
-      boolean settled) {
-    boolean isEmpty() {
-      return nextHops.isEmpty() && !exported;
+      Map<IpPrefix, InetAddress> nextHops, List<IpPrefix> gateway, boolean exported) {
+    static Target of(DesiredRouting routing) {
+      DesiredGateway own = routing.gateway();
+      return new Target(
+          routing.nextHops(),
+          own == null ? List.of() : own.addresses(),
+          own != null && own.exports());
     }
   }
 
-  private static final class Progress {
-    Target target = new Target(Map.of(), List.of(), false, false);
-    PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
-    PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
-    final Set<String> pending = new TreeSet<>();
+  private static final class Network {
+    Target target = Target.of(DesiredRouting.NONE);
+    FilterNetwork endpoints = FilterNetwork.empty(0);
+
+    /** A restarted agent removes only these routes until it has heard from every host. */
+    final Set<IpPrefix> planned = new TreeSet<>();
   }
 
-  private final SourceRoutes sourceRoutes = new SourceRoutes();
-  private final Path marker;
-  private final Map<Integer, Progress> networks = new HashMap<>();
-  private boolean inUse;
+  private record Endpoint(String id, Network network, MacAddress mac, String path, long netns) {
+    List<PortRange> preserved() {
+      return network.endpoints.preserved().getOrDefault(id, List.of());
+    }
 
-  /** The marker file tells the next agent that endpoints may have routes to remove. */
-  public EndpointRoutes(Path marker) {
-    this.marker = marker;
-    inUse = Files.exists(marker);
+    boolean hasOutsideClients() {
+      return network.target.exported() || !preserved().isEmpty();
+    }
+  }
+
+  private static final class Namespace {
+    final List<Endpoint> members = new ArrayList<>();
+    final List<Endpoint> departed = new ArrayList<>();
+    boolean mayHaveRoutes;
+    int failedAttempts;
+
+    boolean hasSibling(Endpoint endpoint) {
+      return members.stream().filter(other -> other.network == endpoint.network).count() > 1;
+    }
+
+    boolean needsRoutes() {
+      return members.stream()
+          .anyMatch(
+              e ->
+                  !e.network.target.nextHops().isEmpty() || e.hasOutsideClients() || hasSibling(e));
+    }
+  }
+
+  private final Kernel host;
+  private final Map<Integer, Network> networks = new TreeMap<>();
+  private final Map<String, Endpoint> endpoints = new TreeMap<>();
+  private final Map<Long, Namespace> namespaces = new TreeMap<>();
+  private final Map<Long, ApplyFailure> failures = new TreeMap<>();
+  private final Set<Long> dirty = new TreeSet<>();
+  private final LinkedHashSet<Long> unaudited = new LinkedHashSet<>();
+
+  /** Endpoints whose namespace path does not exist. */
+  private final Map<String, Network> unresolved = new TreeMap<>();
+
+  private boolean settled;
+
+  public EndpointRoutes(Kernel host) {
+    this.host = host;
   }
 
   @Override
   public String name() {
-    return "endpoint-routes";
+    return NAME;
+  }
+
+  @Override
+  public boolean critical() {
+    return false;
+  }
+
+  @Override
+  public boolean hasBacklog() {
+    return !dirty.isEmpty() || !unaudited.isEmpty();
   }
 
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
-    sourceRoutes.apply(desired.policy().networks());
-    apply(desired);
-    return ApplyReport.UNCHANGED;
+    track(desired);
+    boolean adopt = !settled && desired.settled().byDefault();
+    settled = desired.settled().byDefault();
+    if (scope != Scope.CHANGES) {
+      new TreeMap<>(unresolved).forEach(this::place);
+    }
+    if (adopt || scope == Scope.RESYNC) {
+      namespaces.forEach(
+          (id, namespace) -> {
+            namespace.mayHaveRoutes |= adopt; // those of the previous agent
+            if (namespace.mayHaveRoutes) {
+              unaudited.add(id);
+            }
+          });
+    }
+    int audits = adopt || scope != Scope.CHANGES ? AUDITS_PER_PASS : 0;
+    for (int i = 0; i < audits && !unaudited.isEmpty(); i++) {
+      dirty.add(unaudited.removeFirst());
+    }
+    dirty.removeIf(this::reconcile);
+    return ApplyReport.UNCHANGED.and(List.copyOf(failures.values()));
   }
 
-  private void apply(DesiredState desired) {
-    Map<Integer, Target> targets = new HashMap<>();
-    for (DesiredNetwork network : desired.networks()) {
-      DesiredGateway gateway = network.routing().gateway();
-      targets.put(
-          network.vni(),
-          new Target(
-              network.routing().nextHops(),
-              gateway == null ? List.of() : gateway.addresses(),
-              gateway != null && gateway.exports(),
-              desired.settled().byDefault()));
+  private void track(DesiredState desired) {
+    Map<Integer, Network> gone = new TreeMap<>(networks);
+    for (FilterNetwork next : desired.policy().networks()) {
+      gone.remove(next.vni());
+      update(networks.computeIfAbsent(next.vni(), _ -> new Network()), next);
     }
-    boolean wanted =
-        !targets.values().stream().allMatch(Target::isEmpty)
-            || desired.policy().networks().stream().anyMatch(n -> !n.preserved().isEmpty());
-    if (!wanted && !inUse) {
+    gone.forEach((vni, network) -> update(network, FilterNetwork.empty(vni)));
+    networks.keySet().removeAll(gone.keySet());
+    for (DesiredNetwork planned : desired.networks()) {
+      Network network = networks.get(planned.vni());
+      Target target = Target.of(planned.routing());
+      if (network != null && !target.equals(network.target)) {
+        network.target = target;
+        network.endpoints.ports().keySet().forEach(this::touch);
+        if (!settled) {
+          network.planned.addAll(target.nextHops().keySet());
+        }
+      }
+    }
+  }
+
+  private void update(Network network, FilterNetwork next) {
+    FilterNetwork before = network.endpoints;
+    network.endpoints = next;
+    next.ports()
+        .diff(
+            before.ports(),
+            (id, old, port) -> {
+              if (old == null
+                  || port == null
+                  || !old.netns().equals(port.netns())
+                  || !old.port().equals(port.port())) {
+                place(id, network);
+              }
+            });
+    next.preserved().diff(before.preserved(), (id, _, _) -> touch(id));
+  }
+
+  /** Moves an endpoint to the namespace that the plan gives it, if any. */
+  private void place(String id, Network network) {
+    touch(id);
+    unresolved.remove(id);
+    Endpoint old = endpoints.remove(id);
+    if (old != null) {
+      namespace(old.netns).members.remove(old);
+      namespace(old.netns).departed.add(old);
+    }
+    FilterNetwork.Port port = network.endpoints.ports().get(id);
+    if (port == null || port.netns().isEmpty()) {
       return;
     }
-    mark(true);
-    networks.keySet().retainAll(targets.keySet());
-    for (FilterNetwork network : desired.policy().networks()) {
-      apply(network, Objects.requireNonNull(targets.get(network.vni())));
+    OptionalLong netns = host.namespaceId(port.netns());
+    if (netns.isPresent()) {
+      Endpoint endpoint =
+          new Endpoint(id, network, port.port().mac(), port.netns(), netns.getAsLong());
+      endpoints.put(id, endpoint);
+      namespace(endpoint.netns).members.add(endpoint);
+      touch(id);
+    } else {
+      unresolved.put(id, network);
     }
-    mark(wanted || !desired.settled().byDefault());
   }
 
-  private void apply(FilterNetwork network, Target target) {
-    Progress progress = networks.computeIfAbsent(network.vni(), _ -> new Progress());
-    if (!target.equals(progress.target)) {
-      progress.pending.addAll(network.ports().keySet());
-    } else if (!target.isEmpty() || !network.preserved().isEmpty()) {
-      network.ports().diff(progress.ports, (id, _, _) -> progress.pending.add(id));
+  private Namespace namespace(long id) {
+    return namespaces.computeIfAbsent(id, _ -> new Namespace());
+  }
+
+  private void touch(String id) {
+    Endpoint endpoint = endpoints.get(id);
+    if (endpoint != null) {
+      dirty.add(endpoint.netns);
     }
-    network.preserved().diff(progress.preserved, (id, _, _) -> progress.pending.add(id));
-    progress.preserved = network.preserved();
-    progress.pending.removeIf(
-        id -> {
-          FilterNetwork.Port port = network.ports().get(id);
-          return port == null
-              || port.netns().isEmpty()
-              || update(
-                  port, network.preserved().getOrDefault(id, List.of()), progress.target, target);
-        });
-    progress.target = target;
-    progress.ports = network.ports();
   }
 
   /** Returns false if it must be repeated. */
-  private static boolean update(
-      FilterNetwork.Port port, List<PortRange> preserved, Target before, Target target) {
-    try (NetworkNamespace host = NetworkNamespace.current();
-        NetworkNamespace namespace = NetworkNamespace.open(Path.of(port.netns()));
-        Kernel inside = LinuxKernel.open(namespace)) {
-      if (host.sameAs(namespace)) {
-        return true; // a route here could divert the underlay
-      }
-      LinkState link = EndpointInterface.find(inside, port.port().mac()).orElse(null);
-      if (link == null || !link.up()) {
+  private boolean reconcile(long id) {
+    failures.remove(id);
+    Namespace namespace = namespace(id);
+    boolean needed = namespace.needsRoutes();
+    namespace.mayHaveRoutes |= needed;
+    try {
+      if (namespace.mayHaveRoutes && !enter(id, namespace) && needed) {
         return false;
       }
-      List<KernelChange> changes = new ArrayList<>();
-      int metric = EndpointInterface.BASE_METRIC + link.index();
-      target
-          .nextHops()
-          .forEach(
-              (to, via) ->
-                  changes.add(new KernelChange.PutRoute(new Route(to, via, link.name(), metric))));
-      for (Route route : inside.routes()) {
-        IpPrefix to = route.destination();
-        if (route.device().equals(link.name())
-            && route.via() != null
-            && to.length() > 0
-            && !target.nextHops().containsKey(to)
-            && (target.settled() || before.nextHops().containsKey(to))) {
-          changes.add(new KernelChange.RemoveRoute(route));
-        }
+    } catch (LibcException | KernelException | NetlinkException | MissingCapabilityException e) {
+      if (!namespace.members.isEmpty()) {
+        String endpoint = namespace.members.getFirst().id;
+        failures.put(id, new ApplyFailure(null, "endpoint " + endpoint + ": " + e.getMessage()));
+        return ++namespace.failedAttempts >= PROMPT_ATTEMPTS;
       }
-      boolean complete = inside.apply(changes).isEmpty();
-      List<IpPrefix> via = target.exported() || !preserved.isEmpty() ? target.gateway() : List.of();
-      namespace.run(() -> setReturnRoutes(inside, link, via, preserved));
-      return complete;
-    } catch (LibcException | KernelException | NetlinkException e) {
-      LOG.warn(
-          "event=endpoint-routes-failed endpoint={} cause=\"{}\"",
-          port.port().endpointId(),
-          e.getMessage());
+    }
+    namespace.mayHaveRoutes = needed;
+    namespace.failedAttempts = 0;
+    namespace.departed.clear();
+    if (namespace.members.isEmpty()) {
+      namespaces.remove(id);
+    }
+    return true;
+  }
+
+  /** Returns false if an interface is not up yet. */
+  private boolean enter(long id, Namespace namespace) {
+    Predicate<String> leadsThere = path -> host.namespaceId(path).equals(OptionalLong.of(id));
+    Optional<String> path =
+        Stream.concat(namespace.members.stream(), namespace.departed.stream())
+            .map(Endpoint::path)
+            .filter(leadsThere)
+            .findFirst();
+    if (path.isEmpty()) {
+      if (namespace.needsRoutes()) {
+        throw new KernelException(KernelException.Kind.NOT_FOUND, "its namespace path is gone");
+      }
       return true;
     }
-  }
-
-  /** Replies to routed clients must not follow a default route on another interface. */
-  private static void setReturnRoutes(
-      Kernel inside, LinkState link, List<IpPrefix> gateway, List<PortRange> preserved) {
-    List<Integer> udp =
-        preserved.stream()
-            .filter(p -> p.protocol() == PortRange.Protocol.UDP)
-            .map(PortRange::first)
-            .toList();
-    Map<Boolean, IpPrefix> routed = new TreeMap<>();
-    try (PolicyRouting routing = new PolicyRouting()) {
-      for (InterfaceAddress address : inside.addresses()) {
-        if (address.device().equals(link.name())) {
-          IpPrefix own = address.prefix();
-          Optional<InetAddress> via =
-              gateway.stream().filter(own::overlaps).map(IpPrefix::address).findFirst();
-          routing.defaultRouteFrom(own.address(), link.index(), via.orElse(null));
-          routing.lastResortForUdp(own.address(), link.index(), udp);
-          via.ifPresent(_ -> routed.putIfAbsent(own.isIpv6(), own));
+    try (Kernel inside = host.enter(path.get())) {
+      NamespaceRoutes routes = new NamespaceRoutes(inside);
+      namespace.departed.forEach(endpoint -> routes.claim(endpoint.mac));
+      boolean complete = true;
+      for (Endpoint endpoint : namespace.members) {
+        LinkState link = routes.claim(endpoint.mac).orElse(null);
+        if (link == null) {
+          complete = false;
+          continue;
+        }
+        if (namespace.hasSibling(endpoint)) {
+          routes.routeBySource(link);
+        }
+        if (!leadsThere.test(
+            Kernel.OWN_NAMESPACE)) { // on the host, these could divert the underlay
+          Network network = endpoint.network;
+          routes.advertise(
+              link, network.target.nextHops(), to -> !settled && !network.planned.contains(to));
+          List<IpPrefix> via = endpoint.hasOutsideClients() ? network.target.gateway() : List.of();
+          routes.routeReplies(link, via, endpoint.preserved());
         }
       }
+      routes.apply();
+      return complete;
     }
-    UdpReplies.apply(link.index(), List.copyOf(routed.values()), udp);
-  }
-
-  private void mark(boolean used) {
-    try {
-      if (used && !inUse) {
-        Files.writeString(marker, "");
-      } else if (!used) {
-        Files.deleteIfExists(marker);
-      }
-    } catch (IOException e) {
-      LOG.warn("event=endpoint-routes-failed cause=\"{}\"", e.toString());
-    }
-    inUse = used;
   }
 }

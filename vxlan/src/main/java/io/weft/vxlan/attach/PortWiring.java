@@ -6,7 +6,6 @@ import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.kernel.ChangeFailure;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
@@ -99,8 +98,7 @@ public final class PortWiring {
         LinkState link = inside.link(ifName).orElseThrow();
         EndpointInterface.enableDiscovery(target, inside, link);
         EndpointInterface.addDefaultRoutes(inside, link, routers);
-        applyAll(
-            host,
+        host.changeAll(
             List.of(new KernelChange.NoIpv6Autoconf(port), new KernelChange.SetUp(port, true)));
       } catch (RuntimeException e) {
         host.apply(List.of(new KernelChange.DeleteLink(port)));
@@ -138,14 +136,7 @@ public final class PortWiring {
     changes.add(new KernelChange.NoIpv6Autoconf(ifName));
     prefixes.forEach(prefix -> changes.add(new KernelChange.PutAddress(ifName, prefix)));
     changes.add(new KernelChange.SetUp(ifName, true));
-    applyAll(inside, changes);
-  }
-
-  private static void applyAll(Kernel kernel, List<KernelChange> changes) {
-    List<ChangeFailure> failures = kernel.apply(changes);
-    if (!failures.isEmpty()) {
-      throw failures.getFirst().error();
-    }
+    inside.changeAll(changes);
   }
 
   /**

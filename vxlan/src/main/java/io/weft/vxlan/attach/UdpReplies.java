@@ -5,13 +5,14 @@ import static io.weft.vxlan.nftables.Field.SOURCE_PORT;
 
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.NamedSet;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableReconciler;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -31,15 +32,15 @@ final class UdpReplies {
 
   private UdpReplies() {}
 
-  /** Works in the calling thread's namespace. Without ports, it removes the table. */
-  static void apply(int device, List<IpPrefix> addresses, List<Integer> ports) {
-    String name = "weft-replies-" + device;
+  /** Without ports, it removes the table. */
+  static void apply(Kernel inside, int device, List<IpPrefix> addresses, List<Integer> ports) {
+    var replies = new TableReconciler(inside.nftables(), Table.inet("weft-replies-" + device));
     if (ports.isEmpty()) {
-      LinuxNftables.remove(Table.inet(name));
+      replies.remove();
       return;
     }
-    LinuxNftables.write(
-        Table.inet(name),
+    replies.apply(
+        ports,
         table -> {
           table.counter(COUNTER);
           table.chain(INPUT, TableChange.INPUT, BEFORE_CONNTRACK);

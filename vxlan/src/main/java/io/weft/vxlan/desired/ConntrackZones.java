@@ -13,9 +13,6 @@ import java.util.TreeSet;
  * shared zone, one network could forge another's connections.
  */
 public final class ConntrackZones {
-  private static final int FIRST = 0x8000;
-  private static final int COUNT = 0x7000;
-
   /** Large, so that a displaced network avoids the zones of the VNIs that follow. */
   private static final int STRIDE = 10_007;
 
@@ -27,27 +24,28 @@ public final class ConntrackZones {
    * @param vnis of all networks on the host, whether or not they need a zone yet
    */
   public static SortedMap<Integer, Integer> of(Collection<Integer> vnis) {
-    if (vnis.size() > COUNT) {
-      throw new IllegalArgumentException("a host has conntrack zones for " + COUNT + " networks");
+    if (vnis.size() > KernelIds.ZONES) {
+      throw new IllegalArgumentException(
+          "a host has conntrack zones for " + KernelIds.ZONES + " networks");
     }
     SortedMap<Integer, Integer> zones = new TreeMap<>();
     BitSet taken = new BitSet();
     List<Integer> displaced = new ArrayList<>();
     for (int vni : new TreeSet<>(vnis)) {
-      if (taken.get(vni % COUNT)) {
+      if (taken.get(vni % KernelIds.ZONES)) {
         displaced.add(vni);
       } else {
-        taken.set(vni % COUNT);
-        zones.put(vni, FIRST + vni % COUNT);
+        taken.set(vni % KernelIds.ZONES);
+        zones.put(vni, KernelIds.FIRST_ZONE + vni % KernelIds.ZONES);
       }
     }
     for (int vni : displaced) {
-      int slot = (vni + vni / COUNT * STRIDE) % COUNT;
+      int slot = (vni + vni / KernelIds.ZONES * STRIDE) % KernelIds.ZONES;
       while (taken.get(slot)) {
-        slot = (slot + 1) % COUNT;
+        slot = (slot + 1) % KernelIds.ZONES;
       }
       taken.set(slot);
-      zones.put(vni, FIRST + slot);
+      zones.put(vni, KernelIds.FIRST_ZONE + slot);
     }
     return zones;
   }

@@ -128,6 +128,16 @@ public record DesiredState(
             localVtep, networks, tunnels, settled, policy, formerKeys, next, services);
   }
 
+  /** Empty if the network has no services, or they are not known yet. */
+  public Optional<ServiceNetwork> servicesOf(int vni) {
+    return services.orElse(List.of()).stream().filter(own -> own.vni() == vni).findFirst();
+  }
+
+  /** Whether destination NAT may send a frame back to the port that it came from. */
+  public boolean hairpin(DesiredNetwork network) {
+    return network.routing().hairpin() || servicesOf(network.vni()).isPresent();
+  }
+
   /** Whether an entry that leads to this host goes when nothing here asks for it. */
   public boolean isSettled(InetAddress vtep) {
     return settled.contains(vtep);

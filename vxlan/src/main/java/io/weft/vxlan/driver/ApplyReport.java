@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.reconcile.ReconcileReport;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +26,15 @@ public record ApplyReport(
     Map<InetAddress, Set<Integer>> lostKeys,
     Set<InetAddress> keysPending) {
   public static final ApplyReport UNCHANGED = new ApplyReport(List.of(), List.of());
+
+  public static ApplyReport of(ReconcileReport report) {
+    List<ApplyFailure> failures = new ArrayList<>();
+    report.plan().conflicts().forEach(c -> failures.add(new ApplyFailure(c.device(), c.text())));
+    report
+        .failures()
+        .forEach(f -> failures.add(new ApplyFailure(f.change().device(), f.toString())));
+    return new ApplyReport(report.found(), report.damage(), failures);
+  }
 
   /** Reports drift that was repaired. */
   public static ApplyReport repaired(List<String> damage) {

@@ -1,13 +1,15 @@
 package io.weft.vxlan.driver;
 
 import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.kernel.PolicyRouting;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmProbe;
+import java.net.Inet6Address;
 import java.util.Optional;
 
 /** What the {@code kernel} driver needs besides plain ESP. Probing leaves nothing behind. */
@@ -23,8 +25,9 @@ final class KernelFeatures {
         return Optional.of("ESP in UDP for the underlay's IP version");
       }
     }
-    try (PolicyRouting routing = new PolicyRouting()) {
-      if (!routing.isSupported(config.local())) {
+    try (Kernel kernel = LinuxKernel.open()) {
+      boolean ipv6 = config.local() instanceof Inet6Address;
+      if (kernel.rules().stream().noneMatch(rule -> rule.to().isIpv6() == ipv6)) {
         return Optional.of("policy routing");
       }
     }

@@ -4,6 +4,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.hold.KernelHold;
+import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.LinuxNftables;
@@ -114,7 +115,7 @@ final class KernelForwarding implements AutoCloseable {
     try {
       List<String> repaired = host.call(change);
       return new ApplyReport(repaired, repaired, List.of());
-    } catch (LibcException | NetlinkException e) {
+    } catch (LibcException | NetlinkException | KernelException e) {
       return new ApplyReport(
           List.of(), List.of(new ApplyFailure(null, failure.formatted(e.getMessage()))));
     }

@@ -18,6 +18,11 @@ public interface Manager {
     return true;
   }
 
+  /** Whether it has deferred work, which is not a failure, to a later {@link Scope#DRIFT} pass. */
+  default boolean hasBacklog() {
+    return false;
+  }
+
   /** The part of the state that later managers may apply, given this one's result. */
   default DesiredState admit(DesiredState desired, ApplyReport result) {
     return desired;

@@ -71,7 +71,7 @@ public final class Managers {
 
   /** Whether the last pass left work undone. */
   public boolean needsRetry() {
-    return !owed.isEmpty();
+    return !owed.isEmpty() || managers.stream().anyMatch(Manager::hasBacklog);
   }
 
   /** Why each failing manager that is not critical failed, by name. Thread-safe. */

@@ -16,8 +16,6 @@ import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -60,12 +58,7 @@ final class NetworkApplier implements AutoCloseable {
           .forEach(
               change -> LOG.debug("event=kernel-change cause={} change=\"{}\"", cause, change));
     }
-    List<ApplyFailure> failures = new ArrayList<>();
-    report.plan().conflicts().forEach(c -> failures.add(new ApplyFailure(c.device(), c.text())));
-    report
-        .failures()
-        .forEach(f -> failures.add(new ApplyFailure(f.change().device(), f.toString())));
-    return new ApplyReport(report.found(), report.damage(), failures);
+    return ApplyReport.of(report);
   }
 
   /** Deletes VXLAN devices of a former run, when they cannot be adopted. */

@@ -1,35 +1,81 @@
 package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
-import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.kernel.PolicyRouting;
-import java.io.UncheckedIOException;
+import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RouteReconciler;
+import io.weft.vxlan.kernel.Sysctl;
 import java.net.InetAddress;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Puts the gateways' addresses on their bridges, and takes those of former gateways off. */
-final class GatewayBridges {
+/**
+ * Manages the gateways' MACs, addresses and routes, on the bridges that {@link HostAccess} guards.
+ */
+public final class GatewayBridges implements Manager {
   private static final int LINK_LOCAL_LENGTH = 64;
 
   private final Kernel host;
-  private final Set<String> exposedRoutes = new HashSet<>();
+  private final HostAccess access;
+  private @Nullable List<GatewayRules> applied;
 
-  GatewayBridges(Kernel host) {
+  /** False once no bridge has routes, since looking for them walks every routing table. */
+  private boolean mayHaveRoutes = true;
+
+  public GatewayBridges(Kernel host, HostAccess access) {
     this.host = host;
+    this.access = access;
   }
 
-  /** Call it while the rules still guard the bridges. */
-  void removeStale(List<GatewayRules> gateways, HostLinks links) {
+  @Override
+  public String name() {
+    return "gateways";
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    List<GatewayRules> gateways = access.guarded();
+    if (scope == Scope.CHANGES && gateways.equals(applied)) {
+      return ApplyReport.UNCHANGED;
+    }
+    applied = gateways;
+    List<ApplyFailure> failures = new ArrayList<>();
+    for (GatewayRules rules : gateways) {
+      try {
+        configure(rules);
+      } catch (KernelException e) {
+        failures.add(rules.failure(e));
+      }
+    }
+    try {
+      route(desired, gateways);
+    } catch (KernelException e) {
+      gateways.forEach(rules -> failures.add(rules.failure(e)));
+      if (gateways.isEmpty()) {
+        failures.add(new ApplyFailure(null, "cannot withdraw exported blocks: " + e.getMessage()));
+      }
+    }
+    return ApplyReport.UNCHANGED.and(failures);
+  }
+
+  /** Removes the addresses of former gateways. Call it while the rules still guard the bridges. */
+  static void removeStale(Kernel host, List<GatewayRules> gateways, HostLinks links) {
     List<InterfaceAddress> wanted = gateways.stream().flatMap(GatewayBridges::addresses).toList();
     for (InterfaceAddress address : links.addresses()) {
       String bridge = address.device();
@@ -43,37 +89,45 @@ final class GatewayBridges {
     }
   }
 
-  /** Call it once the rules guard the bridge. */
-  void configure(GatewayRules rules, HostLinks links) {
+  private void configure(GatewayRules rules) {
     String bridge = DeviceNames.bridge(rules.vni());
-    DesiredGateway gateway = rules.gateway();
-    if (host.link(bridge).filter(link -> !gateway.mac().equals(link.mac())).isPresent()) {
-      host.change(new KernelChange.SetMac(bridge, gateway.mac()));
+    MacAddress mac = rules.gateway().mac();
+    if (host.link(bridge).filter(link -> !mac.equals(link.mac())).isPresent()) {
+      host.change(new KernelChange.SetMac(bridge, mac));
     }
-    List<InterfaceAddress> missing =
-        addresses(rules).filter(a -> !links.addresses().contains(a)).toList();
-    if (!missing.isEmpty()) {
-      tune(bridge);
-      missing.forEach(a -> host.change(new KernelChange.PutAddress(bridge, a.prefix())));
-      exposedRoutes.clear();
-    }
-    for (LinkState link : links.exposed()) {
-      if (link.name().equals(DeviceNames.exposed(rules.vni()))) {
-        links.addressesOf(link).forEach(own -> preferBridge(rules, link, own));
-      }
-    }
+    List<InterfaceAddress> present = host.addresses();
+    addresses(rules)
+        .filter(address -> !present.contains(address))
+        .forEach(address -> host.change(new KernelChange.PutAddress(bridge, address.prefix())));
   }
 
-  private static void tune(String bridge) {
-    try {
-      new Sysctl(true, bridge, "accept_ra").set(false);
-      new Sysctl(true, bridge, "disable_ipv6").set(false);
-      new Sysctl(false, bridge, "rp_filter").set(false);
-      new Sysctl(false, bridge, "arp_ignore").set(true);
-      new Sysctl(false, bridge, "arp_announce").write(2);
-      new Sysctl(false, bridge, "send_redirects").set(false);
-    } catch (UncheckedIOException _) {
-      // /proc/sys is read-only, so the bridge was not hardened either.
+  private void route(DesiredState desired, List<GatewayRules> gateways) {
+    // A gateway whose rules failed keeps the routes that it has.
+    Set<String> unguarded = new TreeSet<>();
+    desired.networks().stream()
+        .filter(network -> network.routing().gateway() != null)
+        .forEach(network -> unguarded.add(network.bridgeName()));
+    RouteReconciler routes = new RouteReconciler();
+    for (GatewayRules rules : gateways) {
+      String bridge = DeviceNames.bridge(rules.vni());
+      unguarded.remove(bridge);
+      for (IpPrefix block : rules.gateway().blocks()) {
+        routes.add(
+            new Route(block, null, bridge).in(rules.gateway().exportTable(), Route.PROTOCOL));
+      }
+      access.links().addresses().stream()
+          .filter(own -> own.device().equals(DeviceNames.exposed(rules.vni())))
+          .forEach(own -> preferBridge(rules, own, routes));
+    }
+    mayHaveRoutes |= !routes.isEmpty();
+    if (mayHaveRoutes) {
+      List<Route> owned =
+          host.routes().stream()
+              .filter(route -> DeviceNames.vniOfBridge(route.device()).isPresent())
+              .filter(route -> !unguarded.contains(route.device()))
+              .toList();
+      routes.apply(host, owned, List.of());
+      mayHaveRoutes = !routes.isEmpty() || !unguarded.isEmpty();
     }
   }
 
@@ -81,22 +135,18 @@ final class GatewayBridges {
    * An exposed network has a second route to the subnet, which must not carry routed traffic. Two
    * halves outrank it, and keep the exposed address as the source of the host's own connections.
    */
-  private void preferBridge(GatewayRules rules, LinkState exposed, InetAddress own) {
-    String key = exposed.index() + " " + own;
-    if (exposedRoutes.contains(key)) {
-      return;
-    }
-    new Sysctl(false, exposed.name(), "rp_filter").write(2);
-    try (PolicyRouting routing = new PolicyRouting()) {
-      for (IpPrefix subnet : rules.gateway().subnets()) {
-        if (subnet.contains(IpAddress.of(own))) {
-          for (IpAddress end : List.of(subnet.base(), subnet.last())) {
-            routing.putWithSource(IpPrefix.around(end, subnet.length() + 1), rules.bridge(), own);
-          }
+  private void preferBridge(GatewayRules rules, InterfaceAddress exposed, RouteReconciler routes) {
+    host.ensure(new Sysctl(false, exposed.device(), "rp_filter"), 2);
+    String bridge = DeviceNames.bridge(rules.vni());
+    InetAddress source = exposed.prefix().address();
+    for (IpPrefix subnet : rules.gateway().subnets()) {
+      if (subnet.contains(exposed.prefix().ip())) {
+        for (IpAddress end : List.of(subnet.base(), subnet.last())) {
+          IpPrefix half = IpPrefix.around(end, subnet.length() + 1);
+          routes.add(new Route(half, null, bridge, 0, Route.MAIN_TABLE, Route.PROTOCOL, source));
         }
       }
     }
-    exposedRoutes.add(key);
   }
 
   private static Stream<InterfaceAddress> addresses(GatewayRules rules) {

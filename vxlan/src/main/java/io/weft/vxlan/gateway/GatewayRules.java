@@ -11,6 +11,7 @@ import static io.weft.vxlan.gateway.AccessRules.drop;
 
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Ruleset;
 import java.util.List;
@@ -150,5 +151,13 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
   private static void acceptReplies(Ruleset table, String chain) {
     table.rule(chain).reply().accept();
     table.rule(chain).related().accept();
+  }
+
+  /** Names the gateway as its endpoint's port would be, so that the waiting request fails. */
+  ApplyFailure failure(RuntimeException cause) {
+    return new ApplyFailure(
+        DeviceNames.port(gateway.endpointId()),
+        "cannot configure the gateway on %s: %s"
+            .formatted(DeviceNames.bridge(vni), cause.getMessage()));
   }
 }

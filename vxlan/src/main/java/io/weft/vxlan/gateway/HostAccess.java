@@ -8,23 +8,19 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
-import io.weft.vxlan.driver.BridgeFirewall;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
-import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.netlink.NetlinkException;
+import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableReconciler;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,55 +28,53 @@ import org.jspecify.annotations.Nullable;
  * exposed networks. It reads the last two from the kernel, so the settings survive a restart of the
  * agent and go with their last user. Call it from one thread, in the host's network namespace.
  */
-public final class HostAccess implements Manager, AutoCloseable {
+public final class HostAccess implements Manager {
   private static final String TABLE = "weft-access";
-  private static final ApplyReport UNCHANGED = new ApplyReport(List.of(), List.of());
 
   private final Kernel host;
   private final int vxlanPort;
+  private final ForwardingState state;
   private final Forwarding forwarding;
   private final TableReconciler table;
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
   private HostLinks known = new HostLinks(swept, List.of());
-  private @Nullable AccessRules written;
-  private @Nullable DesiredState last;
-  private final Iptables linkRules = new Iptables(BridgeFirewall::forGateway);
-  private final Iptables bridgeRules = new Iptables(BridgeFirewall::forRoutedBridges);
-  private final GatewayBridges bridges;
-  private final ExportedBlocks exported = new ExportedBlocks();
-  private @Nullable List<DesiredNetwork> networks;
+
+  /** Null before the first plan, while the previous agent's gateways are unknown. */
+  private @Nullable List<GatewayRules> gateways;
+
+  private List<GatewayRules> guarded = List.of();
 
   /** Nothing is in use or left over, so reconciling is free. */
   private boolean idle;
 
-  /** The state file should last until the next boot. */
-  public HostAccess(Kernel host, int vxlanPort, Path stateFile) {
+  public HostAccess(Kernel host, int vxlanPort, ForwardingState state) {
     this.host = host;
-    table = new TableReconciler(host.nftables(), Table.inet(TABLE));
     this.vxlanPort = vxlanPort;
-    this.forwarding = new Forwarding(stateFile);
-    this.bridges = new GatewayBridges(host);
-  }
-
-  /**
-   * Takes the gateways for the next {@link #reconcile}, which does nothing before the first plan.
-   */
-  public void plan(List<DesiredNetwork> planned) {
-    networks = planned;
-    idle &= planned.stream().allMatch(network -> network.routing().gateway() == null);
+    this.state = state;
+    forwarding = new Forwarding(host, state);
+    table = new TableReconciler(host.nftables(), Table.inet(TABLE));
   }
 
   @Override
   public String name() {
-    return "gateways";
+    return "access";
   }
 
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
-    boolean same = scope == Scope.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
-    last = desired;
-    plan(desired.networks());
-    return same ? UNCHANGED : reconcile();
+    List<GatewayRules> before = gateways;
+    gateways = gatewaysOf(desired);
+    idle &= gateways.isEmpty();
+    return scope == Scope.CHANGES && gateways.equals(before) ? ApplyReport.UNCHANGED : reconcile();
+  }
+
+  /** The gateways whose rules are in force. Only their bridges may be opened to the host. */
+  List<GatewayRules> guarded() {
+    return guarded;
+  }
+
+  HostLinks links() {
+    return known;
   }
 
   /** Whether this host can route IPv6 without Weft changing its global settings. */
@@ -92,7 +86,7 @@ public final class HostAccess implements Manager, AutoCloseable {
   public void addDefaultRoute(String endpointId, Path netns, int mtu, boolean ipv6) {
     idle = false;
     GatewayLink.create(host, endpointId, netns, mtu, ipv6);
-    apply();
+    configure();
     host.change(new KernelChange.SetUp(DeviceNames.gateway(endpointId), true));
   }
 
@@ -108,95 +102,59 @@ public final class HostAccess implements Manager, AutoCloseable {
       }
     }
     idle = false;
-    apply();
+    configure();
   }
 
   /** Repairs what others have changed, and removes what is no longer used. */
   public ApplyReport reconcile() {
-    if (idle || networks == null) {
-      return UNCHANGED;
+    if (idle || gateways == null) {
+      return ApplyReport.UNCHANGED;
     }
     try {
-      ApplyReport report = apply();
-      exported.apply(gateways());
-      return report;
+      return configure();
     } catch (RuntimeException e) {
-      List<ApplyFailure> failures = gateways().stream().map(rules -> failure(rules, e)).toList();
-      return UNCHANGED.and(
-          failures.isEmpty()
+      return ApplyReport.UNCHANGED.and(
+          gateways.isEmpty()
               ? List.of(new ApplyFailure(null, "cannot configure host access: " + e.getMessage()))
-              : failures);
+              : gateways.stream().map(rules -> rules.failure(e)).toList());
     }
   }
 
-  /** Names the gateway as its endpoint's port would be, so that the waiting request fails. */
-  private static ApplyFailure failure(GatewayRules rules, RuntimeException cause) {
-    return new ApplyFailure(
-        DeviceNames.port(rules.gateway().endpointId()),
-        "cannot configure the gateway on %s: %s"
-            .formatted(DeviceNames.bridge(rules.vni()), cause.getMessage()));
-  }
-
-  private List<ApplyFailure> configure(List<GatewayRules> routed, HostLinks links) {
-    List<ApplyFailure> failures = new ArrayList<>();
-    for (GatewayRules rules : routed) {
-      try {
-        bridges.configure(rules, links);
-      } catch (KernelException | NetlinkException | UncheckedIOException e) {
-        failures.add(failure(rules, e));
-      }
+  private ApplyReport configure() {
+    List<GatewayRules> routed = gateways;
+    if (routed == null) {
+      return ApplyReport.UNCHANGED;
     }
-    return failures;
-  }
-
-  private ApplyReport apply() {
-    if (networks == null) {
-      return UNCHANGED; // the previous agent's gateways are not known yet
-    }
+    guarded = List.of();
     HostLinks links = readWithoutOrphans();
-    List<GatewayRules> routed = gateways();
-
-    bridges.removeStale(routed, links);
-    boolean gateway = !links.gateways().isEmpty();
-    boolean forwards = gateway || !routed.isEmpty();
-    boolean leftOver = written == null && forwarding.inUse();
-    if (!gateway) {
-      linkRules.remove(leftOver);
-    }
-    if (routed.isEmpty()) {
-      bridgeRules.remove(leftOver);
-    }
+    GatewayBridges.removeStale(host, routed, links);
+    boolean forwards = !links.gateways().isEmpty() || !routed.isEmpty();
     if (!forwards) {
-      forwarding.stopWatching();
+      state.accept(false, false); // before the state file goes
     }
     List<Boolean> families = families(links, routed);
     List<Sysctl> owned =
         forwarding.claim(forwards ? neededForwarding(links, families) : List.of(), forwards);
     if (!forwards && links.exposed().isEmpty()) {
       table.remove();
-      written = null;
       idle = true;
-      return UNCHANGED;
+      return ApplyReport.UNCHANGED;
     }
     List<String> repaired = new ArrayList<>();
     AccessRules rules = rules(links, owned, routed);
     if (table.apply(rules, rules::fill)) {
       repaired.add("the table " + TABLE + " was changed or removed");
     }
-    written = rules;
-    owned.forEach(sysctl -> sysctl.set(true));
-    List<ApplyFailure> failures = configure(routed, links);
-    if (forwards) {
-      List<LinkState> own = new ArrayList<>(links.gateways());
-      routed.forEach(bridge -> host.link(DeviceNames.bridge(bridge.vni())).ifPresent(own::add));
-      forwarding.enableOnGateways(own, families);
-    }
-    links.exposed().forEach(HostAccess::configureExposed);
-    ApplyReport accepted =
-        (gateway ? linkRules.apply() : UNCHANGED)
-            .and(routed.isEmpty() ? UNCHANGED : bridgeRules.apply());
+    guarded = routed;
+    owned.forEach(sysctl -> host.ensure(sysctl, 1));
+    List<String> own = new ArrayList<>();
+    links.gateways().forEach(link -> own.add(link.name()));
+    routed.forEach(bridge -> own.add(DeviceNames.bridge(bridge.vni())));
+    forwarding.enableOnGateways(own, families);
+    links.exposed().forEach(this::configureExposed);
+    ApplyReport accepted = state.accept(!links.gateways().isEmpty(), !routed.isEmpty());
     repaired.addAll(accepted.damage());
-    return new ApplyReport(repaired, repaired, accepted.failures()).and(failures);
+    return ApplyReport.repaired(repaired).and(accepted.failures());
   }
 
   /** Deletes the gateway links of detached endpoints. */
@@ -221,9 +179,9 @@ public final class HostAccess implements Manager, AutoCloseable {
     return known;
   }
 
-  private List<GatewayRules> gateways() {
+  private List<GatewayRules> gatewaysOf(DesiredState desired) {
     List<GatewayRules> found = new ArrayList<>();
-    for (DesiredNetwork network : Objects.requireNonNull(networks)) {
+    for (DesiredNetwork network : desired.networks()) {
       DesiredGateway gateway = network.routing().gateway();
       if (gateway != null) {
         host.link(network.bridgeName())
@@ -272,20 +230,12 @@ public final class HostAccess implements Manager, AutoCloseable {
         vxlanPort);
   }
 
-  private static void configureExposed(LinkState link) {
+  private void configureExposed(LinkState link) {
     // The bridge would answer ARP requests for the host's address with its own MAC.
     String bridge = DeviceNames.bridge(DeviceNames.vniOfExposed(link.name()).orElseThrow());
-    new Sysctl(false, bridge, "arp_ignore").set(true);
-    new Sysctl(false, link.name(), "arp_ignore").set(true);
+    host.ensure(new Sysctl(false, bridge, "arp_ignore"), 1);
+    host.ensure(new Sysctl(false, link.name(), "arp_ignore"), 1);
     // An endpoint must not become the host's router.
-    new Sysctl(true, link.name(), "accept_ra").set(false);
-  }
-
-  /** Stops watching iptables; the kernel's settings stay. */
-  @Override
-  public void close() {
-    forwarding.stopWatching();
-    linkRules.close();
-    bridgeRules.close();
+    host.ensure(new Sysctl(true, link.name(), "accept_ra"), 0);
   }
 }

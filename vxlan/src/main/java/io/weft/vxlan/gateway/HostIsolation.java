@@ -1,6 +1,15 @@
 package io.weft.vxlan.gateway;
 
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.NamedSet;
@@ -11,13 +20,15 @@ import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableCounters;
 import io.weft.vxlan.nftables.TableReconciler;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps overlay frames out of the host's own stack, and limits what each endpoint floods. The rules
  * match by name, so they cover a device from its first frame, and they outlive the agent. Call it
  * from one thread, in the host's network namespace.
  */
-public final class HostIsolation {
+public final class HostIsolation implements Manager {
+  public static final String NAME = "isolation";
 
   public static final String TABLE = "weft-host";
 
@@ -52,12 +63,46 @@ public final class HostIsolation {
   private final TableReconciler bridge;
   private final TableReconciler inet;
   private final int floodLimit;
+  private boolean installed;
+  private @Nullable RuntimeException unsupported;
 
   /** Allows each endpoint this many flooded frames per second; 0 for any number. */
   public HostIsolation(Nftables nftables, int floodLimit) {
     bridge = new TableReconciler(nftables, Table.bridge(TABLE));
     inet = new TableReconciler(nftables, Table.inet(TABLE));
     this.floodLimit = floodLimit;
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean critical() {
+    return false;
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    if (!installed && unsupported != null && scope != Scope.RESYNC) {
+      throw unsupported; // a kernel that lacks a module runs modprobe at each attempt
+    }
+    try {
+      boolean repaired =
+          reconcile(
+              desired.networks().stream()
+                  .filter(DesiredNetwork::floodAndLearn)
+                  .map(DesiredNetwork::vxlanName)
+                  .toList());
+      installed = true;
+      return repaired
+          ? ApplyReport.repaired(List.of("the table " + TABLE + " was modified or deleted"))
+          : ApplyReport.UNCHANGED;
+    } catch (LibcException | NetlinkException e) {
+      unsupported = e;
+      throw e;
+    }
   }
 
   /**
@@ -127,20 +172,6 @@ public final class HostIsolation {
     }
   }
 
-  /** A second barrier on a bridge, for the time after a firewall flush. */
-  public static void harden(String bridge, boolean keepIpv6) {
-    new Sysctl(true, bridge, "accept_ra").set(false);
-    int vni = DeviceNames.vniOfBridge(bridge).orElseThrow();
-    boolean balances = new Sysctl(false, DeviceNames.SERVICES + vni, "forwarding").exists();
-    if (!balances && !keepIpv6) { // services need an IPv6 route on the bridge
-      new Sysctl(true, bridge, "disable_ipv6").set(true);
-    }
-    new Sysctl(false, bridge, "route_localnet").set(false);
-    // With no address on the bridge, these two reject everything.
-    new Sysctl(false, bridge, "rp_filter").set(true);
-    new Sysctl(false, bridge, "arp_filter").set(true);
-  }
-
   /** Frames dropped by the flood limit since the table was created. */
   public static long floodDrops() {
     return TableCounters.read(Table.bridge(TABLE)).getOrDefault(FLOOD_DROPS, 0L);
@@ -150,6 +181,8 @@ public final class HostIsolation {
   public static void remove() {
     LinuxNftables.remove(Table.bridge(TABLE));
     LinuxNftables.remove(Table.inet(TABLE));
-    ReversePaths.remove();
+    try (Kernel kernel = LinuxKernel.open()) {
+      new ReversePaths(kernel).apply(List.of());
+    }
   }
 }

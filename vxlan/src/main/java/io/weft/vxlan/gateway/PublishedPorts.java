@@ -4,6 +4,9 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.RuleWriter;
@@ -39,7 +42,9 @@ public final class PublishedPorts {
   /** The host must have a gateway on the endpoint's network. */
   public static void publish(
       String endpointId, int vni, List<IpPrefix> addresses, List<Mapping> mappings) {
-    new Sysctl(false, DeviceNames.bridge(vni), "route_localnet").set(true);
+    try (Kernel host = LinuxKernel.open()) {
+      host.ensure(new Sysctl(false, DeviceNames.bridge(vni), "route_localnet"), 1);
+    }
     LinuxNftables.write(
         Table.inet(table(endpointId)),
         table -> {

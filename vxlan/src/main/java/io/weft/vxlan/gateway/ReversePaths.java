@@ -1,24 +1,26 @@
 package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.kernel.MarkRoutes;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RouteReconciler;
+import io.weft.vxlan.kernel.RoutingRule;
+import io.weft.vxlan.netlink.NetlinkException;
 import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.LinuxNftables;
-import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.nftables.TableReconciler;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Gets bridged IPv6 through firewalld's reverse path filter. Under br_netfilter, that wants a route
  * to the sender through the bridge, which the host must not otherwise have. So only a mark selects
  * the route, and a packet has the mark only within firewalld's chain. Weft checks sources itself.
- * Call it from one thread, in the host's network namespace.
  */
-public final class ReversePaths {
+final class ReversePaths {
   private static final String TABLE = "weft-rpfilter";
   private static final String MARK = "mark";
   private static final String UNMARK = "unmark";
@@ -26,36 +28,56 @@ public final class ReversePaths {
   private static final int FIREWALLD_PRIORITY = 10;
   private static final int ALL_BITS = -1;
 
+  private final Kernel host;
   private final TableReconciler table;
-  private List<Integer> written = List.of();
+  private boolean needed;
   private boolean clean;
 
-  public ReversePaths(Nftables nftables) {
-    table = new TableReconciler(nftables, Table.inet(TABLE));
+  ReversePaths(Kernel host) {
+    this.host = host;
+    table = new TableReconciler(host.nftables(), Table.inet(TABLE));
   }
 
-  /** Serves these IPv6 networks, once firewalld runs. */
-  public void reconcile(List<Integer> vnis) {
-    // Once written, the rules stay through firewalld's restarts.
-    if (vnis.isEmpty() || (written.isEmpty() && !Table.all().contains(Table.inet("firewalld")))) {
-      written = List.of();
-      if (!clean) {
-        remove();
-        clean = true;
-      }
+  /** Whether firewalld has been seen. The rules then stay through its restarts. */
+  boolean isNeeded() {
+    try {
+      needed = needed || host.nftables().list(Table.inet("firewalld")).isPresent();
+    } catch (LibcException | NetlinkException _) {
+      // Without nf_tables, the sysctls matter all the more.
+    }
+    return needed;
+  }
+
+  /** Serves these networks and no others. Their bridges must have IPv6 enabled. */
+  void apply(List<Integer> vnis) {
+    if (vnis.isEmpty() && clean) {
       return;
     }
     clean = false;
-    table.apply(vnis, rules -> fill(rules, vnis));
-    written = vnis;
-    vnis.forEach(vni -> new Sysctl(true, DeviceNames.bridge(vni), "disable_ipv6").set(false));
-    MarkRoutes.apply(
-        vnis.stream().collect(Collectors.toMap(MarkRoutes::mark, DeviceNames::bridge)));
-  }
-
-  /** Whether this network's bridge has a route, and so needs IPv6 enabled. */
-  public boolean serves(int vni) {
-    return written.contains(vni);
+    if (vnis.isEmpty()) {
+      table.remove();
+    } else {
+      table.apply(vnis, rules -> fill(rules, vnis));
+    }
+    int priority = KernelIds.HOST_RULE_REVERSE_PATHS;
+    RouteReconciler routes = new RouteReconciler();
+    for (int vni : vnis) {
+      int mark = KernelIds.reversePath(vni);
+      Route route = new Route(Route.anywhere(true), null, DeviceNames.bridge(vni), priority);
+      routes.add(route.in(mark, Route.PROTECTED));
+      routes.add(RoutingRule.marked(priority, mark, true, mark));
+    }
+    List<RoutingRule> rules =
+        host.rules().stream()
+            .filter(rule -> rule.priority() == priority && KernelIds.isReversePath(rule.table()))
+            .toList();
+    List<Route> owned =
+        rules.stream()
+            .flatMap(rule -> host.routes(rule.table()).stream())
+            .filter(route -> route.protocol() == Route.PROTECTED)
+            .toList();
+    routes.apply(host, owned, rules);
+    clean = vnis.isEmpty();
   }
 
   private static void fill(Ruleset change, List<Integer> vnis) {
@@ -66,7 +88,7 @@ public final class ReversePaths {
     change.rule(UNMARK).is(Field.MARK, 0).accept();
     for (int vni : vnis) {
       String bridge = DeviceNames.bridge(vni) + '\0';
-      int mark = MarkRoutes.mark(vni);
+      int mark = KernelIds.reversePath(vni);
       change
           .rule(MARK)
           .inByName(bridge)
@@ -76,10 +98,5 @@ public final class ReversePaths {
           .accept();
       change.rule(UNMARK).inByName(bridge).is(Field.MARK, mark).setMark(ALL_BITS, 0).accept();
     }
-  }
-
-  static void remove() {
-    LinuxNftables.remove(Table.inet(TABLE));
-    MarkRoutes.remove();
   }
 }

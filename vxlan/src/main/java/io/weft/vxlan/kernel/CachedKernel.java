@@ -3,18 +3,22 @@ package io.weft.vxlan.kernel;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkMessage;
 import io.weft.vxlan.netlink.NetlinkNews;
 import io.weft.vxlan.netlink.NetlinkSocket;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.nftables.Nftables;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,7 @@ public final class CachedKernel implements Kernel {
   private final Map<Integer, String> names = new HashMap<>();
   private final Map<Integer, Set<IpPrefix>> addresses = new TreeMap<>();
   private final Set<Integer> staleLinks = new LinkedHashSet<>();
+  private final Map<Integer, Map<Sysctl, OptionalInt>> forwarding = new HashMap<>();
   private final EntryCache entries = new EntryCache(names);
   private PersistentMap<String, LinkState> links = PersistentMap.empty();
   private @Nullable List<InterfaceAddress> addressList;
@@ -47,7 +52,7 @@ public final class CachedKernel implements Kernel {
     this.withEntries = withEntries;
     kernel = LinuxKernel.open();
     try {
-      int groups = NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES;
+      int groups = NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES | NetlinkWatch.NETCONF;
       notifications =
           new NetlinkNews(
               Netlink.PROTOCOL_ROUTE, groups | (withEntries ? NetlinkWatch.NEIGHBOURS : 0));
@@ -122,6 +127,42 @@ public final class CachedKernel implements Kernel {
     return kernel.routes();
   }
 
+  @Override
+  public List<Route> routes(int table) {
+    return kernel.routes(table);
+  }
+
+  @Override
+  public List<RoutingRule> rules() {
+    return kernel.rules();
+  }
+
+  @Override
+  public Map<InetAddress, MacAddress> neighbours(LinkState link) {
+    return kernel.neighbours(link);
+  }
+
+  /** Forwarding, which each gateway link needs, is cached as of the last {@link #snapshot}. */
+  @Override
+  public OptionalInt sysctl(Sysctl sysctl) {
+    LinkState link = links.get(sysctl.device());
+    return link == null || !sysctl.name().endsWith("forwarding")
+        ? kernel.sysctl(sysctl)
+        : forwarding
+            .computeIfAbsent(link.index(), _ -> new HashMap<>())
+            .computeIfAbsent(sysctl, kernel::sysctl);
+  }
+
+  @Override
+  public OptionalLong namespaceId(String path) {
+    return kernel.namespaceId(path);
+  }
+
+  @Override
+  public Kernel enter(String path) {
+    return kernel.enter(path);
+  }
+
   /** Works in batches, so that its own notifications do not overflow the socket. */
   @Override
   public List<ChangeFailure> apply(List<? extends KernelChange> changes) {
@@ -157,6 +198,7 @@ public final class CachedKernel implements Kernel {
         LinkState link = links.get(change.device());
         if (link != null) {
           staleLinks.add(link.index());
+          forwarding.remove(link.index());
         }
       }
     }
@@ -184,8 +226,18 @@ public final class CachedKernel implements Kernel {
             staleLinks.add(LinkCodec.index(message));
         case Rtnetlink.RTM_NEWADDR, Rtnetlink.RTM_DELADDR -> addressChanged(message);
         case Rtnetlink.RTM_NEWNEIGH, Rtnetlink.RTM_DELNEIGH -> entries.notified(message);
+        case Rtnetlink.RTM_NEWNETCONF, Rtnetlink.RTM_DELNETCONF -> netconfChanged(message);
         default -> {}
       }
+    }
+  }
+
+  private void netconfChanged(NetlinkMessage message) {
+    int index = message.attributes(Rtnetlink.NETCONFMSG_BYTES).u32(Rtnetlink.NETCONFA_IFINDEX, -1);
+    if (index < 0) {
+      forwarding.clear(); // a global switch
+    } else {
+      forwarding.remove(index);
     }
   }
 
@@ -231,6 +283,7 @@ public final class CachedKernel implements Kernel {
     LOG.debug("event=kernel-dump cause={}", dumpCause);
     staleLinks.clear();
     names.clear();
+    forwarding.clear();
     addresses.clear();
     addressList = null;
     entries.clear();

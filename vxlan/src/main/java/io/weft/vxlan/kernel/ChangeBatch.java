@@ -12,19 +12,19 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * One run of changes over a socket. Changes wait until a device's number must be looked up that an
- * earlier change may have made or unmade; then what waits is sent in one datagram. Numbers are
- * looked up once a run and forgotten after: between runs anybody may recreate a device.
+ * Sends changes in as few datagrams as possible. It flushes before it looks up an interface index,
+ * and caches indexes for one batch only, since anyone may recreate a device.
  */
 final class ChangeBatch {
 
   /** A request that waits, and the change it belongs to. */
   private record Pending(KernelChange change, MessageWriter request, Leniency leniency) {}
 
-  /** Which refusals are none. */
+  /** Which errors count as success. */
   private enum Leniency {
     NONE,
     ABSENT,
+    EXISTS,
     NO_IPV6
   }
 
@@ -82,9 +82,14 @@ final class ChangeBatch {
       case KernelChange.RemoveAddress c ->
           indexed(change, index -> EntryCodec.removeAddress(index, c.prefix()), Leniency.ABSENT);
       case KernelChange.PutRoute c ->
-          indexed(change, index -> EntryCodec.putRoute(index, c.route()), Leniency.NONE);
+          indexed(change, index -> RouteCodec.route(true, index, c.route()), Leniency.NONE);
       case KernelChange.RemoveRoute c ->
-          indexed(change, index -> EntryCodec.removeRoute(index, c.route()), Leniency.ABSENT);
+          indexed(change, index -> RouteCodec.route(false, index, c.route()), Leniency.ABSENT);
+      case KernelChange.PutRule c -> add(change, RouteCodec.rule(true, c.rule()), Leniency.EXISTS);
+      case KernelChange.RemoveRule c ->
+          add(change, RouteCodec.rule(false, c.rule()), Leniency.ABSENT);
+      case KernelChange.SetSysctl c -> setSysctl(c);
+      case KernelChange.EnableArp _ -> add(change, LinkCodec.enableArp(device), Leniency.ABSENT);
       case KernelChange.PutNeighbour c ->
           indexed(
               change,
@@ -100,6 +105,15 @@ final class ChangeBatch {
           indexed(change, index -> EntryCodec.putBridgeFdb(index, c.mac()), Leniency.NONE);
       case KernelChange.RemoveBridgeFdb c ->
           indexed(change, index -> EntryCodec.removeBridgeFdb(index, c.mac()), Leniency.ABSENT);
+    }
+  }
+
+  private void setSysctl(KernelChange.SetSysctl change) {
+    flush();
+    try {
+      socket.runInNamespace(() -> change.sysctl().write(change.value()));
+    } catch (KernelException e) {
+      failures.add(new ChangeFailure(change, e));
     }
   }
 
@@ -176,6 +190,7 @@ final class ChangeBatch {
   private static boolean forgiven(NetlinkException refused, Leniency leniency) {
     return switch (leniency) {
       case NONE -> false;
+      case EXISTS -> refused.errno() == Errno.EEXIST;
       case ABSENT -> LinuxKernel.absent(refused);
       // A kernel without IPv6 makes itself no IPv6 addresses.
       case NO_IPV6 -> refused.errno() == Errno.EAFNOSUPPORT || refused.errno() == Errno.EOPNOTSUPP;

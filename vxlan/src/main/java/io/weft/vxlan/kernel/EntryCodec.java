@@ -2,7 +2,6 @@ package io.weft.vxlan.kernel;
 
 import static io.weft.vxlan.kernel.Rtnetlink.*;
 import static io.weft.vxlan.kernel.Rtnetlink.IFA_BROADCAST;
-import static io.weft.vxlan.kernel.Rtnetlink.RTA_PRIORITY;
 
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -15,16 +14,12 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Messages about what hangs on devices: neighbours and forwarding entries ({@code struct ndmsg}),
- * addresses ({@code struct ifaddrmsg}) and routes ({@code struct rtmsg}).
- */
+/** Neighbours and FDB entries ({@code struct ndmsg}), and addresses ({@code struct ifaddrmsg}). */
 final class EntryCodec {
 
   private static final int PUT = Netlink.ACK | Netlink.CREATE | Netlink.REPLACE;
 
   private static final int POINT_TO_POINT_LENGTH = 31;
-  private static final int DEFAULT_IPV6_METRIC = 1024;
 
   private EntryCodec() {}
 
@@ -198,64 +193,6 @@ final class EntryCodec {
     InetAddress ip = LinkCodec.address(local != null ? local : all.octets(IFA_ADDRESS));
     int length = Byte.toUnsignedInt(message.payload().get(1));
     return ip == null ? Optional.empty() : Optional.of(new IpPrefix(ip, length));
-  }
-
-  static MessageWriter dumpRoutes() {
-    return new MessageWriter(RTM_GETROUTE, Netlink.DUMP).zeros(RTMSG_BYTES);
-  }
-
-  static MessageWriter putRoute(int index, Route route) {
-    return route(RTM_NEWROUTE, PUT, index, route);
-  }
-
-  static MessageWriter removeRoute(int index, Route route) {
-    return route(RTM_DELROUTE, Netlink.ACK, index, route);
-  }
-
-  private static MessageWriter route(int type, int flags, int index, Route route) {
-    InetAddress via = route.via();
-    MessageWriter message =
-        new MessageWriter(type, flags)
-            .u8(family(route.destination().address()))
-            .u8(route.destination().length())
-            .u8(0)
-            .u8(0)
-            .u8(RT_TABLE_MAIN)
-            .u8(Route.PROTOCOL)
-            .u8(via == null ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE)
-            .u8(RTN_UNICAST)
-            .u32(via == null ? 0 : RTNH_F_ONLINK)
-            .attributeU32(RTA_PRIORITY, route.metric())
-            .attribute(RTA_DST, route.destination().address().getAddress())
-            .attributeU32(RTA_OIF, index);
-    return via == null ? message : message.attribute(RTA_GATEWAY, via.getAddress());
-  }
-
-  /** A route of Weft's in the main table; empty for any other. */
-  static Optional<Route> decodeRoute(NetlinkMessage message, Map<Integer, String> names) {
-    Attributes all = message.attributes(RTMSG_BYTES);
-    int family = message.payload().get(0);
-    int table = Byte.toUnsignedInt(message.payload().get(4));
-    int protocol = Byte.toUnsignedInt(message.payload().get(5));
-    String device = names.get(all.u32(RTA_OIF, 0));
-    boolean ip = family == AF_INET || family == AF_INET6;
-    if (!ip || table != RT_TABLE_MAIN || protocol != Route.PROTOCOL || device == null) {
-      return Optional.empty();
-    }
-    byte[] octets = all.octets(RTA_DST);
-    InetAddress to =
-        LinkCodec.address(octets != null ? octets : new byte[family == AF_INET6 ? 16 : 4]);
-    if (to == null) {
-      return Optional.empty();
-    }
-    int length = Byte.toUnsignedInt(message.payload().get(1));
-    int metric = all.u32(RTA_PRIORITY, 0);
-    return Optional.of(
-        new Route(
-            new IpPrefix(to, length),
-            LinkCodec.address(all.octets(RTA_GATEWAY)),
-            device,
-            family == AF_INET6 && metric == DEFAULT_IPV6_METRIC ? 0 : metric));
   }
 
   static int family(InetAddress address) {

@@ -1,13 +1,20 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.nftables.Nftables;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * The network configuration of one network namespace. Not safe for use by several threads at once.
  */
 public interface Kernel extends AutoCloseable {
+  /** The path of the calling thread's network namespace. */
+  String OWN_NAMESPACE = "/proc/thread-self/ns/net";
 
   /**
    * Dumps devices, forwarding databases and permanent neighbours.
@@ -35,8 +42,26 @@ public interface Kernel extends AutoCloseable {
   /** All addresses of all devices. */
   List<InterfaceAddress> addresses();
 
-  /** The routes that carry {@link Route#PROTOCOL}. */
+  /** The routes, in any table, that carry {@link Route#PROTOCOL}. */
   List<Route> routes();
+
+  /** A table's routes, whoever added them. */
+  List<Route> routes(int table);
+
+  /** All routing rules; none if the kernel lacks policy routing. */
+  List<RoutingRule> rules();
+
+  /** A device's permanent neighbours. */
+  Map<InetAddress, MacAddress> neighbours(LinkState link);
+
+  /** Empty if the device or the kernel lacks the setting. */
+  OptionalInt sysctl(Sysctl sysctl);
+
+  /** Identifies the network namespace at a path; empty if there is none. */
+  OptionalLong namespaceId(String path);
+
+  /** Opens another network namespace. The caller closes it. */
+  Kernel enter(String path);
 
   /**
    * Tries every change in order, also after one has failed, and says which failed.
@@ -55,7 +80,20 @@ public interface Kernel extends AutoCloseable {
    * @throws KernelException when it is refused
    */
   default void change(KernelChange change) {
-    List<ChangeFailure> failures = apply(List.of(change));
+    changeAll(List.of(change));
+  }
+
+  /** Sets a sysctl if it exists and differs. Any nonzero value counts as 1. */
+  default void ensure(Sysctl sysctl, int value) {
+    int actual = sysctl(sysctl).orElse(value);
+    if (value == 1 ? actual == 0 : actual != value) {
+      change(new KernelChange.SetSysctl(sysctl, value));
+    }
+  }
+
+  /** Tries every change, and throws the first failure. */
+  default void changeAll(List<? extends KernelChange> changes) {
+    List<ChangeFailure> failures = apply(changes);
     if (!failures.isEmpty()) {
       throw failures.getFirst().error();
     }

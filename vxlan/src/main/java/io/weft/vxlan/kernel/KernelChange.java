@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface KernelChange {
 
-  /** Name of the device that the change is about. */
+  /** The device that it changes; empty for most routing rules. */
   String device();
 
   /** The change in words, as after "cannot": {@code put fdb on wfx77}. */
   default String words() {
     String name = getClass().getSimpleName().replaceAll("(?<=[a-z0-9])(?=[A-Z])", " ");
-    return name.toLowerCase(Locale.ROOT) + " on " + device();
+    return name.toLowerCase(Locale.ROOT) + (device().isEmpty() ? "" : " on " + device());
   }
 
   /** Creates a bridge, down, without STP or multicast snooping. */
@@ -92,6 +92,33 @@ public sealed interface KernelChange {
       return route.device();
     }
   }
+
+  /** Adds a routing rule after those of the same priority. */
+  record PutRule(RoutingRule rule) implements KernelChange {
+    @Override
+    public String device() {
+      return rule.device();
+    }
+  }
+
+  /** Removes a routing rule. */
+  record RemoveRule(RoutingRule rule) implements KernelChange {
+    @Override
+    public String device() {
+      return rule.device();
+    }
+  }
+
+  /** Writes a sysctl, if it exists. */
+  record SetSysctl(Sysctl sysctl, int value) implements KernelChange {
+    @Override
+    public String device() {
+      return sysctl.device();
+    }
+  }
+
+  /** Clears IFF_NOARP, with which endpoints' ports are created. */
+  record EnableArp(String device) implements KernelChange {}
 
   /** Adds or replaces a permanent neighbour. */
   record PutNeighbour(Neighbour neighbour) implements KernelChange {

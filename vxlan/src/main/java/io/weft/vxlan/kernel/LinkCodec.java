@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class LinkCodec {
 
   private static final int IFLA_BRPORT_MODE = 4;
+  private static final int IFLA_BRPORT_NEIGH_SUPPRESS = 32;
+  private static final int IFLA_BR_NF_CALL_IPTABLES = 36;
+  private static final int IFLA_BR_NF_CALL_IP6TABLES = 37;
   private static final int ACKED = Netlink.ACK;
   private static final int CREATED = Netlink.ACK | Netlink.CREATE | Netlink.EXCLUSIVE;
 
@@ -75,6 +78,8 @@ final class LinkCodec {
   private static void bridge(MessageWriter message, BridgeSettings settings) {
     message.attributeU32(IFLA_BR_STP_STATE, settings.stp() ? 1 : 0);
     message.attributeU8(IFLA_BR_MCAST_SNOOPING, settings.multicastSnooping() ? 1 : 0);
+    message.attributeU8(IFLA_BR_NF_CALL_IPTABLES, settings.netfilter() ? 1 : 0);
+    message.attributeU8(IFLA_BR_NF_CALL_IP6TABLES, settings.netfilter() ? 1 : 0);
   }
 
   static MessageWriter tunePort(String name, PortSettings settings) {
@@ -85,6 +90,7 @@ final class LinkCodec {
     message.attributeU8(IFLA_BRPORT_LEARNING, settings.learning() ? 1 : 0);
     message.attributeU8(IFLA_BRPORT_UNICAST_FLOOD, settings.unicastFlood() ? 1 : 0);
     message.attributeU8(IFLA_BRPORT_MODE, settings.hairpin() ? 1 : 0);
+    message.attributeU8(IFLA_BRPORT_NEIGH_SUPPRESS, settings.suppressArp() ? 1 : 0);
     return message.end(data).end(info);
   }
 
@@ -141,6 +147,11 @@ final class LinkCodec {
     int flags = up ? IFF_UP : 0;
     MessageWriter message = new MessageWriter(RTM_SETLINK, ACKED);
     return info(message, AF_UNSPEC, 0, flags, IFF_UP).attributeString(IFLA_IFNAME, name);
+  }
+
+  static MessageWriter enableArp(String name) {
+    MessageWriter message = new MessageWriter(RTM_SETLINK, ACKED);
+    return info(message, AF_UNSPEC, 0, 0, IFF_NOARP).attributeString(IFLA_IFNAME, name);
   }
 
   static MessageWriter setMtu(String name, int mtu) {
@@ -232,6 +243,7 @@ final class LinkCodec {
         all.u32(IFLA_MTU, 0),
         mac != null && mac.length == MacAddress.BYTES ? MacAddress.of(mac) : null,
         (message.payload().getInt(8) & IFF_UP) != 0,
+        (message.payload().getInt(8) & IFF_NOARP) == 0,
         master == 0 ? null : names.getOrDefault(master, "index " + master),
         inet6.u8(IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE) != IN6_ADDR_GEN_MODE_NONE,
         all.string(IFLA_IFALIAS, ""),
@@ -241,7 +253,8 @@ final class LinkCodec {
             ? new PortSettings(
                 port.u8(IFLA_BRPORT_LEARNING, 1) != 0,
                 port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0,
-                port.u8(IFLA_BRPORT_MODE, 0) != 0)
+                port.u8(IFLA_BRPORT_MODE, 0) != 0,
+                port.u8(IFLA_BRPORT_NEIGH_SUPPRESS, 0) != 0)
             : null);
   }
 
@@ -259,7 +272,9 @@ final class LinkCodec {
 
   private static BridgeSettings bridge(Attributes data) {
     return new BridgeSettings(
-        data.u32(IFLA_BR_STP_STATE, 0) != 0, data.u8(IFLA_BR_MCAST_SNOOPING, 0) != 0);
+        data.u32(IFLA_BR_STP_STATE, 0) != 0,
+        data.u8(IFLA_BR_MCAST_SNOOPING, 0) != 0,
+        data.u8(IFLA_BR_NF_CALL_IPTABLES, 0) != 0 && data.u8(IFLA_BR_NF_CALL_IP6TABLES, 0) != 0);
   }
 
   /** Four or sixteen octets as an address; null for null and for any other number. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param mtu octets
  * @param mac its Ethernet address; null when it has none
  * @param up whether it is administratively up (IFF_UP)
+ * @param arp false with IFF_NOARP
  * @param master name of the bridge it is a port of; null when none
  * @param ipv6Autoconf whether the kernel makes itself IPv6 addresses on it
  * @param alias free text set by its creator (IFLA_IFALIAS); empty when none
@@ -27,6 +28,7 @@ public record LinkState(
     int mtu,
     @Nullable MacAddress mac,
     boolean up,
+    boolean arp,
     @Nullable String master,
     boolean ipv6Autoconf,
     String alias,
@@ -42,4 +44,8 @@ public record LinkState(
 
   /** Kind of a veth device. */
   public static final String VETH = "veth";
+
+  public boolean hasNetfilter() {
+    return bridge != null && bridge.netfilter();
+  }
 }

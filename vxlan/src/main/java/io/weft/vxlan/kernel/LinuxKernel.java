@@ -3,6 +3,7 @@ package io.weft.vxlan.kernel;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netlink.MalformedMessageException;
 import io.weft.vxlan.netlink.MessageWriter;
 import io.weft.vxlan.netlink.Netlink;
@@ -12,11 +13,19 @@ import io.weft.vxlan.netlink.NetlinkSocket;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.Nftables;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -41,7 +50,7 @@ public final class LinuxKernel implements Kernel {
    */
   public static LinuxKernel open() {
     return new LinuxKernel(
-        asking("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)));
+        attempt("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)));
   }
 
   /**
@@ -90,7 +99,7 @@ public final class LinuxKernel implements Kernel {
   }
 
   Optional<NetlinkMessage> find(MessageWriter request) {
-    return asking(
+    return attempt(
         "read a device",
         () -> {
           try {
@@ -116,6 +125,16 @@ public final class LinuxKernel implements Kernel {
     for (BridgeFdbEntry entry : decode(forwarding, m -> EntryCodec.decodeBridgeFdb(m, names))) {
       entries = entries.withBridgeFdb(entry.mac(), entry.fixed());
     }
+    return withNeighbours(entries, link);
+  }
+
+  @Override
+  public Map<InetAddress, MacAddress> neighbours(LinkState link) {
+    return withNeighbours(DeviceEntries.NONE, link).neighbours();
+  }
+
+  private DeviceEntries withNeighbours(DeviceEntries entries, LinkState link) {
+    Map<Integer, String> names = Map.of(link.index(), link.name());
     MessageWriter request =
         EntryCodec.dumpNeighbours(Rtnetlink.AF_UNSPEC)
             .attributeU32(Rtnetlink.NDA_IFINDEX, link.index());
@@ -136,19 +155,83 @@ public final class LinuxKernel implements Kernel {
 
   @Override
   public List<Route> routes() {
-    Map<Integer, String> names = names(dumpOf("dump the devices", LinkCodec.dump()));
+    return dumpRoutes(0, Route.PROTOCOL).stream()
+        .filter(r -> r.protocol() == Route.PROTOCOL)
+        .toList();
+  }
+
+  @Override
+  public List<Route> routes(int table) {
+    // Without policy routing, the kernel substitutes the main table.
+    return dumpRoutes(table, 0).stream().filter(route -> route.table() == table).toList();
+  }
+
+  /** Filters in the kernel, since a router's main table may not fit the heap. */
+  private List<Route> dumpRoutes(int table, int protocol) {
+    List<NetlinkMessage> found = new ArrayList<>();
+    socket.setStrict(true);
+    try {
+      found.addAll(dumpRouting(RouteCodec.dumpRoutes(Rtnetlink.AF_INET, table, protocol)));
+      found.addAll(dumpRouting(RouteCodec.dumpRoutes(Rtnetlink.AF_INET6, table, protocol)));
+    } finally {
+      socket.setStrict(false);
+    }
+    Map<Integer, Optional<String>> names = new HashMap<>();
     return decode(
-        dumpOf("dump routes", EntryCodec.dumpRoutes()),
-        message -> EntryCodec.decodeRoute(message, names));
+        found, m -> RouteCodec.decodeRoute(m, index -> names.computeIfAbsent(index, this::nameOf)));
+  }
+
+  @Override
+  public List<RoutingRule> rules() {
+    return decode(dumpRouting(RouteCodec.dumpRules()), RouteCodec::decodeRule);
+  }
+
+  /** The size is limited, because an endpoint can add any number in its own namespace. */
+  private List<NetlinkMessage> dumpRouting(MessageWriter request) {
+    try {
+      return socket.dump(request, RouteTables.MAX_DUMP_BYTES);
+    } catch (NetlinkException e) {
+      if (absent(e) || kind(e.errno()) == KernelException.Kind.UNSUPPORTED) {
+        return List.of();
+      }
+      throw failure("dump routes and rules", e);
+    }
+  }
+
+  Optional<String> nameOf(int index) {
+    return find(LinkCodec.get(index)).map(LinkCodec::name);
+  }
+
+  @Override
+  public OptionalInt sysctl(Sysctl sysctl) {
+    OptionalInt[] value = {OptionalInt.empty()};
+    socket.runInNamespace(() -> value[0] = sysctl.read());
+    return value[0];
+  }
+
+  @Override
+  public OptionalLong namespaceId(String path) {
+    try {
+      return OptionalLong.of((Long) Files.getAttribute(Path.of(path), "unix:ino"));
+    } catch (IOException | InvalidPathException _) {
+      return OptionalLong.empty();
+    }
+  }
+
+  @Override
+  public Kernel enter(String path) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(path))) {
+      return open(namespace);
+    }
   }
 
   List<NetlinkMessage> dumpOf(String doing, MessageWriter request) {
-    return asking(doing, () -> socket.dump(request));
+    return attempt(doing, () -> socket.dump(request));
   }
 
   private static Map<Integer, String> names(List<NetlinkMessage> links) {
     Map<Integer, String> names = HashMap.newHashMap(links.size());
-    return asking(
+    return attempt(
         "read the devices' names",
         () -> {
           links.forEach(link -> names.put(link.read(LinkCodec::index), link.read(LinkCodec::name)));
@@ -159,7 +242,7 @@ public final class LinuxKernel implements Kernel {
   private static <T> List<T> decode(
       List<NetlinkMessage> messages, Function<NetlinkMessage, Optional<T>> decoder) {
     LinkedHashSet<T> found = new LinkedHashSet<>();
-    return asking(
+    return attempt(
         "decode the kernel's response",
         () -> {
           messages.forEach(message -> message.read(decoder).ifPresent(found::add));
@@ -169,7 +252,7 @@ public final class LinuxKernel implements Kernel {
 
   @Override
   public List<ChangeFailure> apply(List<? extends KernelChange> changes) {
-    return asking("change the network", () -> new ChangeBatch(socket).apply(changes));
+    return attempt("change the network", () -> new ChangeBatch(socket).apply(changes));
   }
 
   @Override
@@ -188,7 +271,7 @@ public final class LinuxKernel implements Kernel {
     socket.close();
   }
 
-  private static <T> T asking(String doing, Supplier<T> work) {
+  private static <T> T attempt(String doing, Supplier<T> work) {
     try {
       return work.get();
     } catch (NetlinkException e) {
@@ -203,11 +286,11 @@ public final class LinuxKernel implements Kernel {
 
   static KernelException failure(String doing, NetlinkException cause) {
     KernelException.Kind kind = kind(cause.errno());
-    String mend =
+    String remedy =
         kind == KernelException.Kind.NOT_PERMITTED
             ? "; CAP_NET_ADMIN in this network namespace is needed"
             : "";
-    return new KernelException(kind, "cannot " + doing + ": " + cause.getMessage() + mend, cause);
+    return new KernelException(kind, "cannot " + doing + ": " + cause.getMessage() + remedy, cause);
   }
 
   private static KernelException.Kind kind(int errno) {

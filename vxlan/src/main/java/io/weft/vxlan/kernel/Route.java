@@ -1,30 +1,58 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route of the main table that carries Weft's route protocol number.
+ * A unicast route.
  *
- * @param destination where to; host bits zero
- * @param via next hop; null when the destination is on the link itself
- * @param device name of the device
- * @param metric the lowest wins among routes to one destination; 0 for the default
+ * @param via the next hop; null if the destination is on the link
+ * @param metric 0 for the default
+ * @param source the preferred source address
  */
-public record Route(IpPrefix destination, @Nullable InetAddress via, String device, int metric) {
+public record Route(
+    IpPrefix destination,
+    @Nullable InetAddress via,
+    String device,
+    int metric,
+    int table,
+    int protocol,
+    @Nullable InetAddress source) {
+  public static final int MAIN_TABLE = 254;
 
-  /** With the default metric. */
+  /** Identifies Weft's routes in the tables that it shares. */
+  public static final int PROTOCOL = 187;
+
+  /** RTPROT_KERNEL, the only protocol whose routes and rules systemd-networkd leaves alone. */
+  public static final int PROTECTED = 2;
+
+  /** One of Weft's in the main table. */
+  public Route(IpPrefix destination, @Nullable InetAddress via, String device, int metric) {
+    this(destination, via, device, metric, MAIN_TABLE, PROTOCOL, null);
+  }
+
   public Route(IpPrefix destination, @Nullable InetAddress via, String device) {
     this(destination, via, device, 0);
   }
 
   /** A default route. */
   public static Route byDefault(InetAddress via, String device, int metric) {
-    return new Route(IpPrefix.around(IpAddress.of(via), 0), via, device, metric);
+    return new Route(anywhere(via instanceof Inet6Address), via, device, metric);
   }
 
-  /** The number in {@code rtm_protocol} by which Weft knows its own routes (not in rt_protos). */
-  public static final int PROTOCOL = 187;
+  public static IpPrefix anywhere(boolean ipv6) {
+    return IpPrefix.parse(ipv6 ? "::/0" : "0.0.0.0/0");
+  }
+
+  public Route in(int otherTable, int otherProtocol) {
+    return new Route(destination, via, device, metric, otherTable, otherProtocol, source);
+  }
+
+  /** A new route replaces one with an equal key. */
+  public Object key() {
+    return List.of(table, destination, metric);
+  }
 }

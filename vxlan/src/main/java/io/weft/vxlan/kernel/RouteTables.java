@@ -48,7 +48,7 @@ public final class RouteTables {
   public static List<Entry> read() {
     List<Entry> entries = new ArrayList<>();
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
-      for (NetlinkMessage message : socket.dump(EntryCodec.dumpRoutes(), MAX_DUMP_BYTES)) {
+      for (NetlinkMessage message : socket.dump(RouteCodec.dumpRoutes(0, 0, 0), MAX_DUMP_BYTES)) {
         Attributes attributes = message.attributes(Rtnetlink.RTMSG_BYTES);
         int family = message.payload().get(0);
         InetAddress to = LinkCodec.address(attributes.octets(Rtnetlink.RTA_DST));

@@ -18,12 +18,12 @@ final class Rtnetlink {
   static final int RTM_NEWADDR = 20;
   static final int RTM_DELADDR = 21;
   static final int RTM_GETADDR = 22;
-  static final int RTM_NEWROUTE = 24;
-  static final int RTM_DELROUTE = 25;
   static final int RTM_GETROUTE = 26;
   static final int RTM_NEWNEIGH = 28;
   static final int RTM_DELNEIGH = 29;
   static final int RTM_GETNEIGH = 30;
+  static final int RTM_NEWNETCONF = 80;
+  static final int RTM_DELNETCONF = 81;
 
   /** {@code struct ifinfomsg}. */
   static final int IFINFOMSG_BYTES = 16;
@@ -33,6 +33,9 @@ final class Rtnetlink {
 
   /** {@code struct rtmsg}. */
   static final int RTMSG_BYTES = 12;
+
+  static final int NETCONFMSG_BYTES = 4;
+  static final int NETCONFA_IFINDEX = 1;
 
   /** {@code struct ndmsg}. */
   static final int NDMSG_BYTES = 12;
@@ -96,15 +99,9 @@ final class Rtnetlink {
   static final int IFA_F_NODAD = 0x02;
   static final int IFA_F_NOPREFIXROUTE = 0x200;
 
-  static final int RT_TABLE_MAIN = 254;
-  static final int RT_SCOPE_UNIVERSE = 0;
-  static final int RT_SCOPE_LINK = 253;
   static final int RTN_UNICAST = 1;
-  static final int RTNH_F_ONLINK = 4;
   static final int RTA_DST = 1;
   static final int RTA_OIF = 4;
-  static final int RTA_GATEWAY = 5;
-  static final int RTA_PRIORITY = 6;
 
   private Rtnetlink() {}
 }

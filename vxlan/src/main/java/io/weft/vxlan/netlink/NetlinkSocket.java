@@ -54,6 +54,7 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int SOL_NETLINK = 270;
   private static final int NETLINK_CAP_ACK = 10;
   private static final int NETLINK_EXT_ACK = 11;
+  private static final int NETLINK_GET_STRICT_CHK = 12;
   private static final int ERROR_MESSAGE = 1;
   private static final int SIOCGSKNS = 0x894C;
 
@@ -218,6 +219,15 @@ public final class NetlinkSocket implements AutoCloseable {
     }
     throw new NetlinkException(
         Errno.EAGAIN, "the dump was interrupted " + MAX_DUMP_ATTEMPTS + " times");
+  }
+
+  /** Turns on strict checking, without which the kernel ignores a route dump's filters. */
+  public void setStrict(boolean on) {
+    try {
+      Sockets.setsockopt(fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, on ? 1 : 0);
+    } catch (LibcException _) {
+      // Before Linux 4.20, only the caller filters.
+    }
   }
 
   private Optional<List<NetlinkMessage>> dumpOnce(MessageWriter request, long maxBytes) {

@@ -9,6 +9,7 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.netlink.NetlinkException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ final class HostFilter implements AutoCloseable {
   private KernelSupport kernel;
   private Layout applied;
   private boolean started;
-  private boolean resync;
 
   HostFilter(Kernel host, KernelSupport kernel) {
     this.host = host;
@@ -54,10 +54,6 @@ final class HostFilter implements AutoCloseable {
     return previous.leftTables();
   }
 
-  void resync() {
-    resync = true;
-  }
-
   ApplyReport apply(DesiredPolicy desired, boolean settled) {
     if (sets.refuses(desired)) {
       return failed(
@@ -67,13 +63,12 @@ final class HostFilter implements AutoCloseable {
     }
     try {
       boolean damaged = reconcile(desired, settled);
-      resync = false;
       List<String> repaired =
           damaged
               ? List.of("the table " + PolicyTables.PLAIN + " was modified or deleted")
               : List.of();
       return new ApplyReport(repaired, repaired, List.of());
-    } catch (LibcException | NetlinkException e) {
+    } catch (LibcException | NetlinkException | KernelException e) {
       elements.dropInherited(); // they may be what the kernel rejects
       return failed(desired, (_, _) -> true, e.getMessage() + "; run 'weft doctor'");
     }
@@ -105,7 +100,7 @@ final class HostFilter implements AutoCloseable {
     elements.replace("migration", migration.exemptions(desired, settled));
     elements.replace("docker", gateways.elements(desired, layout));
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
-      bridges.apply(layout, resync);
+      bridges.apply(layout);
     }
     List<ZoneMove> moves = zoneMoves(layout);
     moves.forEach(ZoneMove::prepare);

@@ -70,13 +70,6 @@ public final class PolicyEnforcer implements AutoCloseable {
     TableHolder.stopAll();
   }
 
-  /** Makes the next {@link #apply} look for damage that no notification reported. */
-  public void resync() {
-    if (onHost != null) {
-      onHost.resync();
-    }
-  }
-
   /**
    * Closes a new endpoint until it is planned. The host's rules do that by themselves.
    *

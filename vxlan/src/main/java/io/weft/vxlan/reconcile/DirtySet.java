@@ -47,7 +47,8 @@ final class DirtySet {
       DesiredNetwork old = removed.remove(network.vni());
       if (old == null
           || old.mtu() != network.mtu()
-          || old.routing().hairpin() != network.routing().hairpin()) {
+          || before.hairpin(old) != now.hairpin(network)
+          || before.services().isEmpty() != now.services().isEmpty()) {
         networks.add(network.vni());
       }
       if (old != null) {

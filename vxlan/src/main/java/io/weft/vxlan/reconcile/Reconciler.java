@@ -117,6 +117,7 @@ public final class Reconciler {
       DeviceEntries kept = vxlan(desired, network, learning, actual, changes);
       boolean whole = changes.size() > before || dirty.networks.contains(network.vni());
       ports(
+          desired,
           network,
           whole ? network.portsByDevice().keySet() : dirty.links,
           actual,
@@ -192,8 +193,10 @@ public final class Reconciler {
       changes.add(new KernelChange.SetUp(name, true));
       return;
     }
-    if (!BridgeSettings.WEFT.equals(link.bridge())) {
-      changes.add(new KernelChange.TuneBridge(name, BridgeSettings.WEFT));
+    // Policy and services decide on br_netfilter.
+    BridgeSettings settings = BridgeSettings.withNetfilter(link.hasNetfilter());
+    if (!settings.equals(link.bridge())) {
+      changes.add(new KernelChange.TuneBridge(name, settings));
     }
     common(link, network.mtu(), changes);
     if (!link.up()) {
@@ -270,6 +273,7 @@ public final class Reconciler {
   }
 
   private static void ports(
+      DesiredState desired,
       DesiredNetwork network,
       Set<String> devices,
       KernelSnapshot actual,
@@ -291,13 +295,10 @@ public final class Reconciler {
         port = null;
       }
       boolean actualHairpin = port != null && port.hairpin();
-      // Services turn it on and off themselves.
-      boolean hairpin =
-          network.routing().hairpin()
-              || (actualHairpin
-                  && actual.links().containsKey(DeviceNames.SERVICES + network.vni()));
+      boolean hairpin = desired.hairpin(network) || (actualHairpin && desired.services().isEmpty());
       if (hairpin != actualHairpin) {
-        changes.add(new KernelChange.TunePort(link.name(), new PortSettings(true, true, hairpin)));
+        changes.add(
+            new KernelChange.TunePort(link.name(), new PortSettings(true, true, hairpin, false)));
       }
       if (!link.up()) {
         changes.add(new KernelChange.SetUp(link.name(), true));

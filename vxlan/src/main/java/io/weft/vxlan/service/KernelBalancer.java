@@ -13,7 +13,6 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.TableCounters;
-import io.weft.vxlan.policy.BrNetfilterModule;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,9 +71,6 @@ public final class KernelBalancer implements AutoCloseable {
   public boolean apply(List<ServiceNetwork> networks) {
     boolean damaged = complete && networks.equals(applied) && tables.apply();
     boolean changed = damaged || !complete || !networks.equals(applied);
-    if (!bridges.takeDrift() && !changed && BrNetfilterModule.isLoaded()) {
-      return false;
-    }
     complete = false;
     if (!networks.isEmpty()) {
       bridges.requireNetfilter();
@@ -215,7 +211,6 @@ public final class KernelBalancer implements AutoCloseable {
   @Override
   public void close() {
     connections.close();
-    bridges.close();
     host.close();
   }
 }

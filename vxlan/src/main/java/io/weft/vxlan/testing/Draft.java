@@ -14,6 +14,7 @@ final class Draft {
   private int mtu;
   private @Nullable MacAddress mac;
   private boolean up;
+  private boolean arp;
   private @Nullable String master;
   private boolean autoconf;
   private @Nullable BridgeSettings bridge;
@@ -25,6 +26,7 @@ final class Draft {
     mtu = from.mtu();
     mac = from.mac();
     up = from.up();
+    arp = from.arp();
     master = from.master();
     autoconf = from.ipv6Autoconf();
     bridge = from.bridge();
@@ -48,6 +50,11 @@ final class Draft {
 
   Draft up(boolean value) {
     up = value;
+    return this;
+  }
+
+  Draft withArp() {
+    arp = true;
     return this;
   }
 
@@ -79,6 +86,7 @@ final class Draft {
         mtu,
         mac,
         up,
+        arp,
         master,
         autoconf,
         from.alias(),

@@ -1,6 +1,7 @@
 package io.weft.vxlan.testing;
 
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.BridgeSettings;
@@ -18,12 +19,17 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RoutingRule;
+import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanSpec;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +48,8 @@ public final class ModelKernel implements Kernel {
   private PersistentMap<String, DeviceEntries> entries = PersistentMap.empty();
   private final Map<String, Far> farEnds = new TreeMap<>();
 
-  private final List<InterfaceAddress> addresses = new ArrayList<>();
-  private final List<Route> routes = new ArrayList<>();
+  private final ModelIp ip = new ModelIp();
+  private final Map<String, Integer> paths = new TreeMap<>();
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
   private final ModelNftables nftables = new ModelNftables();
   private int lastIndex = 1;
@@ -54,6 +60,11 @@ public final class ModelKernel implements Kernel {
   /** Makes another namespace known by a number that stands for its file descriptor. */
   public void makeKnown(int namespaceFd, ModelKernel other) {
     namespaces.put(namespaceFd, other);
+  }
+
+  /** Gives a known namespace a path. */
+  public void bind(String path, int namespaceFd) {
+    paths.put(path, namespaceFd);
   }
 
   /** Puts a device there as somebody else would, with any kind and settings. */
@@ -95,12 +106,44 @@ public final class ModelKernel implements Kernel {
 
   @Override
   public List<InterfaceAddress> addresses() {
-    return List.copyOf(addresses);
+    return List.copyOf(ip.addresses);
   }
 
   @Override
   public List<Route> routes() {
-    return List.copyOf(routes);
+    return ip.routes.values().stream().filter(route -> route.protocol() == Route.PROTOCOL).toList();
+  }
+
+  @Override
+  public List<Route> routes(int table) {
+    return ip.routes.values().stream().filter(route -> route.table() == table).toList();
+  }
+
+  @Override
+  public List<RoutingRule> rules() {
+    return List.copyOf(ip.rules);
+  }
+
+  @Override
+  public Map<InetAddress, MacAddress> neighbours(LinkState link) {
+    return snapshot().entriesOf(link.name()).neighbours();
+  }
+
+  @Override
+  public OptionalInt sysctl(Sysctl sysctl) {
+    boolean exists = sysctl.device().equals("all") || links.containsKey(sysctl.device());
+    return exists ? OptionalInt.of(ip.get(sysctl)) : OptionalInt.empty();
+  }
+
+  @Override
+  public OptionalLong namespaceId(String path) {
+    Integer fd = paths.get(path);
+    return fd == null ? OptionalLong.empty() : OptionalLong.of(fd);
+  }
+
+  @Override
+  public Kernel enter(String path) {
+    return namespace(paths.getOrDefault(path, -1));
   }
 
   @Override
@@ -139,7 +182,10 @@ public final class ModelKernel implements Kernel {
       case KernelChange.DeleteLink _ -> delete(device);
       case KernelChange.SetUp c -> setUp(device, c.up());
       case KernelChange.SetMtu c -> edit(device, link -> new Draft(link).mtu(c.mtu()).done());
-      case KernelChange.SetMac c -> edit(device, link -> new Draft(link).mac(c.mac()).done());
+      case KernelChange.SetMac c -> {
+        edit(device, link -> new Draft(link).mac(c.mac()).done());
+        editEntries(device, DeviceEntries::withoutNeighbours);
+      }
       case KernelChange.Rename c -> rename(device, c.to());
       case KernelChange.SetMaster c -> setMaster(device, c.bridge());
       case KernelChange.NoIpv6Autoconf _ ->
@@ -155,25 +201,17 @@ public final class ModelKernel implements Kernel {
         edit(device, link -> new Draft(link).port(c.settings()).done());
       }
       case KernelChange.MoveToNamespace c -> move(device, c.namespaceFd());
-      case KernelChange.PutAddress c -> {
-        require(device);
-        InterfaceAddress address = new InterfaceAddress(device, c.prefix());
-        addresses.remove(address);
-        addresses.add(address);
-      }
+      case KernelChange.PutAddress c -> ip.put(require(device), c.prefix());
       case KernelChange.RemoveAddress c ->
-          addresses.remove(new InterfaceAddress(device, c.prefix()));
-      case KernelChange.PutRoute c -> {
-        if (!require(device).up()) {
-          throw refused(Kind.OTHER, device + " is down");
-        }
-        routes.removeIf(
-            route ->
-                route.destination().equals(c.route().destination())
-                    && route.metric() == c.route().metric());
-        routes.add(c.route());
-      }
-      case KernelChange.RemoveRoute c -> routes.remove(c.route());
+          ip.addresses.remove(new InterfaceAddress(device, c.prefix()));
+      case KernelChange.PutRoute c -> ip.put(require(device), c.route());
+      case KernelChange.RemoveRoute c -> ip.routes.remove(c.route().key(), c.route());
+      case KernelChange.PutRule c -> ip.rules.add(c.rule());
+      case KernelChange.RemoveRule c -> ip.rules.remove(c.rule());
+      case KernelChange.SetSysctl c ->
+          sysctl(c.sysctl()).ifPresent(_ -> ip.set(c.sysctl(), c.value()));
+      case KernelChange.EnableArp _ ->
+          link(device).ifPresent(link -> edit(device, _ -> new Draft(link).withArp().done()));
       case KernelChange.PutNeighbour _ -> {
         require(device);
         applyToEntries(change);
@@ -256,6 +294,7 @@ public final class ModelKernel implements Kernel {
                 mtu,
                 made,
                 false,
+                !DeviceNames.isPort(name),
                 null,
                 true,
                 alias,
@@ -324,8 +363,7 @@ public final class ModelKernel implements Kernel {
 
   private void dropEntries(String device) {
     entries = entries.without(device);
-    addresses.removeIf(entry -> entry.device().equals(device));
-    routes.removeIf(route -> route.device().equals(device));
+    ip.deleted(device);
   }
 
   private void setUp(String device, boolean up) {
@@ -334,7 +372,7 @@ public final class ModelKernel implements Kernel {
       // Going down empties the neighbour table, also of what is permanent; the zero MAC's and the
       // stations' forwarding entries stay.
       editEntries(device, DeviceEntries::withoutNeighbours);
-      routes.removeIf(route -> route.device().equals(device));
+      ip.down(device);
     }
   }
 

@@ -3,7 +3,12 @@ package io.weft.vxlan.driver;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.gateway.BridgeSysctls;
+import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.gateway.HostIsolation;
+import io.weft.vxlan.gateway.ModelForwardingState;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
@@ -71,7 +76,14 @@ class HostIsolationTest {
 
   @Test
   void sysctlsProtectHostsWithoutTheTables() throws Exception {
-    both().forEach(host -> host.namespace.run(() -> HostIsolation.harden("wfb77", false)));
+    var network = new DesiredNetwork(77, 1400, List.of(), List.of(), List.of());
+    var desired = new DesiredState(InetAddress.getLoopbackAddress(), List.of(network), List.of());
+    for (TwoHosts.Host host : both()) {
+      try (Kernel kernel = LinuxKernel.open(host.namespace)) {
+        new BridgeSysctls(kernel, new HostAccess(kernel, 7943, new ModelForwardingState()))
+            .apply(desired, Scope.CHANGES);
+      }
+    }
     assertHostsAffected(both(), false);
     roundTrip();
   }

@@ -7,6 +7,7 @@ import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** What reads rtnetlink's messages, and such messages, for tests of other packages. */
@@ -27,7 +28,8 @@ public final class Decoders {
         message -> EntryCodec.decodeBridgeFdb(message, NAMES),
         message -> EntryCodec.decodeNeighbour(message, NAMES),
         message -> EntryCodec.decodeAddress(message, NAMES),
-        message -> EntryCodec.decodeRoute(message, NAMES));
+        message -> RouteCodec.decodeRoute(message, index -> Optional.ofNullable(NAMES.get(index))),
+        RouteCodec::decodeRule);
   }
 
   /** Requests have the form of what the kernel tells of the same things. */
@@ -40,6 +42,7 @@ public final class Decoders {
         EntryCodec.putBridgeFdb(1, mac),
         EntryCodec.putNeighbour(1, FOUR, mac),
         EntryCodec.putAddress(2, new IpPrefix(SIX, 64)),
-        EntryCodec.putRoute(2, new Route(new IpPrefix(FOUR, 32), null, "wfb1")));
+        RouteCodec.rule(true, RoutingRule.fromAddress(1, 2, FOUR, true)),
+        RouteCodec.route(true, 2, new Route(new IpPrefix(FOUR, 32), null, "wfb1")));
   }
 }

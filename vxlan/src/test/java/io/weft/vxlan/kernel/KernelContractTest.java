@@ -53,9 +53,9 @@ abstract class KernelContractTest {
     assertThat(link.bridge()).isEqualTo(BridgeSettings.WEFT);
     assertThat(link.ipv6Autoconf()).isFalse();
     assertThat(link.up()).isFalse();
-    kernel().change(new KernelChange.TuneBridge("wfb7", new BridgeSettings(false, true)));
+    kernel().change(new KernelChange.TuneBridge("wfb7", new BridgeSettings(false, true, true)));
     assertThat(kernel().link("wfb7").orElseThrow().bridge())
-        .isEqualTo(new BridgeSettings(false, true));
+        .isEqualTo(new BridgeSettings(false, true, true));
   }
 
   @Test

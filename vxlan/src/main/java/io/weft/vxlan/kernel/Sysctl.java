@@ -1,31 +1,22 @@
-package io.weft.vxlan.gateway;
+package io.weft.vxlan.kernel;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalInt;
 
-/** A per-interface switch in the calling thread's network namespace. */
+/** A per-interface setting; the device may be {@code all}. */
 public record Sysctl(boolean ipv6, String device, String name) {
-  boolean exists() {
-    return Files.exists(path());
-  }
-
-  boolean isOn() {
+  /** Reads it in the calling thread's network namespace; empty if it does not exist. */
+  public OptionalInt read() {
     try {
-      return !Files.readAllLines(path()).getFirst().equals("0");
+      return OptionalInt.of(Integer.parseInt(Files.readAllLines(path()).getFirst()));
     } catch (NoSuchFileException _) {
-      return false;
+      return OptionalInt.empty();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + path(), e);
-    }
-  }
-
-  public void set(boolean on) {
-    if (isOn() != on) {
-      write(on ? 1 : 0);
+      throw new KernelException(KernelException.Kind.OTHER, "cannot read " + path(), e);
     }
   }
 
@@ -35,8 +26,10 @@ public record Sysctl(boolean ipv6, String device, String name) {
     } catch (NoSuchFileException _) {
       // The interface is gone, or does not have this address family.
     } catch (IOException e) {
-      throw new UncheckedIOException(
-          "cannot write " + path() + "; give the agent write access to /proc/sys/net", e);
+      throw new KernelException(
+          KernelException.Kind.NOT_PERMITTED,
+          "cannot write " + path() + "; give the agent write access to /proc/sys/net",
+          e);
     }
   }
 

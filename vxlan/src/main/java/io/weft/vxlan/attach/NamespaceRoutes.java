@@ -1,0 +1,138 @@
+package io.weft.vxlan.attach;
+
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.ip.IpPrefix;
+import io.weft.vxlan.ip.MacAddress;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RouteReconciler;
+import io.weft.vxlan.kernel.RoutingRule;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** One reconciliation of the routes and rules in a namespace that has endpoints. */
+final class NamespaceRoutes {
+  private final Kernel inside;
+  private final List<LinkState> links;
+  private final List<InterfaceAddress> addresses;
+  private final List<Route> actual;
+  private final Map<String, LinkState> others = new TreeMap<>();
+  private final RouteReconciler wanted = new RouteReconciler();
+
+  NamespaceRoutes(Kernel inside) {
+    this.inside = inside;
+    links = inside.links();
+    addresses = inside.addresses();
+    actual = inside.routes();
+    links.forEach(link -> others.put(link.name(), link));
+  }
+
+  /** Takes charge of an endpoint's interface, if it is there and up. Runtimes rename it. */
+  Optional<LinkState> claim(MacAddress mac) {
+    Optional<LinkState> found =
+        links.stream()
+            .filter(
+                link -> link.up() && link.kind().equals(LinkState.VETH) && mac.equals(link.mac()))
+            .findFirst();
+    found.ifPresent(link -> others.remove(link.name()));
+    return found;
+  }
+
+  /** Routes to advertised subnets, and keeps the existing routes that {@code inherited} accepts. */
+  void advertise(
+      LinkState link, Map<IpPrefix, InetAddress> nextHops, Predicate<IpPrefix> inherited) {
+    actual.stream()
+        .filter(r -> isAdvertised(r) && r.device().equals(link.name()))
+        .filter(r -> inherited.test(r.destination()))
+        .forEach(wanted::add);
+    int metric = EndpointInterface.BASE_METRIC + link.index();
+    nextHops.forEach((to, via) -> wanted.add(new Route(to, via, link.name(), metric)));
+  }
+
+  /**
+   * For one of several endpoints of a network. Linux would send all replies through the first
+   * interface, where the source checks drop the others' addresses.
+   */
+  void routeBySource(LinkState link) {
+    int table = KernelIds.TABLE_SUBNET + link.index();
+    for (IpPrefix own : addressesOf(link)) {
+      IpPrefix subnet = IpPrefix.around(own.ip(), own.length());
+      wanted.add(new Route(subnet, null, link.name()).in(table, Route.PROTOCOL));
+      wanted.add(
+          RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_SUBNET, table, own.address(), false));
+    }
+  }
+
+  /** Replies to routed clients must not follow a default route on another interface. */
+  void routeReplies(LinkState link, List<IpPrefix> gateway, List<PortRange> preserved) {
+    int table = KernelIds.TABLE_REPLY + link.index();
+    List<Integer> udp =
+        preserved.stream()
+            .filter(port -> port.protocol() == PortRange.Protocol.UDP)
+            .map(PortRange::first)
+            .toList();
+    Map<Boolean, IpPrefix> routed = new TreeMap<>();
+    for (IpPrefix own : addressesOf(link)) {
+      InetAddress ip = own.address();
+      for (IpPrefix via : gateway.stream().filter(own::overlaps).toList()) {
+        wanted.add(Route.byDefault(via.address(), link.name(), 0).in(table, Route.PROTOCOL));
+        wanted.add(
+            RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_MAIN, Route.MAIN_TABLE, ip, true));
+        wanted.add(RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_REPLY, table, ip, false));
+        routed.putIfAbsent(own.isIpv6(), own);
+      }
+      // UDP is routed before it has a source address.
+      IpPrefix any = Route.anywhere(own.isIpv6());
+      udp.forEach(p -> wanted.add(RoutingRule.udp(KernelIds.ENDPOINT_RULE_UDP, table, any, p, 0)));
+    }
+    UdpReplies.apply(inside, link.index(), List.copyOf(routed.values()), udp);
+  }
+
+  private List<IpPrefix> addressesOf(LinkState link) {
+    return addresses.stream()
+        .filter(address -> address.device().equals(link.name()))
+        .map(InterfaceAddress::prefix)
+        .filter(own -> !own.isIpv6() || !own.address().isLinkLocalAddress())
+        .toList();
+  }
+
+  /** Also removes the rules of interfaces that are gone. Those of unclaimed ones stay. */
+  void apply() {
+    List<Route> owned =
+        actual.stream()
+            .filter(route -> !others.containsKey(route.device()))
+            .filter(route -> route.table() != Route.MAIN_TABLE || isAdvertised(route))
+            .toList();
+    wanted.apply(inside, owned, inside.rules().stream().filter(this::owns).toList());
+  }
+
+  private static boolean isAdvertised(Route route) {
+    return route.via() != null && route.destination().length() > 0;
+  }
+
+  private boolean owns(RoutingRule rule) {
+    return switch (rule.priority()) {
+      case KernelIds.ENDPOINT_RULE_SUBNET -> ownsIndex(rule.table() - KernelIds.TABLE_SUBNET);
+      case KernelIds.ENDPOINT_RULE_REPLY, KernelIds.ENDPOINT_RULE_UDP ->
+          ownsIndex(rule.table() - KernelIds.TABLE_REPLY);
+      case KernelIds.ENDPOINT_RULE_MAIN ->
+          rule.skipDefault()
+              && rule.from().equals(IpPrefix.host(rule.from().address()))
+              && addresses.stream()
+                  .filter(address -> others.containsKey(address.device()))
+                  .noneMatch(address -> rule.from().contains(address.prefix().ip()));
+      default -> false;
+    };
+  }
+
+  private boolean ownsIndex(int index) {
+    return index > 0 && others.values().stream().noneMatch(link -> link.index() == index);
+  }
+}

@@ -1,0 +1,69 @@
+package io.weft.vxlan.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.weft.vxlan.desired.DesiredState;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ManagersTest {
+  private static final DesiredState PLAN = DesiredState.empty(InetAddress.getLoopbackAddress());
+
+  private final List<String> calls = new ArrayList<>();
+  private final Managers managers =
+      new Managers(List.of(manager("optional"), manager("policy"), manager("driver")));
+  private String failing = "";
+
+  private Manager manager(String name) {
+    return new Manager() {
+      @Override
+      public String name() {
+        return name;
+      }
+
+      @Override
+      public boolean critical() {
+        return !name.equals("optional");
+      }
+
+      @Override
+      public ApplyReport apply(DesiredState desired, Scope scope) {
+        calls.add(name + " " + scope);
+        if (name.equals(failing)) {
+          throw new IllegalStateException("refused");
+        }
+        return ApplyReport.UNCHANGED;
+      }
+    };
+  }
+
+  private List<String> pass(String fail, Scope scope) {
+    failing = fail;
+    calls.clear();
+    assertThat(managers.apply(PLAN, scope).failures()).isEmpty();
+    return calls;
+  }
+
+  @Test
+  void anOptionalFailureIsReportedAndRetriedWithoutFailingThePlan() {
+    assertThat(pass("optional", Scope.CHANGES)).hasSize(3);
+    assertThat(managers.degraded()).containsExactly(Map.entry("optional", "refused"));
+    assertThat(managers.needsRetry()).isTrue();
+    assertThat(pass("", Scope.CHANGES))
+        .containsExactly("optional DRIFT", "policy CHANGES", "driver CHANGES");
+    assertThat(managers.degraded()).isEmpty();
+    assertThat(managers.needsRetry()).isFalse();
+  }
+
+  @Test
+  void aCriticalExceptionEndsThePassAndTheSkippedManagerKeepsItsScope() {
+    assertThatThrownBy(() -> pass("policy", Scope.RESYNC)).hasMessage("refused");
+    assertThat(calls).containsExactly("optional RESYNC", "policy RESYNC");
+    assertThat(pass("", Scope.CHANGES))
+        .containsExactly("optional CHANGES", "policy DRIFT", "driver RESYNC");
+  }
+}
