@@ -49,12 +49,29 @@ final class ExplainCommand extends AgentCall<ExplainView> {
             step -> table.row(step.ok() ? "ok" : "FAIL", step.name(), step.host(), step.actual()));
     StepView last = result.steps().getLast();
     return table.format()
+        + transitions(result)
         + (result.ok()
             ? "\nno problem found\n"
             : "\nexpected: %s\nfix: %s\n"
                 .formatted(
                     Table.printable(last.expected()),
                     Table.printable(String.valueOf(last.hint()))));
+  }
+
+  private static String transitions(ExplainView result) {
+    Table table = new Table("HOST", "TIME", "TRANSITION", "PATH", "REASON");
+    boolean any = false;
+    for (StepView step : result.steps()) {
+      if (step.transitions() != null) {
+        any |= !step.transitions().isEmpty();
+        step.transitions()
+            .forEach(
+                t ->
+                    table.row(
+                        step.host(), t.time(), t.from() + " -> " + t.to(), t.path(), t.reason()));
+      }
+    }
+    return any ? "\n" + table.format() : "";
   }
 
   @Override

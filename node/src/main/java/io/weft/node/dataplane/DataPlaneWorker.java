@@ -6,6 +6,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.TrafficInput;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.overlay.input.InputText;
@@ -147,6 +148,11 @@ public final class DataPlaneWorker implements AutoCloseable {
         message -> {
           switch (message) {
             case SidebandMessage.Frames frames -> links.accept(frames);
+            case SidebandMessage.Sources(var byPeer) -> {
+              Map<InetAddress, PeerAddress> sources = new HashMap<>();
+              byPeer.forEach((peer, source) -> sources.put(peer, PeerAddress.of(source)));
+              inputs.accept(new UnderlayInput.FrameSources(sources));
+            }
             case SidebandMessage.Demand demand ->
                 inputs.accept(new TrafficInput.Demand(demand.peer()));
             case SidebandMessage.Probe probe ->

@@ -25,6 +25,7 @@ final class RelayTest {
             "the link is relayed", () -> lab.eventsAbout(1, 3).contains("link-relayed"));
         assertThat(lab.weft(1, "explain", "e1", "e3").out())
             .containsPattern("host3 responds .* via host2")
+            .containsPattern("host1 .* -> relayed +via host2 +the previous path does not respond")
             .contains("no problem found");
 
         mesh.useTlsThenHeal(1, 3, connection);

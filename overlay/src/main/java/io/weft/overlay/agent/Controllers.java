@@ -24,7 +24,6 @@ import io.weft.overlay.agent.keys.KeyringController;
 import io.weft.overlay.agent.links.LinkController;
 import io.weft.overlay.agent.membership.GossipController;
 import io.weft.overlay.agent.membership.MembershipController;
-import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.membership.PeerStore;
 import io.weft.overlay.agent.membership.UserEventController;
 import io.weft.overlay.agent.names.NameController;
@@ -50,7 +49,6 @@ import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.agent.tunnels.OnDemandTunnels;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
-import io.weft.overlay.agent.underlay.EspFallbackController;
 import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.agent.underlay.SeedController;
 import io.weft.overlay.agent.voters.EngineController;
@@ -71,7 +69,6 @@ final class Controllers {
       GossipKeyring keyring,
       KeyExchange exchange,
       RecordSigner signer) {
-    var nats = new NatDetector(cluster);
     var forwarder = new Forwarder(cluster, keyring);
     var relayedLinks = new RelayedLinks(cluster, forwarder);
     var dialer = new RelayDialer(cluster, forwarder, relayedLinks);
@@ -92,12 +89,12 @@ final class Controllers {
     var expiry = new ExpiryController(cluster, certificates);
     var admin = new HostAdminController(cluster);
     var replication = new ReplicationController(cluster);
-    var plans = new PlanController(cluster, tunnels, takeover, endpoints, nats, paths);
+    var plans = new PlanController(cluster, tunnels, takeover, endpoints, paths);
     var health = new HealthController(cluster, endpoints);
     return List.of(
         cluster.context().storage,
         new UpgradeController(cluster),
-        new GossipController(cluster, keyring, gossip, nats, router),
+        new GossipController(cluster, keyring, gossip, paths::gossipFrom, router),
         new LinkController(cluster.context(), cluster.links(), cluster.replica()),
         cluster.topology(),
         forwarder,
@@ -105,9 +102,7 @@ final class Controllers {
         dialer,
         new RelayDiscovery(cluster, forwarder),
         new ReachabilityController(cluster, dialer, router),
-        nats,
         mtu,
-        new EspFallbackController(cluster, nats),
         new SeedController(cluster),
         new AliasController(cluster),
         new OnDemandTunnels(cluster, tunnels),
@@ -142,7 +137,7 @@ final class Controllers {
         new RotationScheduler(cluster, admin, expiry),
         paths,
         takeover,
-        new HostRecordPublisher(cluster, nats, keys),
+        new HostRecordPublisher(cluster, paths::udpWish, keys),
         new PolicyController(cluster),
         new PublishController(cluster, endpoints),
         plans,

@@ -33,6 +33,9 @@ final class PeerPath {
 
   private static final long DOWN_RETRY_NANOS = 2_000 * MILLI;
 
+  /** Long enough that a normal key exchange needs no such probe. */
+  private static final long KEYLESS_NANOS = 3_000 * MILLI;
+
   /** The peer may install its keys so much later than we do. */
   private static final long CONNECT_NANOS = 8_000 * MILLI;
 
@@ -54,6 +57,8 @@ final class PeerPath {
 
   private enum Mode {
     RESTING,
+    /** No keys are agreed, but those of the previous agent may still work (INV-NET-4). */
+    KEYLESS,
     STEADY,
     TRIAL,
     SEARCH
@@ -130,13 +135,18 @@ final class PeerPath {
       out.changed(status());
     }
     if (!next.ready()) {
-      rest();
-      become(PathState.CONNECTING, 0, out);
+      if (mode != Mode.KEYLESS) {
+        rest();
+        become(PathState.CONNECTING, 0, out);
+        mode = Mode.KEYLESS;
+        dueNanos = now + KEYLESS_NANOS;
+      }
     } else if (!next.present()) {
       rest();
       heard = false;
       become(PathState.DOWN, 0, out);
-    } else if (mode == Mode.RESTING) {
+    } else if (mode == Mode.RESTING || mode == Mode.KEYLESS) {
+      passesBytes = 0;
       connectingSince = now;
       beginTrial(now);
     } else if (otherPath) {
@@ -190,6 +200,10 @@ final class PeerPath {
     boolean full = probe.bytes() >= peer.probeBytes();
     switch (mode) {
       case RESTING -> {}
+      case KEYLESS -> {
+        awaited = null;
+        passesBytes = SMALL_BYTES;
+      }
       case STEADY -> steadyAnswer(now, probe, full, out);
       case TRIAL -> {
         if (full) {
@@ -248,14 +262,23 @@ final class PeerPath {
   void runDue(long now, PathEffects out) {
     while (now - dueNanos >= 0 && dueNanos != Long.MAX_VALUE) {
       expire(now);
-      active = busy(now);
+      active = busy(now) && mode != Mode.KEYLESS;
       switch (mode) {
         case RESTING -> dueNanos = Long.MAX_VALUE;
+        case KEYLESS -> keylessDue(now, out);
         case STEADY -> steadyDue(now, out);
         case TRIAL -> trialDue(now, out);
         case SEARCH -> searchDue(now, out);
       }
     }
+  }
+
+  private void keylessDue(long now, PathEffects out) {
+    if (awaited != null || !peer.present()) {
+      passesBytes = 0;
+    }
+    awaited = peer.present() ? send(now, SMALL_BYTES, false, out) : null;
+    dueNanos = now + DOWN_RETRY_NANOS;
   }
 
   private void steady(long due) {

@@ -62,14 +62,18 @@ final class ModelUnderlay {
 
   void probe(SimHost from, PeerAddress to, byte[] bytes) {
     probes++;
-    var input = new HostInput.PathProbe(new PeerAddress(from.address.ip(), ESP_PORT), bytes);
+    boolean raw = to.port() == TunnelPath.RAW_ESP_PORT;
+    var input =
+        new HostInput.PathProbe(
+            new PeerAddress(from.address.ip(), raw ? to.port() : ESP_PORT), bytes);
     for (SimHost host : world.live()) {
       if (host != from
           && (receives(host, to)
               || (host.nat == null
                   && host.address.ip().equals(to.ip())
                   && opened.contains(List.of(host.number, from.number))))
-          && world.clock.random().nextInt(100) >= fault(from, host).lossPercent()) {
+          && ((raw && rawEspPasses)
+              || world.clock.random().nextInt(100) >= fault(from, host).lossPercent())) {
         opened.add(List.of(from.number, host.number));
         world.clock.afterMillis(fault(from, host).delayMillis(), () -> host.put(input));
       }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostEvent;
-import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
@@ -24,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three hosts with the {@code kernel} driver; what the third sends may pass a NAT. */
 class NatTest {
+  private static final long MIN_NAT_MILLIS = 10_000;
+  private static final long MAX_NAT_MILLIS = 600_000;
   private static final PeerAddress NAT = PeerAddress.parse("198.51.100.7:40000");
 
   @TempDir Path directory = Path.of("set by JUnit");
@@ -109,9 +110,9 @@ class NatTest {
   @Test
   void aFewDatagramsFromElsewhereAreNoNat() {
     world.get(3).nat = NAT;
-    world.run(NatDetector.DOUBT_MILLIS - 1_000);
+    world.run(MIN_NAT_MILLIS - 1_000);
     world.get(3).nat = null;
-    world.run(6 * NatDetector.DOUBT_MILLIS);
+    world.run(6 * MIN_NAT_MILLIS);
 
     assertThat(third(ESP)).isTrue();
   }
@@ -120,9 +121,9 @@ class NatTest {
   void norAreTwoThatAreLongApart() {
     for (int stray = 0; stray < 2; stray++) {
       world.get(3).nat = NAT;
-      world.run(NatDetector.DOUBT_MILLIS - 1_000);
+      world.run(MIN_NAT_MILLIS - 1_000);
       world.get(3).nat = null;
-      world.run(NatDetector.LAPSE_MILLIS);
+      world.run(MAX_NAT_MILLIS);
     }
 
     assertThat(third(ESP)).isTrue();
@@ -134,7 +135,7 @@ class NatTest {
     world.get(3).crash();
     world.get(3).alwaysUdp = true;
     world.get(3).restart();
-    world.run(6 * NatDetector.DOUBT_MILLIS);
+    world.run(6 * MIN_NAT_MILLIS);
 
     assertThat(third(ESP_IN_UDP)).isTrue();
     assertThatTheFirstNamesNobody();
@@ -160,7 +161,7 @@ class NatTest {
           assertThat(List.of(planned(1, 3), planned(3, 1))).noneMatch(one -> one.contains(ESP));
           return third(ESP_IN_UDP);
         });
-    world.run(NatDetector.DOUBT_MILLIS / 2);
+    world.run(MIN_NAT_MILLIS / 2);
     assertThat(third(ESP_IN_UDP)).isTrue();
   }
 
@@ -174,7 +175,7 @@ class NatTest {
     host.crash();
     host.address = ModelNetwork.address(33);
     host.restart();
-    world.run(6 * NatDetector.DOUBT_MILLIS);
+    world.run(6 * MIN_NAT_MILLIS);
 
     assertThat(world.live()).noneMatch(each -> each.saw("nat-found"));
   }
@@ -189,7 +190,7 @@ class NatTest {
     host.restart();
 
     world.until("its tunnels speak protocol 50", () -> third(ESP));
-    world.run(6 * NatDetector.DOUBT_MILLIS);
+    world.run(6 * MIN_NAT_MILLIS);
     assertThat(third(ESP)).isTrue();
     assertThatTheFirstNamesNobody();
   }

@@ -1,16 +1,21 @@
 package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.agent.paths.PathController;
+import io.weft.overlay.agent.paths.PathMode;
+import io.weft.overlay.agent.paths.PathTransition;
+import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.TopologyConfig;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.TunnelPath;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,9 +158,67 @@ class PathSelectionTest {
         "both ends use the link",
         () -> path(1, 3) instanceof TunnelPath.Link && path(3, 1) instanceof TunnelPath.Link);
     assertThat(walk(1, 3)).containsExactly(3);
+    runWithoutLoss(60_000);
     underlay.rawEspPasses = true;
-    world.run(60_000);
+    runWithoutLoss(60_000);
     assertThat(atHome()).isTrue();
+    assertThat(transitions()).last().isEqualTo("esp: a more direct path works");
+    assertThat(transitions()).filteredOn(t -> t.startsWith("tls")).hasSize(1);
+  }
+
+  @Test
+  void aRelayIsLeftWithoutLossWhenOnlyProtocol50Returns() {
+    relay();
+    underlay.rawEspPasses = true;
+    runWithoutLoss(60_000);
+    assertThat(atHome()).isTrue();
+    assertThat(switches()).isEqualTo(2);
+  }
+
+  @Test
+  void theLatestTransitionsAreKeptWithTheirReasons() {
+    assertThat(transitions()).containsExactly("esp: the tunnel has new keys");
+    for (int i = 0; i < 9; i++) {
+      relay();
+      assertThat(transitions()).last().isEqualTo("relayed: the previous path does not respond");
+      underlay.heal();
+      world.until("the direct path is back", this::atHome);
+    }
+    assertThat(transitions()).hasSize(16);
+  }
+
+  @Test
+  void onlyATunnelInUdpOnItsDefaultPathRoams() {
+    PeerAddress source = PeerAddress.parse("198.51.100.7:40000");
+    world.get(1).put(new UnderlayInput.FrameSources(Map.of(world.get(3).address.ip(), source)));
+    world.run(1_000);
+    assertThat(atHome()).isTrue();
+
+    world.get(3).crash();
+    world.get(3).alwaysUdp = true;
+    world.get(3).restart();
+    world.run(10_000);
+    assertThat(path(1, 3)).isEqualTo(new TunnelPath.Home(source.socketAddress()));
+    assertThat(transitions()).last().isEqualTo("roamed: its frames come from " + source);
+
+    relay();
+    underlay.heal();
+    world.until("it roams again", () -> transitions().getLast().startsWith("roamed"));
+    world.get(1).put(new UnderlayInput.FrameSources(Map.of()));
+    world.until("it is back", this::atHome);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> new PathTransition(0, PathMode.RELAYED, PathMode.ROAMED, "direct", ""));
+  }
+
+  private List<String> transitions() {
+    return world
+        .get(1)
+        .core()
+        .controller(PathController.class)
+        .transitions(world.get(3).id)
+        .stream()
+        .map(transition -> transition.to().label() + ": " + transition.reason())
+        .toList();
   }
 
   @Test

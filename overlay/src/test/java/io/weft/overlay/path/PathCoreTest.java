@@ -32,11 +32,17 @@ class PathCoreTest {
   }
 
   @Test
-  void withoutKeysNothingIsSent() {
+  void withoutNewKeysItFindsWhetherInheritedOnesWork_INV_NET_4() {
     TwoWays world = new TwoWays(1);
     world.one.knows(world.two, MemberState.ALIVE, false, TwoWays.FULL_BYTES);
-    world.run(60_000);
+    world.two.knows(world.one, MemberState.ALIVE, false, TwoWays.FULL_BYTES);
+    world.run(2_000);
     assertThat(world.one.sentBytes).isZero();
+    world.run(60_000);
+    assertThat(world.one.status().passesBytes()).isPositive();
+    world.one.out.cut = true;
+    world.run(5_000);
+    assertThat(world.one.status().passesBytes()).isZero();
     assertThat(world.one.status().state()).isEqualTo(PathState.CONNECTING);
   }
 

@@ -14,7 +14,6 @@ public enum Exemption {
   TLS_HOP_DOWN,
   NAT_REBOUND,
   RELAY_LOST,
-  ESP_RETRY,
   PEER_UNKNOWN,
   ENDPOINT_LOST,
   ROUTE_SETUP,

@@ -102,11 +102,6 @@ final class Disruptions {
     return since(world.nowNanos() - recoveryNanos(), such);
   }
 
-  /** Whether more than one fault has been in place since then. */
-  boolean overlapSince(long nanos) {
-    return all.stream().filter(each -> each.untilNanos() >= nanos).count() > 1;
-  }
-
   long recoveryNanos() {
     return scenario.expect().convergedWithinMillis() * NANOS_PER_MILLI;
   }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * fault on their route, and end within that exemption's bound.
  */
 final class FrameWatch {
-  private static final long ESP_RETRY_NANOS = 10_000_000_000L;
 
   private final Fleet fleet;
   private final FrameWays ways;
@@ -55,7 +54,7 @@ final class FrameWatch {
         if (outage == null) {
           outage = cause();
         }
-        if (outage != null && mayLast(outage)) {
+        if (outage != null && mayLast()) {
           fleet.findings().exempt(outage);
         } else {
           fleet
@@ -99,11 +98,9 @@ final class FrameWatch {
   }
 
   /** Any further fault may delay the recovery. */
-  private boolean mayLast(Exemption exemption) {
+  private boolean mayLast() {
     Disruptions faults = fleet.disruptions();
     long lastedNanos = fleet.world().nowNanos() - workedNanos;
-    return (exemption == Exemption.ESP_RETRY && !faults.overlapSince(workedNanos))
-        ? lastedNanos <= ESP_RETRY_NANOS
-        : lastedNanos <= faults.recoveryNanos() || faults.recent(_ -> true);
+    return lastedNanos <= faults.recoveryNanos() || faults.recent(_ -> true);
   }
 }

@@ -5,6 +5,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.FabricHost;
+import io.weft.vxlan.desired.TunnelPath;
 
 /** What comes to a host from the network: it is for the agent, or for the join command. */
 final class HostInbox implements FabricHost {
@@ -37,7 +38,8 @@ final class HostInbox implements FabricHost {
     }
     if (port == host.address().port()) {
       put(new HostInput.Datagram(from, bytes));
-    } else if (port == host.config().esp().port() && host.kernel().paths().receivesProbes()) {
+    } else if ((port == host.config().esp().port() || port == TunnelPath.RAW_ESP_PORT)
+        && host.kernel().paths().receivesProbes()) {
       put(new HostInput.PathProbe(from, bytes));
     }
   }

@@ -100,11 +100,7 @@ final class LossExemptions {
         workedNanos, fault -> fault.separates(Protocol.ESP, from, to) && fault.is(BLOCK))) {
       return Exemption.PATH_CUT;
     }
-    boolean retries =
-        worked.stream().anyMatch(Leg::link)
-            && faults.since(
-                workedNanos, fault -> fault.is(BLOCK) && fault.separates(Protocol.UDP, from, to));
-    return retries ? Exemption.ESP_RETRY : null;
+    return null;
   }
 
   private @Nullable Exemption onLeg(

@@ -27,7 +27,7 @@ class LossExemptionsTest {
           for: 9s, isolate: {hosts: [1]}                       | 15 | PATH_CUT
           for: 9s, isolate: {hosts: [1]}                       | 16 |
           for: 9s, block: {between: [[5], [2]], protocol: tcp} | 10 |
-          for: 9s, block: {between: [[5], [3]], protocol: udp} | 15 | ESP_RETRY
+          for: 9s, block: {between: [[5], [3]], protocol: udp} | 15 |
           for: 9s, crash: {hosts: [5]}                         | 10 |
           for: 9s, crash: {hosts: [3]}                         | 34 | TLS_HOP_DOWN
           for: 9s, crash: {hosts: [3]}                         | 35 |

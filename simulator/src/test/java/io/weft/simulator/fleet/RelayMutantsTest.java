@@ -59,7 +59,7 @@ final class RelayMutantsTest {
             Mutant.of(
                 "new keys wait no longer on a detour",
                 new Mutant.CallAnswers(
-                    paths + "PathController", "releaseNanos", "containsKey", false),
+                    paths + "PathController", "releaseNanos", "isOnDetour", false),
                 new Mutant.DoesNothing(paths + "SavedDetours", "contains"))));
   }
 

@@ -1,16 +1,23 @@
 package io.weft.vxlan.desired;
 
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Where a tunnel's packets go first. A change of path keeps the keys, the FDB and the MTU. */
 public sealed interface TunnelPath {
-  TunnelPath HOME = new Home();
+  TunnelPath HOME = new Home(null);
+
+  /** As the port of a path probe, stands for IP protocol 50. */
+  int RAW_ESP_PORT = 0;
 
   /**
    * Directly to the tunnel's address and port, following the peer if it roams. Both ends must use
    * it or neither, since a relay would otherwise look like a roaming peer.
+   *
+   * @param roamedTo where the {@code kernel} driver sends instead. The encryptor follows the peer
+   *     by itself, since it must also do so while the agent is down.
    */
-  record Home() implements TunnelPath {}
+  record Home(@Nullable InetSocketAddress roamedTo) implements TunnelPath {}
 
   /** An explicit neighbour: the peer itself, or a relay. */
   sealed interface Hop extends TunnelPath {}

@@ -75,6 +75,11 @@ public interface DataPlane extends AutoCloseable {
   /** One entry a tunnel of the last applied state, ordered by peer address. */
   List<TunnelStats> tunnels();
 
+  /** Whether {@link #apply} must run about once a second, even without a change. */
+  default boolean needsPolling() {
+    return false;
+  }
+
   /** Packets of the agent's own through the tunnels, to find out whether they carry frames. */
   ProbeLink probeLink();
 

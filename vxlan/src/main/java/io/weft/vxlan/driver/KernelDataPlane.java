@@ -14,14 +14,12 @@ import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.relay.SidebandMessage;
-import io.weft.vxlan.roaming.KernelRoaming;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.SaState;
 import io.weft.vxlan.xfrm.XfrmProbe;
 import io.weft.vxlan.xfrm.XfrmReconciler;
 import io.weft.vxlan.xfrm.XfrmReport;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +52,6 @@ final class KernelDataPlane implements DataPlane {
   private final EncapsulationSocket encapsulation;
   private final NetworkNamespace namespace = NetworkNamespace.current();
   private final GuardTable table;
-  private final KernelRoaming roaming;
   private final KernelForwarding forwarding;
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
@@ -84,12 +81,6 @@ final class KernelDataPlane implements DataPlane {
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
     table = new GuardTable(namespace, host.nftables(), config.vxlanPort(), config.espUdpPort());
-    roaming =
-        new KernelRoaming(
-            namespace,
-            host.nftables(),
-            xfrm,
-            new InetSocketAddress(config.local(), config.espUdpPort()));
     forwarding = new KernelForwarding(namespace, host.nftables(), config);
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
@@ -150,7 +141,7 @@ final class KernelDataPlane implements DataPlane {
       return made;
     } catch (RuntimeException | Error e) {
       made.policies.close();
-      made.roaming.close();
+      made.forwarding.close();
       made.xfrm.close();
       made.namespace.close();
       throw e;
@@ -219,16 +210,12 @@ final class KernelDataPlane implements DataPlane {
     List<ApplyFailure> failures = new ArrayList<>(table.failures());
     keys.failures().forEach(text -> failures.add(new ApplyFailure(null, text)));
     xfrm.rivals(config.vxlanPort()).forEach(text -> failures.add(new ApplyFailure(null, text)));
-    ApplyReport followed = follow();
-    failures.addAll(followed.failures());
     lastError = failures.isEmpty() ? null : failures.getLast().text();
     failures.addAll(devices.failures());
     found.addAll(keys.found());
     found.addAll(devices.found());
-    found.addAll(followed.found());
     damage.addAll(keys.damage());
     damage.addAll(devices.damage());
-    damage.addAll(followed.damage());
     return new ApplyReport(found, damage, failures, keys.lost(), keys.refused());
   }
 
@@ -237,25 +224,16 @@ final class KernelDataPlane implements DataPlane {
     guarded.addAll(table.guard());
   }
 
-  /** After the keys, as it has to know the new ones before the peer is told to use them. */
-  private ApplyReport follow() {
-    KernelRoaming.Report report = roaming.look(forwarding.paths()::hasHop);
-    List<ApplyFailure> failures =
-        report.failures().stream().map(text -> new ApplyFailure(null, text)).toList();
-    return new ApplyReport(report.mended(), report.mended(), failures);
-  }
-
   /** Keys go before devices, as they come after them; what blocks clear frames goes last. */
   private ApplyReport removeAll(DesiredState nothing) {
     associations.removeKeys();
-    ApplyReport home = follow();
     encapsulation.release(namespace);
     ApplyReport gone = networks.apply(nothing).and(probes.apply(nothing.tunnels()));
     if (gone.complete()) {
       associations.removeAll();
       namespace.run(GuardTable::remove);
     }
-    return gone.and(home);
+    return gone;
   }
 
   /** The kernel forgets an SA's counters with the SA: they are read before one can go. */
@@ -296,7 +274,7 @@ final class KernelDataPlane implements DataPlane {
         received.bytes(),
         received.replayDrops(),
         received.authDrops(),
-        roaming.away(tunnel.peer()),
+        forwarding.paths().roamedTo(tunnel.peer()),
         lastError);
   }
 
@@ -316,13 +294,18 @@ final class KernelDataPlane implements DataPlane {
   }
 
   @Override
-  public void listen(Consumer<SidebandMessage> agent) {
+  public synchronized boolean needsPolling() {
+    return !closed && forwarding.needsPolling();
+  }
+
+  @Override
+  public synchronized void listen(Consumer<SidebandMessage> agent) {
     forwarding.listen(agent);
   }
 
   @Override
   public void inject(SidebandMessage message) {
-    forwarding.paths().inject(message);
+    forwarding.inject(message);
   }
 
   @Override
@@ -345,7 +328,6 @@ final class KernelDataPlane implements DataPlane {
     }
     closed = true;
     policies.close();
-    roaming.close();
     forwarding.close();
     probes.close();
     encapsulation.close();

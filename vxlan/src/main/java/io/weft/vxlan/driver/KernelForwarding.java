@@ -2,6 +2,7 @@ package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.hold.KernelHold;
 import io.weft.vxlan.kernel.KernelException;
@@ -10,11 +11,16 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.path.KernelPaths;
+import io.weft.vxlan.path.RawEspPort;
 import io.weft.vxlan.relay.SidebandMessage;
+import io.weft.vxlan.xfrm.Mapping;
+import io.weft.vxlan.xfrm.Mappings;
 import io.weft.vxlan.xfrm.SaState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -26,13 +32,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KernelForwarding implements AutoCloseable {
   private static final String PATHS_FAILED =
-      "cannot use relays or NAT traversal: %s; use a kernel with nf_tables and policy routing, or the user driver";
+      "cannot use relays, roaming or NAT traversal: %s; use a kernel with nf_tables and policy routing, or the user driver";
   private static final String HOLD_FAILED =
       "cannot open tunnels on demand: %s; use a kernel with nft_queue, or the user driver";
 
   private final NetworkNamespace host;
   private final Nftables nftables;
   private final KernelPaths paths;
+  private final RawEspPort rawEsp;
+  private final Mappings notifications = new Mappings();
+  private final Map<InetAddress, Mapping> mappings = new HashMap<>();
   private volatile Consumer<SidebandMessage> agent = _ -> {};
   private @Nullable KernelHold hold;
   private Set<InetAddress> planned = Set.of();
@@ -41,6 +50,7 @@ final class KernelForwarding implements AutoCloseable {
   KernelForwarding(NetworkNamespace host, Nftables nftables, DataPlaneConfig config) {
     this.nftables = nftables;
     this.host = host;
+    rawEsp = new RawEspPort(host, config.local(), message -> agent.accept(message));
     paths = newPaths(nftables, config, message -> agent.accept(message));
     KernelHold.removeTable();
   }
@@ -64,6 +74,27 @@ final class KernelForwarding implements AutoCloseable {
 
   void listen(Consumer<SidebandMessage> receiver) {
     agent = receiver;
+    if (paths.isWatching()) {
+      receiver.accept(new SidebandMessage.Sources(paths.sources())); // before any new keys
+    }
+  }
+
+  void inject(SidebandMessage message) {
+    if (message instanceof SidebandMessage.Probe(var to, var payload)
+        && to.getPort() == TunnelPath.RAW_ESP_PORT) {
+      rawEsp.send(to.getAddress(), payload);
+    } else {
+      paths.inject(message);
+    }
+  }
+
+  boolean needsPolling() {
+    readMappings();
+    return !mappings.isEmpty() || paths.isWatching();
+  }
+
+  private void readMappings() {
+    notifications.take().stream().filter(paths::isRelevant).forEach(m -> mappings.put(m.peer(), m));
   }
 
   KernelPaths paths() {
@@ -85,7 +116,11 @@ final class KernelForwarding implements AutoCloseable {
               .collect(Collectors.toSet());
       ApplyReport _ = applyHold(desired); // repeated and reported by afterKeys
     }
-    return attempt(PATHS_FAILED, () -> paths.apply(desired, installed, underlayIndex));
+    rawEsp.closeIfIdle(System.nanoTime());
+    readMappings();
+    List<Mapping> latest = List.copyOf(mappings.values());
+    mappings.clear();
+    return attempt(PATHS_FAILED, () -> paths.apply(desired, installed, latest, underlayIndex));
   }
 
   /** Releases the frames for the peers that the kernel can now send to. */
@@ -131,6 +166,8 @@ final class KernelForwarding implements AutoCloseable {
   @Override
   public void close() {
     paths.close();
+    rawEsp.close();
+    notifications.close();
     closeHold();
   }
 }

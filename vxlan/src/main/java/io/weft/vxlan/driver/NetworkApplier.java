@@ -11,7 +11,6 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
-import io.weft.vxlan.roaming.KernelRoaming;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
@@ -99,7 +98,6 @@ final class NetworkApplier implements AutoCloseable {
   static void deleteGuards(DataPlaneConfig config) {
     cleanXfrm(config, XfrmReconciler::removeAll);
     GuardTable.remove();
-    KernelRoaming.removeTable();
     KernelForwarding.removeAll(config);
   }
 

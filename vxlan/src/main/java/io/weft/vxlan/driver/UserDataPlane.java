@@ -24,10 +24,13 @@ import io.weft.vxlan.user.Tuning;
 import io.weft.vxlan.user.UserEncryptor;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,6 +55,7 @@ final class UserDataPlane implements DataPlane {
   private final ProbeNetwork probes;
   private volatile @Nullable DesiredState last;
   private volatile int mtu;
+  private volatile Map<InetAddress, InetSocketAddress> sources = Map.of();
   private volatile Consumer<SidebandMessage> agent = _ -> {};
   private volatile @Nullable Sideband sideband;
   private boolean closed;
@@ -206,10 +210,20 @@ final class UserDataPlane implements DataPlane {
       return List.of();
     }
     Encryptor.Report report = encryptor.report();
+    reportSources(report);
     return desired.tunnels().stream()
         .sorted(Comparator.comparing(DesiredTunnel::peer, AddressOrder.BY_OCTETS))
         .map(tunnel -> stats(tunnel, report))
         .toList();
+  }
+
+  private void reportSources(Encryptor.Report report) {
+    Map<InetAddress, InetSocketAddress> next = new HashMap<>();
+    report.peers().forEach((peer, stats) -> next.compute(peer, (_, _) -> stats.roamedTo()));
+    if (!next.equals(sources)) {
+      sources = next;
+      agent.accept(new SidebandMessage.Sources(next));
+    }
   }
 
   private TunnelStats stats(DesiredTunnel tunnel, Encryptor.Report report) {

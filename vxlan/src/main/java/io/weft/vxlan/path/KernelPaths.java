@@ -10,6 +10,8 @@ import io.weft.vxlan.kernel.PathRoutes;
 import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.relay.RelayTable;
 import io.weft.vxlan.relay.SidebandMessage;
+import io.weft.vxlan.roaming.SourceMonitor;
+import io.weft.vxlan.xfrm.Mapping;
 import io.weft.vxlan.xfrm.SaState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -33,48 +36,108 @@ public final class KernelPaths implements AutoCloseable {
   private final PathRoutes routes;
   private final LongAdder dropped = new LongAdder();
   private final PathTable table;
-  private Map<InetAddress, Hop> hops = PathTable.readHops();
+  private final SourceMonitor monitor = new SourceMonitor();
+  private Map<InetAddress, Hop> hops = new HashMap<>();
   private Map<InetAddress, Set<Integer>> inbound = Map.of();
-  private boolean removed;
+  private Map<InetAddress, InetSocketAddress> roamed = Map.of();
   private volatile @Nullable SidePort side;
 
-  /** Adopts the hops of the previous agent (INV-NET-4). */
+  /** Adopts the paths of the previous agent (INV-NET-4). */
   public KernelPaths(
       Nftables nftables, InetSocketAddress esp, int vxlanPort, Consumer<SidebandMessage> agent) {
     this.esp = esp;
     this.agent = agent;
     table = new PathTable(nftables, esp, vxlanPort);
     routes = new PathRoutes(esp.getAddress(), vxlanPort);
+    for (var path : table.inherited().entrySet()) {
+      switch (path.getValue()) {
+        case Hop hop -> hops.put(path.getKey(), hop);
+        case TunnelPath.Home home ->
+            monitor.resume(
+                path.getKey(), Objects.requireNonNull(home.roamedTo()), System.nanoTime());
+      }
+    }
   }
 
   /**
    * Applies a state before its keys are installed, and returns what it repaired.
    *
    * @param installed the kernel's SAs, which include those of the previous agent
+   * @param mappings the relevant ones since the last call
    * @param underlay the index of the underlay device
    */
-  public List<String> apply(DesiredState desired, List<SaState> installed, int underlay) {
+  public List<String> apply(
+      DesiredState desired, List<SaState> installed, List<Mapping> mappings, int underlay) {
     TunnelSpis spis = new TunnelSpis(desired, installed);
     hops = nextHops(desired, spis);
     inbound = acceptedFromAnywhere(desired, spis);
     DesiredForwarding forwarding = desired.forwarding();
-    if (hops.isEmpty()
-        && inbound.isEmpty()
-        && !forwarding.pathProbes()
-        && forwarding.relays().isEmpty()) {
+    observe(installed, mappings);
+    roamed = nextRoamed(desired);
+    boolean needsSidePort =
+        !hops.isEmpty()
+            || !inbound.isEmpty()
+            || forwarding.pathProbes()
+            || !forwarding.relays().isEmpty();
+    if (!needsSidePort && !isWatching() && roamed.isEmpty()) {
       remove();
       return List.of();
     }
-    removed = false;
-    SidePort port = side == null ? SidePort.open(esp, agent, dropped) : side;
-    side = port;
-    port.relay(new RelayTable(withOwnLinks(forwarding, spis), spis::isInbound));
+    int sidePort = 0;
+    if (needsSidePort) {
+      SidePort port = side == null ? SidePort.open(esp, agent, dropped) : side;
+      side = port;
+      port.relay(new RelayTable(withOwnLinks(forwarding, spis), spis::isInbound));
+      sidePort = port.port();
+    }
+    Map<InetAddress, Set<Integer>> accepted = new HashMap<>(inbound);
+    monitor.watched().forEach(peer -> accepted.put(peer, spis.inbound(peer)));
     List<Integer> relayed = new RelayTable(forwarding, spis::isInbound).spis();
-    boolean modified = table.apply(new PathTable.Contents(port.port(), hops, inbound, relayed));
+    var contents =
+        new PathTable.Contents(sidePort, hops, roamed, accepted, monitor.watched(), relayed);
+    boolean modified = table.apply(contents);
     routes.apply(hops.keySet(), underlay);
     return modified
-        ? List.of("the table " + PathTable.NAME + " was modified or deleted")
+        ? List.of("the table " + contents.name() + " was modified or deleted")
         : List.of();
+  }
+
+  /** Goes by the installed SAs, since those of the previous agent are in no plan. */
+  private void observe(List<SaState> installed, List<Mapping> mappings) {
+    if (mappings.isEmpty() && !isWatching()) {
+      return;
+    }
+    InetAddress local = esp.getAddress();
+    Set<InetAddress> peers =
+        installed.stream()
+            .filter(sa -> sa.destination().equals(local) && sa.encapsulation() != null)
+            .map(SaState::source)
+            .filter(peer -> !hops.containsKey(peer))
+            .collect(Collectors.toSet());
+    Map<InetAddress, InetSocketAddress> before = sources();
+    monitor.sample(peers, table.homePackets(), mappings, System.nanoTime());
+    if (!sources().equals(before)) {
+      agent.accept(new SidebandMessage.Sources(sources()));
+    }
+  }
+
+  /** Whether a mapping could be a roaming peer's, and not from a detour or a TLS link. */
+  public boolean isRelevant(Mapping mapping) {
+    InetAddress from = mapping.from().getAddress();
+    return !hops.containsKey(mapping.peer())
+        && !from.equals(esp.getAddress())
+        && !from.equals(mapping.peer());
+  }
+
+  /** The plan has no path for an inherited outbound SA, so that one follows the observed source. */
+  private Map<InetAddress, InetSocketAddress> nextRoamed(DesiredState desired) {
+    Map<InetAddress, InetSocketAddress> next = sources();
+    for (DesiredTunnel tunnel : desired.tunnels()) {
+      if (tunnel.outbound() != null && tunnel.path() instanceof TunnelPath.Home home) {
+        next.compute(tunnel.peer(), (_, _) -> home.roamedTo());
+      }
+    }
+    return next;
   }
 
   /** An inherited outbound SA stays on its path, since only those relays know its SPI. */
@@ -120,9 +183,17 @@ public final class KernelPaths implements AutoCloseable {
     return new DesiredForwarding(forwarding.pathProbes(), forwarding.onDemand(), entries);
   }
 
-  /** Whether a peer's tunnel has an explicit next hop, and so must not roam. */
-  public boolean hasHop(InetAddress peer) {
-    return hops.containsKey(peer);
+  /** Whether some peer's source must be sampled about once a second. */
+  public boolean isWatching() {
+    return !monitor.watched().isEmpty();
+  }
+
+  public Map<InetAddress, InetSocketAddress> sources() {
+    return monitor.sources();
+  }
+
+  public @Nullable InetSocketAddress roamedTo(InetAddress peer) {
+    return roamed.get(peer);
   }
 
   /** Sends a probe, or delivers packets from a TLS link. */
@@ -140,12 +211,9 @@ public final class KernelPaths implements AutoCloseable {
 
   /** Removes the table and the routing rules, including those of a previous agent. */
   public void remove() {
-    if (!removed) {
-      routes.remove();
-      table.remove();
-      close();
-      removed = true;
-    }
+    routes.remove();
+    table.remove();
+    close();
   }
 
   /** Stops relaying. This host's own tunnels keep their UDP hops (INV-NET-4). */

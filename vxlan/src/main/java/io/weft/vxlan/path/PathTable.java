@@ -11,12 +11,13 @@ import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
+import io.weft.vxlan.nftables.TableCounters;
 import io.weft.vxlan.nftables.TableReconciler;
-import io.weft.vxlan.nftables.TableState;
 import io.weft.vxlan.xfrm.Xfrm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,26 +31,43 @@ import org.jspecify.annotations.Nullable;
  * the calling thread's network namespace.
  *
  * <pre>
- * chain input  { ipsec in reqid WEFT spi SPIS saddr set PEER }
+ * chain input  { saddr PEER udp dport ESP "one of SPIS" counter;
+ *                ipsec in reqid WEFT spi SPIS saddr set PEER }
  * chain divert { udp dport ESP "SPI is 0 or relayed" dport set SIDE }
  * chain output { udp sport SIDE sport set ESP;  udp sport ESP jump hops }
  * chain hops   { udp dport VXLAN accept;  daddr PEER daddr set HOP dport set HOP_PORT }
  * </pre>
  */
 final class PathTable {
-  static final String NAME = "weft-paths";
+  private static final String NAME = "weft-paths";
+
+  /** Its name without a side port, as at feature level 1, so that a rollback to 0.1 adopts it. */
+  private static final String ROAMING_NAME = "weft-roaming";
 
   /**
    * What the table should do.
    *
-   * @param hops the next hop of each peer that is away from home
+   * @param sidePort 0 if there is none
+   * @param hops the next hop of each peer that is on a detour
+   * @param roamed the address of each peer that has roamed
    * @param inbound the SPIs that are accepted from any source, by peer
+   * @param watched the peers among those whose packets from home are counted
    */
   record Contents(
       int sidePort,
       Map<InetAddress, Hop> hops,
+      Map<InetAddress, InetSocketAddress> roamed,
       Map<InetAddress, Set<Integer>> inbound,
-      List<Integer> relayed) {}
+      Set<InetAddress> watched,
+      List<Integer> relayed) {
+    String name() {
+      return sidePort == 0 ? ROAMING_NAME : NAME;
+    }
+
+    int priority() {
+      return sidePort == 0 ? ROAMING_PRIORITY : REWRITE_PRIORITY;
+    }
+  }
 
   private static final String INPUT = "input";
   private static final String DIVERT = "divert";
@@ -58,120 +76,157 @@ final class PathTable {
   private static final String DIVERTED = "diverted";
   private static final int UDP = 17;
 
-  /** After the roaming table, and before conntrack, so that a firewall sees the wire's flow. */
+  /** Before conntrack, so that a firewall sees the wire's flow. */
   private static final int REWRITE_PRIORITY = -305;
+
+  private static final int ROAMING_PRIORITY = -310;
 
   /** After host firewalls and the guard table. */
   private static final int DIVERT_PRIORITY = 510;
 
-  private static final Pattern COMMENT = Pattern.compile("(\\S+) via (\\S+)(?: port (\\d+))?");
+  private static final Pattern COMMENT =
+      Pattern.compile("(\\S+) (via|is at) (\\S+)(?: port (\\d+))?");
 
-  private final TableReconciler table;
+  private final Nftables nftables;
+  private final TableReconciler full;
+  private final TableReconciler roamingOnly;
   private final InetSocketAddress esp;
   private final int vxlanPort;
+  private @Nullable Contents applied;
 
   PathTable(Nftables nftables, InetSocketAddress esp, int vxlanPort) {
-    table = new TableReconciler(nftables, Table.inet(NAME));
+    this.nftables = nftables;
+    full = new TableReconciler(nftables, Table.inet(NAME));
+    roamingOnly = new TableReconciler(nftables, Table.inet(ROAMING_NAME));
     this.esp = esp;
     this.vxlanPort = vxlanPort;
   }
 
-  /** Reads the previous agent's hops from the rules' comments. */
-  static Map<InetAddress, Hop> readHops() {
-    Map<InetAddress, Hop> hops = new HashMap<>();
+  /** Reads the previous agent's paths from the rules' comments. Release 0.2 left both tables. */
+  Map<InetAddress, TunnelPath> inherited() {
+    Map<InetAddress, TunnelPath> paths = new HashMap<>();
     try {
-      for (String comment : TableState.read(NAME, Integer.MAX_VALUE).comments()) {
-        Matcher parts = COMMENT.matcher(comment);
-        if (parts.matches()) {
-          hops.put(InetAddress.ofLiteral(parts.group(1)), parseHop(parts.group(2), parts.group(3)));
-        }
-      }
+      Stream.of(ROAMING_NAME, NAME)
+          .flatMap(name -> nftables.list(Table.inet(name)).stream())
+          .flatMap(listing -> listing.comments().stream())
+          .map(COMMENT::matcher)
+          .filter(Matcher::matches)
+          .forEach(parts -> paths.put(InetAddress.ofLiteral(parts.group(1)), parse(parts)));
     } catch (LibcException | NetlinkException | IllegalArgumentException _) {
-      hops.clear(); // no nf_tables, or not Weft's rules
+      paths.clear(); // no nf_tables, or not Weft's rules
     }
-    return hops;
+    return paths;
   }
 
-  private static Hop parseHop(String name, @Nullable String port) {
-    return port == null
-        ? new TunnelPath.Link(name)
-        : new TunnelPath.Udp(
-            new InetSocketAddress(InetAddress.ofLiteral(name), Integer.parseInt(port)));
-  }
-
-  private static String comment(InetAddress peer, Hop hop) {
-    String next =
-        switch (hop) {
-          case TunnelPath.Udp(InetSocketAddress to) ->
-              to.getAddress().getHostAddress() + " port " + to.getPort();
-          case TunnelPath.Link(String node) -> node;
-        };
-    return peer.getHostAddress() + " via " + next;
+  private static TunnelPath parse(Matcher comment) {
+    if (comment.group(4) == null) {
+      return new TunnelPath.Link(comment.group(3));
+    }
+    var to =
+        new InetSocketAddress(
+            InetAddress.ofLiteral(comment.group(3)), Integer.parseInt(comment.group(4)));
+    return comment.group(2).equals("via") ? new TunnelPath.Udp(to) : new TunnelPath.Home(to);
   }
 
   /** Installs the contents, and returns whether someone else had changed the table. */
   boolean apply(Contents desired) {
-    return table.apply(
-        desired,
-        rules -> {
-          writeInput(rules, desired);
-          writeOutput(rules, desired);
-        });
+    applied = null;
+    boolean repaired =
+        (desired.sidePort() == 0 ? roamingOnly : full)
+            .apply(
+                desired,
+                rules -> {
+                  writeInput(rules, desired);
+                  writeOutput(rules, desired);
+                });
+    (desired.sidePort() == 0 ? full : roamingOnly).remove(); // last, to lose no frames
+    applied = repaired ? null : desired; // a damaged table's counters prove no silence
+    return repaired;
   }
 
   void remove() {
-    table.remove();
+    applied = null;
+    full.remove();
+    roamingOnly.remove();
   }
 
-  private void writeInput(Ruleset change, Contents desired) {
-    change.chain(INPUT, TableChange.INPUT, REWRITE_PRIORITY);
-    desired
-        .inbound()
-        .forEach(
-            (peer, spis) ->
-                change
-                    .rule(INPUT)
-                    .openedBy(Xfrm.REQUEST_ID)
-                    .openedUnder(List.copyOf(spis))
-                    .setSource(peer)
-                    .accept());
-    change.counter(DIVERTED);
-    change.chain(DIVERT, TableChange.INPUT, DIVERT_PRIORITY);
-    change
-        .rule(DIVERT)
-        .protocol(UDP)
-        .is(Field.DESTINATION_PORT, esp.getPort())
-        .to(esp.getAddress())
-        .espInUdpUnder(Stream.concat(Stream.of(0), desired.relayed().stream()).toList())
-        .count(DIVERTED)
-        .setUdpPort(desired.sidePort())
-        .accept();
+  /** How many packets each watched peer has sent from its advertised address. */
+  Map<InetAddress, Long> homePackets() {
+    Map<InetAddress, Long> packets = new HashMap<>();
+    if (applied != null && !applied.watched().isEmpty()) {
+      Map<String, Long> counters = TableCounters.read(applied.name());
+      applied
+          .watched()
+          .forEach(peer -> packets.compute(peer, (_, _) -> counters.get(counter(peer))));
+    }
+    return packets;
   }
 
-  private void writeOutput(Ruleset change, Contents desired) {
-    change.routingChain(OUTPUT, REWRITE_PRIORITY);
-    change.chain(HOPS);
-    change
-        .rule(OUTPUT)
-        .protocol(UDP)
-        .fromPort(desired.sidePort())
-        .setUdpSourcePort(esp.getPort())
-        .accept();
-    change.rule(OUTPUT).protocol(UDP).fromPort(esp.getPort()).jump(HOPS);
+  private static String counter(InetAddress peer) {
+    return "home-" + HexFormat.of().formatHex(peer.getAddress());
+  }
+
+  private void writeInput(Ruleset rules, Contents desired) {
+    rules.chain(INPUT, TableChange.INPUT, desired.priority());
+    for (var entry : desired.inbound().entrySet()) {
+      InetAddress peer = entry.getKey();
+      List<Integer> spis = List.copyOf(entry.getValue());
+      if (desired.watched().contains(peer)) {
+        rules.counter(counter(peer));
+        toEspPort(rules.rule(INPUT).from(List.of(peer)), spis).count(counter(peer)).accept();
+      }
+      // After decryption, so that the kernel keeps reporting the real source.
+      rules.rule(INPUT).openedBy(Xfrm.REQUEST_ID).openedUnder(spis).setSource(peer).accept();
+    }
+    if (desired.sidePort() != 0) {
+      rules.counter(DIVERTED);
+      rules.chain(DIVERT, TableChange.INPUT, DIVERT_PRIORITY);
+      List<Integer> spis = Stream.concat(Stream.of(0), desired.relayed().stream()).toList();
+      toEspPort(rules.rule(DIVERT).to(esp.getAddress()), spis)
+          .count(DIVERTED)
+          .setUdpPort(desired.sidePort())
+          .accept();
+    }
+  }
+
+  private RuleWriter toEspPort(RuleWriter rule, List<Integer> spis) {
+    return rule.protocol(UDP).is(Field.DESTINATION_PORT, esp.getPort()).espInUdpUnder(spis);
+  }
+
+  private void writeOutput(Ruleset rules, Contents desired) {
+    rules.routingChain(OUTPUT, desired.priority());
+    rules.chain(HOPS);
+    if (desired.sidePort() != 0) {
+      rules
+          .rule(OUTPUT)
+          .protocol(UDP)
+          .fromPort(desired.sidePort())
+          .setUdpSourcePort(esp.getPort())
+          .accept();
+    }
+    rules.rule(OUTPUT).protocol(UDP).fromPort(esp.getPort()).jump(HOPS);
     // A plaintext frame may have that source port too, and must not escape its policy (INV-SEC-1).
-    change.rule(HOPS).protocol(UDP).is(Field.DESTINATION_PORT, vxlanPort).accept();
+    rules.rule(HOPS).protocol(UDP).is(Field.DESTINATION_PORT, vxlanPort).accept();
     InetSocketAddress side = new InetSocketAddress(esp.getAddress(), desired.sidePort());
-    desired
-        .hops()
-        .forEach(
-            (peer, hop) -> {
-              InetSocketAddress next = hop instanceof TunnelPath.Udp udp ? udp.address() : side;
-              RuleWriter rule = change.rule(HOPS).to(peer).protocol(UDP);
-              if (SocketAddresses.family(next.getAddress()) == SocketAddresses.family(peer)) {
-                rule.setUdpDestination(next).accept(comment(peer, hop));
-              } else {
-                rule.drop();
-              }
-            });
+    for (var hop : desired.hops().entrySet()) {
+      switch (hop.getValue()) {
+        case TunnelPath.Udp(var to) -> redirect(rules, hop.getKey(), to, " via " + text(to));
+        case TunnelPath.Link(var node) -> redirect(rules, hop.getKey(), side, " via " + node);
+      }
+    }
+    desired.roamed().forEach((peer, to) -> redirect(rules, peer, to, " is at " + text(to)));
+  }
+
+  private static void redirect(Ruleset rules, InetAddress peer, InetSocketAddress to, String note) {
+    RuleWriter rule = rules.rule(HOPS).to(peer).protocol(UDP);
+    if (SocketAddresses.family(to.getAddress()) == SocketAddresses.family(peer)) {
+      rule.setUdpDestination(to).accept(peer.getHostAddress() + note);
+    } else {
+      rule.drop();
+    }
+  }
+
+  private static String text(InetSocketAddress address) {
+    return address.getAddress().getHostAddress() + " port " + address.getPort();
   }
 }

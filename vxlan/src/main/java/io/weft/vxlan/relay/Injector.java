@@ -31,7 +31,7 @@ public final class Injector {
     switch (message) {
       case SidebandMessage.Probe probe -> probe(probe.remote(), probe.payload());
       case SidebandMessage.Frames frames -> frames(frames.node(), frames.batch());
-      case SidebandMessage.Demand _ -> {}
+      case SidebandMessage.Demand _, SidebandMessage.Sources _ -> {}
     }
   }
 

@@ -4,6 +4,7 @@ import io.weft.vxlan.ffi.NativeBuffer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** What passes between the agent and the packet path, apart from plans. Arrays are not copied. */
@@ -40,6 +41,9 @@ public sealed interface SidebandMessage {
       }
     }
   }
+
+  /** To the agent only: all peers whose authentic frames come from an unadvertised address. */
+  record Sources(Map<InetAddress, InetSocketAddress> byPeer) implements SidebandMessage {}
 
   /** To the agent only: a frame is held until this peer has an outbound key. */
   record Demand(InetAddress peer) implements SidebandMessage {}

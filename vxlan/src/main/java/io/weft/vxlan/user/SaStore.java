@@ -8,7 +8,7 @@ import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.esp.ReplayWindow;
 import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.roaming.Whereabouts;
+import io.weft.vxlan.roaming.PeerLocation;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ final class SaStore {
 
   private record Owned<T>(SecurityAssociation from, T sa) {}
 
-  private record Peer(int port, TunnelPath path, PeerCounters counters, Whereabouts where) {}
+  private record Peer(int port, TunnelPath path, PeerCounters counters, PeerLocation where) {}
 
   private record Window(int queue, ReplayWindow seen) {}
 
@@ -171,19 +171,20 @@ final class SaStore {
    */
   private Peer peerOf(DesiredTunnel tunnel) {
     Peer peer = peers.get(tunnel.peer());
-    if (peer == null || peer.port() != tunnel.udpPort() || !peer.path().equals(tunnel.path())) {
+    TunnelPath path = tunnel.path() instanceof TunnelPath.Hop hop ? hop : TunnelPath.HOME;
+    if (peer == null || peer.port() != tunnel.udpPort() || !peer.path().equals(path)) {
       InetSocketAddress home = new InetSocketAddress(tunnel.peer(), tunnel.udpPort());
       PeerCounters counted = peer == null ? new PeerCounters() : peer.counters();
-      Whereabouts where =
+      PeerLocation where =
           switch (tunnel.path()) {
-            case TunnelPath.Udp hop -> Whereabouts.pinned(hop.address());
-            case TunnelPath.Link _ -> Whereabouts.pinned(home);
+            case TunnelPath.Udp hop -> PeerLocation.pinned(hop.address());
+            case TunnelPath.Link _ -> PeerLocation.pinned(home);
             case TunnelPath.Home _ ->
                 peer != null && peer.path() instanceof TunnelPath.Hop
-                    ? Whereabouts.returned(home, System.nanoTime())
-                    : new Whereabouts(home, System.nanoTime());
+                    ? PeerLocation.returned(home, System.nanoTime())
+                    : new PeerLocation(home, System.nanoTime());
           };
-      peer = new Peer(home.getPort(), tunnel.path(), counted, where);
+      peer = new Peer(home.getPort(), path, counted, where);
       peers.put(tunnel.peer(), peer);
     }
     return peer;

@@ -77,6 +77,7 @@ public final class Sideband implements AutoCloseable {
           write(PROBE, to.getAddress().getAddress(), to.getPort(), payload);
       case SidebandMessage.Frames(String node, byte[] batch) ->
           write(FRAMES, node.getBytes(StandardCharsets.US_ASCII), 0, batch);
+      case SidebandMessage.Sources _ -> {} // part of the encryptor's report
       case SidebandMessage.Demand(InetAddress peer) ->
           write(DEMAND, peer.getAddress(), 0, new byte[0]);
     }

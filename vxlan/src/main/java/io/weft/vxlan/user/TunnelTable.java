@@ -2,7 +2,7 @@ package io.weft.vxlan.user;
 
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.roaming.Whereabouts;
+import io.weft.vxlan.roaming.PeerLocation;
 import java.net.InetAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
    * TLS.
    */
   record Path(
-      PeerCounters counters, Whereabouts where, @Nullable OutboundSa sa, @Nullable String link) {}
+      PeerCounters counters, PeerLocation where, @Nullable OutboundSa sa, @Nullable String link) {}
 
   /**
    * What we accept from a peer; high and low are the address of its record.
@@ -29,7 +29,7 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
    */
   record Entrance(
       PeerCounters counters,
-      Whereabouts where,
+      PeerLocation where,
       long high,
       long low,
       InboundSa sa,

@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.nftables.TableCounters;
+import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -33,6 +35,8 @@ class KernelRoamingCases {
   private static final int LOOKS = 60;
   private static final int QUIET_MILLIS = 300;
 
+  private volatile Map<InetAddress, InetSocketAddress> sources = Map.of();
+
   static List<Arguments> peers() {
     List<Arguments> all =
         List.of(
@@ -52,7 +56,7 @@ class KernelRoamingCases {
       KernelHosts.copyOntoTheCable(hosts);
       int mtu = KernelHosts.up(hosts, peer, DriverChoice.KERNEL, UDP);
       echoes(hosts, mtu);
-      apply(hosts.two, keys(hosts, mtu, 1));
+      follow(hosts, keys(hosts, mtu, 1));
       assertThat(counters(hosts)).as("no table while all are at home").isEmpty();
 
       for (int last = 11; last <= 12; last++) {
@@ -64,25 +68,33 @@ class KernelRoamingCases {
 
       try (PingFlood pings = Floods.paced(hosts.one, hosts.two)) {
         pings.awaitAnswers();
-        apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(1, 2), 1));
+        follow(hosts, state(hosts, hosts.two, mtu, UDP, List.of(1, 2), 1));
         apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(1, 2), 2));
-        apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(1, 2), 2));
+        follow(hosts, state(hosts, hosts.two, mtu, UDP, List.of(1, 2), 2));
         pings.drain();
         KernelHosts.rekey(hosts, mtu, UDP, 2);
         hosts.two.plane().close();
         pings.awaitAnswers();
+        sources = Map.of();
         hosts.two.open(DriverChoice.KERNEL);
-        apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(), null)); // it knows no keys
+        follow(hosts, state(hosts, hosts.two, mtu, UDP, List.of(), null)); // it knows no keys
         assertThat(hosts.two.stats().roamedTo()).isNotNull();
         pings.awaitAnswers();
-        apply(hosts.two, state(hosts, hosts.two, mtu, UDP, List.of(3), null));
+        follow(hosts, state(hosts, hosts.two, mtu, UDP, List.of(3), null));
         apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(2, 3), 3));
-        apply(hosts.two, keys(hosts, mtu, 3));
+        follow(hosts, keys(hosts, mtu, 3));
+        pings.awaitAnswers();
+        follow(hosts, keys(hosts, mtu, 3).relaying(List.of()));
+        assertThat(sh(hosts.two.namespace, "nft list tables"))
+            .contains("weft-paths")
+            .doesNotContain(TABLE);
+        pings.awaitAnswers();
+        follow(hosts, keys(hosts, mtu, 3));
         pings.assertNoneLost(); // INV-SEC-3, INV-NET-4
       }
 
       sh(hosts.two.namespace, "nft delete table inet " + TABLE);
-      assertThat(hosts.two.plane().apply(keys(hosts, mtu, 3)).damage())
+      assertThat(hosts.two.plane().apply(roamed(keys(hosts, mtu, 3))).damage())
           .singleElement()
           .asString()
           .contains(TABLE);
@@ -97,7 +109,7 @@ class KernelRoamingCases {
       echoes(hosts, mtu);
       assertThat(KernelHosts.inClear(wire)).isEmpty(); // INV-SEC-1
       assertThat(hosts.two.stats().authDrops()).isZero();
-      apply(hosts.two, DesiredState.empty(hosts.two.vtep()));
+      follow(hosts, DesiredState.empty(hosts.two.vtep()));
       assertThat(counters(hosts)).isEmpty();
     }
   }
@@ -120,7 +132,7 @@ class KernelRoamingCases {
       byte[] forged = RoamingTest.fromElsewhere(stopped.getFirst());
       forged[forged.length - 1] ^= 1;
       deliver(hosts, wire, forged, 40_000);
-      apply(hosts.two, state);
+      follow(hosts, state);
       assertThat(hosts.two.stats().authDrops()).isEqualTo(1);
       assertThat(counters(hosts)).as("a forgery begins no watch").isEmpty();
 
@@ -128,26 +140,49 @@ class KernelRoamingCases {
       for (int i = 0; i < 3; i++) {
         deliver(hosts, wire, RoamingTest.fromElsewhere(stopped.get(i)), 40_001 + i);
         deliver(hosts, wire, stopped.get(i), 50_000);
-        apply(hosts.two, state);
-        assertThat(hosts.two.stats().roamedTo()).isNull();
+        follow(hosts, state);
+        assertThat(sources).isEmpty();
         Thread.sleep(QUIET_MILLIS);
       }
       assertThat(counters(hosts).values())
           .as("originals since the watch began")
           .containsExactly(2L);
 
-      apply(hosts.two, state);
+      follow(hosts, state);
       deliver(hosts, wire, RoamingTest.fromElsewhere(stopped.get(3)), 40_009);
-      apply(hosts.two, state);
-      assertThat(hosts.two.stats().roamedTo())
+      follow(hosts, state);
+      assertThat(sources.get(hosts.one.vtep()))
           .as("without its original")
           .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("10.98.0.99"), 40_009));
 
       hosts.two.plane().close();
       hosts.two.open(DriverChoice.USER);
-      apply(hosts.two, keys(hosts, mtu, 2));
+      follow(hosts, keys(hosts, mtu, 2));
       assertThat(counters(hosts)).as("under another driver").isEmpty();
     }
+  }
+
+  /** Applies a state to the second host, with the paths that its agent would select. */
+  private void follow(TwoHosts hosts, DesiredState state) {
+    hosts
+        .two
+        .plane()
+        .listen(
+            message -> {
+              if (message instanceof SidebandMessage.Sources reported) {
+                sources = reported.byPeer();
+              }
+            });
+    apply(hosts.two, roamed(state));
+  }
+
+  private DesiredState roamed(DesiredState state) {
+    var tunnels =
+        state.tunnels().stream()
+            .map(t -> t.withPath(new TunnelPath.Home(sources.get(t.peer()))))
+            .toList();
+    var next = new DesiredState(state.localVtep(), state.networks(), tunnels, state.settled());
+    return state.forwarding().pathProbes() ? next.relaying(List.of()) : next;
   }
 
   /** Sends it from this port, and waits until the second host has opened or refused it. */
@@ -174,11 +209,11 @@ class KernelRoamingCases {
     return state(hosts, hosts.two, mtu, UDP, List.of(generation), generation);
   }
 
-  private static void awaitAt(TwoHosts hosts, DesiredState state, @Nullable InetSocketAddress where)
+  private void awaitAt(TwoHosts hosts, DesiredState state, @Nullable InetSocketAddress where)
       throws Exception {
     for (int i = 0; i < LOOKS && !Objects.equals(hosts.two.stats().roamedTo(), where); i++) {
       assertThat(hosts.echo(false, content(64), 1)).as("before it has followed").isFalse();
-      ApplyReport report = hosts.two.plane().apply(state);
+      ApplyReport report = hosts.two.plane().apply(roamed(state));
       assertThat(report.failures()).isEmpty();
       assertThat(report.found()).as("to follow is not to mend").isEmpty();
     }

@@ -7,7 +7,7 @@ import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.roaming.Whereabouts;
+import io.weft.vxlan.roaming.PeerLocation;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -73,7 +73,8 @@ final class HostilePackets implements AutoCloseable {
             vtep,
             Inner.VXLAN_PORT);
     PeerCounters counters = new PeerCounters();
-    Whereabouts where = new Whereabouts(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
+    PeerLocation where =
+        new PeerLocation(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
     OutboundSa ours = new OutboundSa(SPI + 1, new byte[4], crypto());
     InboundSa in = new InboundSa(SPI, new byte[4], crypto());
     loop.publish(

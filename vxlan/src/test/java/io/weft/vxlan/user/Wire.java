@@ -6,7 +6,7 @@ import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.roaming.Whereabouts;
+import io.weft.vxlan.roaming.PeerLocation;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -38,7 +38,7 @@ final class Wire implements AutoCloseable {
     int port = SocketAddresses.decode(bound).getPort();
     MemorySegment address = SocketAddresses.encode(arena, LOCAL, port);
     Sockets.connect(sender, address);
-    Whereabouts where = new Whereabouts(SocketAddresses.decode(address), System.nanoTime());
+    PeerLocation where = new PeerLocation(SocketAddresses.decode(address), System.nanoTime());
     path = new TunnelTable.Path(counters, where, out, null);
     InboundSa in = new InboundSa(SPI, SALT, AeadProvider.best().create(KEY));
     entrance =

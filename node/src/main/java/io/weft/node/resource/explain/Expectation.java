@@ -3,10 +3,10 @@ package io.weft.node.resource.explain;
 /** A step whose result is not known yet. */
 record Expectation(String name, String expected) {
   StepView met(String actual) {
-    return new StepView(name, true, expected, actual, null, null);
+    return new StepView(name, true, expected, actual, null, null, null);
   }
 
   StepView failed(String actual, String hint) {
-    return new StepView(name, false, expected, actual, hint, null);
+    return new StepView(name, false, expected, actual, hint, null, null);
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.node.resource.explain;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hint the remedy, for a failed step
  * @param host the name of the host that it concerns, if any
+ * @param transitions the latest changes of that host's path to the other, oldest first
  */
 public record StepView(
     String name,
@@ -14,8 +16,13 @@ public record StepView(
     String expected,
     String actual,
     @Nullable String hint,
-    @Nullable String host) {
+    @Nullable String host,
+    @Nullable List<TransitionView> transitions) {
   StepView on(String hostName) {
-    return new StepView(name, ok, expected, actual, hint, hostName);
+    return new StepView(name, ok, expected, actual, hint, hostName, transitions);
+  }
+
+  StepView with(List<TransitionView> recent) {
+    return new StepView(name, ok, expected, actual, hint, host, recent);
   }
 }

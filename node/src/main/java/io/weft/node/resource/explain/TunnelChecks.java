@@ -6,12 +6,14 @@ import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dataplane.TunnelPinger;
 import io.weft.node.resource.tunnels.TunnelOpener;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.relay.RelayedLinks;
 import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.driver.EspOverhead;
 import io.weft.vxlan.ip.IpAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
@@ -43,6 +45,28 @@ final class TunnelChecks {
             .orElseThrow(
                 () -> new IllegalStateException("the other host is not a known member here"));
     TunnelOpener.open(calls, paths, member.id());
+    List<StepView> steps = new ArrayList<>(check(member, networkMtu));
+    StepView last = steps.stream().filter(step -> !step.name().equals("mtu")).toList().getLast();
+    steps.set(steps.indexOf(last), last.with(transitions(member)));
+    return steps;
+  }
+
+  private List<TransitionView> transitions(Member member) {
+    return calls
+        .look(core -> core.controller(PathController.class).transitions(member.id()))
+        .stream()
+        .map(
+            t ->
+                new TransitionView(
+                    CoreClient.timestamp(t.atNanos()),
+                    t.from().label(),
+                    t.to().label(),
+                    t.path(),
+                    t.reason()))
+        .toList();
+  }
+
+  private List<StepView> check(Member member, int networkMtu) {
     StepView link = link(member);
     if (!link.ok()) {
       return List.of(link);

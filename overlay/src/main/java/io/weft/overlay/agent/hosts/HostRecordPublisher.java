@@ -4,23 +4,24 @@ import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.keys.KeyringController;
-import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.RecordCodec;
+import io.weft.overlay.records.UdpWish;
 import io.weft.overlay.registry.NewEra;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps this host's {@link HostRecord} in gossip as it is now. */
 public final class HostRecordPublisher implements Controller {
   private final Cluster cluster;
-  private final NatDetector nats;
+  private final Supplier<UdpWish> udp;
   private final KeyringController keys;
   private @Nullable HostRecord published;
 
-  public HostRecordPublisher(Cluster cluster, NatDetector nats, KeyringController keys) {
+  public HostRecordPublisher(Cluster cluster, Supplier<UdpWish> udp, KeyringController keys) {
     this.cluster = cluster;
-    this.nats = nats;
+    this.udp = udp;
     this.keys = keys;
   }
 
@@ -36,7 +37,7 @@ public final class HostRecordPublisher implements Controller {
             options.address().ip(),
             options.espPort(),
             options.driver(),
-            nats.wish(),
+            udp.get(),
             cluster.context().tunnelMtu,
             cluster.voters().ownRole(),
             registryIndex,
@@ -50,7 +51,7 @@ public final class HostRecordPublisher implements Controller {
   public boolean isDirty() {
     return published == null
         || NewEra.of(published.registryIndex()) != NewEra.of(cluster.replica().index())
-        || !published.udp().equals(nats.wish())
+        || !published.udp().equals(udp.get())
         || published.innerMtu() != cluster.context().tunnelMtu
         || !published.registryRole().equals(cluster.voters().ownRole())
         || !published.keys().equals(keys.held());

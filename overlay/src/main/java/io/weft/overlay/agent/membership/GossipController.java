@@ -21,10 +21,12 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.keyring.Opened;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,7 +40,7 @@ public final class GossipController implements Controller {
   private final GossipKeyring keyring;
   private final GossipCore core;
   private final Links links;
-  private final NatDetector nats;
+  private final BiConsumer<NodeId, InetAddress> sources;
   private final GossipRouter router;
   private final Routing routing;
   private final Directory directory;
@@ -85,7 +87,7 @@ public final class GossipController implements Controller {
       Cluster cluster,
       GossipKeyring keyring,
       GossipCore core,
-      NatDetector nats,
+      BiConsumer<NodeId, InetAddress> sources,
       GossipRouter router) {
     this.router = router;
     this.routing = cluster.routing();
@@ -93,7 +95,7 @@ public final class GossipController implements Controller {
     this.keyring = keyring;
     this.core = core;
     this.links = cluster.links();
-    this.nats = nats;
+    this.sources = sources;
     this.directory = cluster.directory();
     this.replica = cluster.replica();
   }
@@ -135,7 +137,7 @@ public final class GossipController implements Controller {
           rejected.merge("SENDER_OUTDATED", 1L, Long::sum);
         } else {
           if (!from.equals(GossipEffects.RELAYED)) {
-            nats.heard(a.sender(), from.ip());
+            sources.accept(a.sender(), from.ip());
           }
           router.dispatch(
               new GossipInput.DatagramReceived(from, a.sender(), a.payload()), respond, this::step);

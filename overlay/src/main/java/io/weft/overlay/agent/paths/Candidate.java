@@ -2,6 +2,7 @@ package io.weft.overlay.agent.paths;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.TunnelPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,19 +16,25 @@ final class Candidate {
    */
   enum Kind {
     /** The advertised address. */
-    HOME(0),
+    HOME(0, PathMode.PINNED),
     /** The bound address, which is reachable on the peer's LAN. */
-    LOCAL(5),
+    LOCAL(5, PathMode.PUNCHED),
     /** A NAT mapping. */
-    REFLEXIVE(10),
+    REFLEXIVE(10, PathMode.PUNCHED),
+    /** IP protocol 50 to the advertised address, which is probed only while UDP fails. */
+    ESP(15, PathMode.PINNED),
     /** The penalty applies per relay. */
-    RELAY(30),
+    RELAY(30, PathMode.RELAYED),
     /** The penalty also applies to a relayed path with such a hop. */
-    TLS(500);
+    TLS(500, PathMode.TLS);
 
     private final int penaltyMillis;
 
-    Kind(int penaltyMillis) {
+    /** The state that it leads to when the tunnel is off its default path. */
+    final PathMode detour;
+
+    Kind(int penaltyMillis, PathMode detour) {
+      this.detour = detour;
       this.penaltyMillis = penaltyMillis;
     }
   }
@@ -51,6 +58,10 @@ final class Candidate {
     return new Candidate(kind, address, List.of());
   }
 
+  static Candidate rawEsp(PeerAddress home) {
+    return new Candidate(Kind.ESP, new PeerAddress(home.ip(), TunnelPath.RAW_ESP_PORT), List.of());
+  }
+
   static Candidate link() {
     return new Candidate(Kind.TLS, null, List.of());
   }
@@ -71,7 +82,16 @@ final class Candidate {
   }
 
   boolean isUdp() {
-    return address != null;
+    return address != null && kind != Kind.ESP;
+  }
+
+  boolean isAdvertised() {
+    return kind == Kind.HOME || kind == Kind.ESP;
+  }
+
+  /** Whether it can be one hop of a circuit. */
+  boolean isHop() {
+    return kind != Kind.RELAY && kind != Kind.ESP;
   }
 
   boolean isRelayed() {

@@ -66,7 +66,7 @@ final class CandidateSet {
    * @param inUse these stay while they are permitted, even if nothing suggests them any more
    * @param fallbacks whether to include the TLS link and, with {@code relays}, relayed routes
    */
-  void refresh(List<Candidate> inUse, boolean fallbacks, boolean relays) {
+  void refresh(List<Candidate> inUse, boolean fallbacks, boolean relays, boolean rawEsp) {
     List<Candidate> wanted = new ArrayList<>(inUse);
     wanted.add(home);
     wanted.add(
@@ -75,6 +75,11 @@ final class CandidateSet {
             dialled(cluster, peer, Objects.requireNonNull(home.address))));
     wanted.addAll(offered);
     wanted.addAll(learned);
+    if (rawEsp) {
+      wanted.add(Candidate.rawEsp(home.address));
+    } else {
+      wanted.removeIf(candidate -> candidate.kind == Candidate.Kind.ESP);
+    }
     if (fallbacks) {
       wanted.add(Candidate.link());
     }

@@ -13,11 +13,11 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
-import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.records.UdpWish;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.TunnelKeyStatus;
@@ -48,7 +48,7 @@ public final class PathController implements Controller {
   private final TunnelController tunnels;
   private final OwnAddresses local;
   private final ProbeTransport transport;
-  private final Sessions sessions;
+  private final PathMachines machines;
   private final Circuits circuits;
   private final ExpectedDetours expected;
   private final SavedDetours saved;
@@ -72,9 +72,9 @@ public final class PathController implements Controller {
     transport = new ProbeTransport(cluster, keyring, local);
     expected = new ExpectedDetours(context);
     saved = new SavedDetours(context);
-    sessions = new Sessions(cluster, tunnels, transport, expected, saved);
+    machines = new PathMachines(cluster, tunnels, transport, expected, saved);
     circuits = new Circuits(context, cluster.routing()::isPresent);
-    responder = new ProbeResponder(cluster, transport, sessions, circuits);
+    responder = new ProbeResponder(cluster, transport, machines, circuits);
   }
 
   @Override
@@ -93,15 +93,16 @@ public final class PathController implements Controller {
         (peer, message) -> received(new Neighbour(peer, null), message.getPath()));
     bus.on(UnderlayInput.FormerDetours.class, former -> saved.restore(former.peers()));
     bus.on(UnderlayInput.Bound.class, bound -> local.bound(bound.address()));
-    bus.on(UnderlayInput.Paths.class, paths -> paths.statuses().forEach(this::measured));
+    bus.on(UnderlayInput.Paths.class, paths -> machines.measured(paths.statuses(), enabled));
+    bus.on(UnderlayInput.FrameSources.class, frames -> machines.framesFrom(frames.sources()));
     bus.on(HostInput.PlanApplied.class, plan -> circuits.applied(plan.version()));
-    bus.on(Signal.LinkUp.class, link -> sessions.find(link.peer()).ifPresent(PathSession::linkUp));
+    bus.on(Signal.LinkUp.class, link -> machines.find(link.peer()).ifPresent(PathProber::linkUp));
     bus.on(Signal.LinkDown.class, link -> earlyOffers.remove(link.peer()));
     bus.on(Signal.MembersChanged.class, _ -> membersChanged());
     bus.on(
         Signal.PeerGone.class,
         gone -> {
-          sessions.close(gone.peer());
+          machines.close(gone.peer());
           circuits.remove(gone.peer());
         });
   }
@@ -114,57 +115,68 @@ public final class PathController implements Controller {
       case REQUEST -> responder.received(from, message.getRequest());
       case RESPONSE -> transport.received(from, message.getResponse());
       case OFFER -> offered(from.id(), message.getOffer());
-      case RETRY_HOME -> sessions.find(from.id()).ifPresent(PathSession::retryHome);
+      case RETRY_HOME -> machines.find(from.id()).ifPresent(PathProber::retryHome);
       case BODY_NOT_SET -> {}
     }
   }
 
   private void offered(NodeId peer, CandidateOffer offer) {
-    sessions
+    machines
         .open(peer)
-        .ifPresentOrElse(session -> session.offered(offer), () -> earlyOffers.put(peer, offer));
+        .ifPresentOrElse(prober -> prober.offered(offer), () -> earlyOffers.put(peer, offer));
   }
 
-  private void measured(PathStatus status) {
-    NodeId peer = status.peer().id();
-    if (enabled && (status.silent() || status.poor())) {
-      sessions.open(peer).ifPresent(PathSession::need);
+  /** Takes the source of authentic gossip. A NAT leaves responses alone, so home proves nothing. */
+  public void gossipFrom(NodeId peer, InetAddress source) {
+    HostRecord host = cluster.directory().host(peer);
+    if (host != null && !host.vtep().equals(source)) {
+      machines.get(peer).or(() -> machines.update(peer)).ifPresent(m -> m.gossipFrom(source));
     }
-    sessions.find(peer).ifPresent(session -> session.tunnelMeasured(status));
+  }
+
+  /** The peers with which this host requests ESP in UDP. */
+  public UdpWish udpWish() {
+    return machines.udpWish();
+  }
+
+  /** The latest changes of a peer's path, oldest first. */
+  public List<PathTransition> transitions(NodeId peer) {
+    return machines.get(peer).map(PathMachine::transitions).orElse(List.of());
   }
 
   private void membersChanged() {
-    sessions.prune();
+    machines.refresh();
     if (!enabled || routingRevision == cluster.routing().revision()) {
       return;
     }
     routingRevision = cluster.routing().revision();
     for (TunnelKeyStatus keys : tunnels.statuses()) {
       if (!cluster.routing().directAllowed(keys.peer())) {
-        sessions.open(keys.peer());
+        machines.open(keys.peer());
       }
     }
-    sessions.forEach(PathSession::routesChanged);
+    machines.forEach(PathProber::routesChanged);
   }
 
   /** Frames under a new SA would be lost until there is a path and its relays know the SPI. */
   private boolean holdKeys(NodeId peer) {
+    machines.update(peer);
     CandidateOffer early = earlyOffers.remove(peer);
     if (early != null) {
       offered(peer, early);
     }
-    if (enabled && isFirstKey(peer) && sessions.isDoubtful(peer)) {
-      sessions.open(peer);
+    if (enabled && isFirstKey(peer) && machines.isDoubtful(peer)) {
+      machines.open(peer);
     }
     if (isReady(peer)) {
       return false;
     }
-    sessions
+    machines
         .find(peer)
         .ifPresent(
-            session -> {
-              session.need();
-              session.search();
+            prober -> {
+              prober.need();
+              prober.search();
             });
     heldKeys.putIfAbsent(peer, context.now());
     return true;
@@ -175,13 +187,15 @@ public final class PathController implements Controller {
   }
 
   private boolean isReady(NodeId peer) {
-    PathSession session = sessions.find(peer).orElse(null);
-    if (session == null) {
+    PathProber prober = machines.find(peer).orElse(null);
+    if (prober == null) {
       return true;
     }
-    boolean needsProof = isFirstKey(peer) && (sessions.isDoubtful(peer) || !session.isDefault());
-    return (!needsProof || session.isVerified())
-        && tunnels.outboundSpis(peer).stream().allMatch(session::forwards);
+    boolean needsProof =
+        isFirstKey(peer)
+            && (machines.isDoubtful(peer) || !machines.get(peer).orElseThrow().isDefault());
+    return (!needsProof || prober.isVerified())
+        && tunnels.outboundSpis(peer).stream().allMatch(prober::forwards);
   }
 
   @Override
@@ -193,7 +207,7 @@ public final class PathController implements Controller {
     }
     if (localRevision != local.revision()) {
       localRevision = local.revision();
-      sessions.forEach(PathSession::searchIfIndirect);
+      machines.forEach(PathProber::searchIfIndirect);
     }
     for (var held = heldKeys.entrySet().iterator(); held.hasNext(); ) {
       Map.Entry<NodeId, Long> entry = held.next();
@@ -202,7 +216,7 @@ public final class PathController implements Controller {
         tunnels.releaseOutbound(entry.getKey());
       }
     }
-    sessions.runDue();
+    machines.runDue();
     circuits.runDue();
     expected.runDue();
     saved.runDue();
@@ -219,7 +233,7 @@ public final class PathController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    long next = Math.min(sessions.nextDeadlineNanos(), circuits.nextDeadlineNanos());
+    long next = Math.min(machines.nextDeadlineNanos(), circuits.nextDeadlineNanos());
     next = Math.min(next, Math.min(expected.nextDeadlineNanos(), saved.nextDeadlineNanos()));
     return heldKeys.isEmpty()
         ? next
@@ -228,18 +242,16 @@ public final class PathController implements Controller {
 
   private long releaseNanos(Map.Entry<NodeId, Long> held) {
     NodeId peer = held.getKey();
-    boolean detour = sessions.published().containsKey(peer) || saved.contains(peer);
+    boolean detour = machines.isOnDetour(peer) || saved.contains(peer);
     return held.getValue()
         + (detour ? DETOUR_KEY_HOLD_MILLIS : KEY_HOLD_MILLIS) * HostContext.NANOS_PER_MILLI;
   }
 
   /** Where the data plane is to send a peer's frames. */
   public TunnelPath path(NodeId peer) {
-    Sessions.Published published = sessions.published().get(peer);
-    if (published != null) {
-      return published.path();
-    }
-    return cluster.directory().isAliased(peer) ? new Neighbour(peer, null).hop() : TunnelPath.HOME;
+    return cluster.directory().isAliased(peer) && !machines.isOnDetour(peer)
+        ? new Neighbour(peer, null).hop()
+        : machines.get(peer).map(PathMachine::path).orElse(TunnelPath.HOME);
   }
 
   /** Adds the relay table to a plan, and the detours that a kernel must be told to accept. */
@@ -261,10 +273,9 @@ public final class PathController implements Controller {
 
   /** The peer with the path that was selected for it. */
   public WatchedPeer withPath(WatchedPeer peer) {
-    Sessions.Published published = sessions.published().get(peer.id());
     HostRecord host = cluster.directory().host(peer.id());
-    return published != null
-        ? peer.withPath(published.selected())
+    return machines.isOnDetour(peer.id())
+        ? peer.withPath(machines.get(peer.id()).orElseThrow().selected())
         : host == null ? peer : peer.withPath(SelectedPath.direct(host.vtep()));
   }
 
@@ -278,20 +289,16 @@ public final class PathController implements Controller {
   public void problems(Consumer<Problem> report) {
     List<String> peers = new ArrayList<>();
     Routing routing = cluster.routing();
-    sessions
-        .published()
-        .forEach(
-            (peer, published) -> {
-              boolean expected =
-                  !routing.directAllowed(peer)
-                      || (routing.behindNat(peer) && routing.behindNat(context.self));
-              if (!published.selected().isDirect()
-                  && routing.isPresent(peer)
-                  && !expected
-                  && !tunnels.isIdle(peer)) {
-                peers.add(cluster.directory().nameOf(peer));
-              }
-            });
+    for (PathMachine machine : machines.all()) {
+      NodeId peer = machine.peer;
+      if (!machine.selected().isDirect()
+          && routing.isPresent(peer)
+          && routing.directAllowed(peer)
+          && !(routing.behindNat(peer) && routing.behindNat(context.self))
+          && !tunnels.isIdle(peer)) {
+        peers.add(cluster.directory().nameOf(peer));
+      }
+    }
     if (!peers.isEmpty()) {
       String more = peers.size() > 1 ? " and " + (peers.size() - 1) + " more" : "";
       report.accept(

@@ -16,13 +16,14 @@ final class ProbeResponder {
 
   private final Cluster cluster;
   private final ProbeTransport transport;
-  private final Sessions sessions;
+  private final PathMachines machines;
   private final Circuits circuits;
 
-  ProbeResponder(Cluster cluster, ProbeTransport transport, Sessions sessions, Circuits circuits) {
+  ProbeResponder(
+      Cluster cluster, ProbeTransport transport, PathMachines machines, Circuits circuits) {
     this.cluster = cluster;
     this.transport = transport;
-    this.sessions = sessions;
+    this.machines = machines;
     this.circuits = circuits;
   }
 
@@ -41,8 +42,8 @@ final class ProbeResponder {
       forward(from, route, route.get(position + 1), request);
     }
     PeerAddress source = from.udp();
-    if (source != null) {
-      sessions.find(from.id()).ifPresent(session -> session.heardFrom(source));
+    if (source != null && !from.isRawEsp()) {
+      machines.find(from.id()).ifPresent(prober -> prober.heardFrom(source));
     }
   }
 
@@ -62,30 +63,30 @@ final class ProbeResponder {
 
   private void answer(Neighbour from, NodeId origin, ProbeRequest request) {
     boolean relayed = !from.id().equals(origin);
-    if (relayed && !request.getDetour() && !sessions.canAcceptDetour(origin)) {
+    if (relayed && !request.getDetour() && !machines.canAcceptDetour(origin)) {
       return;
     }
     if (relayed || from.udp() == null) {
-      sessions.expectDetour(origin);
+      machines.expectDetour(origin);
     }
     if (request.getMutual() || request.getDetour()) {
-      sessions.open(origin);
+      machines.open(origin);
     }
-    sessions
+    machines
         .find(origin)
         .ifPresent(
-            session -> {
+            prober -> {
               if (request.getMutual()) {
-                session.requested();
+                prober.requested();
               }
-              session.peerDetours(request.getDetour());
+              prober.peerDetours(request.getDetour());
             });
     transport.respond(
-        from, request, ProbeResponse.newBuilder().setDetour(sessions.detours(origin)));
+        from, request, ProbeResponse.newBuilder().setDetour(machines.detours(origin)));
   }
 
   private void forward(Neighbour from, List<NodeId> route, NodeId next, ProbeRequest request) {
-    Neighbour to = mayRelay(route) ? sessions.hopTo(next, request.getUrgent()) : null;
+    Neighbour to = mayRelay(route) ? machines.hopTo(next, request.getUrgent()) : null;
     if (to == null) {
       return;
     }

@@ -2,7 +2,7 @@ package io.weft.overlay.agent.paths;
 
 import io.weft.overlay.agent.control.HostContext;
 
-/** Times a session's probe rounds: a fast burst when something changes, then a backoff. */
+/** Times a peer's probe rounds: a fast burst when something changes, then a backoff. */
 final class ProbeSchedule {
   private static final int BURST_ROUNDS = 12;
 

@@ -98,10 +98,6 @@ final class ProbeTransport {
             .build());
   }
 
-  void retryHome(NodeId peer) {
-    sendOnLink(peer, PathMessage.newBuilder().setRetryHome(true).build());
-  }
-
   private void send(Neighbour to, PathMessage message) {
     if (to.udp() != null) {
       context
@@ -135,7 +131,12 @@ final class ProbeTransport {
       context.reject("MALFORMED_PATH_PROBE");
       return null;
     }
-    return new Received(new Neighbour(opened.sender(), datagram.from()), message);
+    var from = new Neighbour(opened.sender(), datagram.from());
+    // A NAT may pass such a probe, but the kernel would drop frames with a translated source.
+    return from.isRawEsp()
+            && !datagram.from().ip().equals(cluster.directory().tunnelHandle(from.id()))
+        ? null
+        : new Received(from, message);
   }
 
   private static PathMessage parse(ByteString payload) {

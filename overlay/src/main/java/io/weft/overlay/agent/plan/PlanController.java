@@ -9,7 +9,6 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.membership.NatDetector;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
@@ -49,7 +48,6 @@ public final class PlanController implements Controller {
   private final TunnelController tunnels;
   private final TakeoverController takeover;
   private final EndpointController local;
-  private final NatDetector nats;
   private final PathController paths;
   private final PlanLog log;
   private final PolicyPlanner policies = new PolicyPlanner();
@@ -68,11 +66,9 @@ public final class PlanController implements Controller {
       TunnelController tunnels,
       TakeoverController takeover,
       EndpointController local,
-      NatDetector nats,
       PathController paths) {
     this.paths = paths;
     this.local = local;
-    this.nats = nats;
     this.takeover = takeover;
     this.context = cluster.context();
     this.directory = cluster.directory();
@@ -157,7 +153,7 @@ public final class PlanController implements Controller {
         context.self,
         options.address().ip(),
         options.driver(),
-        nats.wish(),
+        paths.udpWish(),
         context.tunnelMtu,
         replica.view(),
         peers,

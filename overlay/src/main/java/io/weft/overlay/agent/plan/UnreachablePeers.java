@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The peers whose tunnels stay down or without keys. Gossip may still reach them indirectly. */
+/**
+ * The peers whose tunnels carry nothing, even under inherited keys. Gossip may still reach them
+ * indirectly.
+ */
 final class UnreachablePeers {
   /** A restarting agent responds to no probes, and moving its routes would break connections. */
   private static final long GRACE_NANOS = 10_000_000_000L;
@@ -23,7 +26,8 @@ final class UnreachablePeers {
     Set<NodeId> before = peers;
     peers = new TreeSet<>();
     for (PathStatus path : statuses) {
-      if (path.state() == PathState.DOWN || path.state() == PathState.CONNECTING) {
+      if (path.state() == PathState.DOWN
+          || (path.state() == PathState.CONNECTING && path.passesBytes() == 0)) {
         NodeId peer = path.peer().id();
         long since = sinceNanos.getOrDefault(peer, nowNanos);
         broken.put(peer, since);

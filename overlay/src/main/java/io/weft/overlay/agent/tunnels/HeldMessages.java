@@ -15,6 +15,9 @@ final class HeldMessages {
   /** Older messages are dropped; the key exchange repeats them. */
   private static final int MAX_HELD = 1024;
 
+  /** Stands for a version that is not known yet: plans without new keys take versions too. */
+  private static final long NEXT_PLAN = Long.MAX_VALUE;
+
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Held(long planVersion, NodeId peer, byte[] payload) {
     Held until(long version) {
@@ -42,7 +45,7 @@ final class HeldMessages {
     if (held.size() >= MAX_HELD) {
       held.removeFirst();
     }
-    held.add(new Held(plannedVersion + (unplannedKeys ? 1 : 0), peer, payload));
+    held.add(new Held(unplannedKeys ? NEXT_PLAN : plannedVersion, peer, payload));
     release(); // earlier messages may only be waiting for other peers' keys
   }
 
@@ -53,14 +56,13 @@ final class HeldMessages {
 
   /** This peer's held messages also wait for the next plan. */
   void outboundInstalled(NodeId peer) {
-    held.replaceAll(h -> h.peer().equals(peer) ? h.until(plannedVersion + 1) : h);
+    held.replaceAll(h -> h.peer().equals(peer) ? h.until(NEXT_PLAN) : h);
     unplannedKeys = true;
   }
 
   void planned(long version) {
     plannedVersion = version;
     unplannedKeys = false;
-    // An association that the planner left out (the peer's host record is gone) is in no version.
     held.replaceAll(h -> h.until(Math.min(h.planVersion(), version)));
     release();
   }

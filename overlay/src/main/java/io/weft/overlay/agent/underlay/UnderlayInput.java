@@ -6,6 +6,7 @@ import io.weft.overlay.path.PathStatus;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 
 /** What the agent observes about the host and its underlay. */
 public sealed interface UnderlayInput extends HostInput {
@@ -24,6 +25,9 @@ public sealed interface UnderlayInput extends HostInput {
 
   /** The probe results of all tunnels, about once a second. */
   record Paths(List<PathStatus> statuses) implements UnderlayInput {}
+
+  /** The tunnels whose authentic frames come from an unadvertised address, by handle. */
+  record FrameSources(Map<InetAddress, PeerAddress> sources) implements UnderlayInput {}
 
   /** Addresses that the seed names did not resolve to before. */
   record NewSeeds(List<PeerAddress> addresses) implements UnderlayInput {}

@@ -1,7 +1,7 @@
 package io.weft.vxlan.roaming;
 
-import static io.weft.vxlan.roaming.Whereabouts.QUIET_NANOS;
-import static io.weft.vxlan.roaming.Whereabouts.STAY_NANOS;
+import static io.weft.vxlan.roaming.PeerLocation.QUIET_NANOS;
+import static io.weft.vxlan.roaming.PeerLocation.STAY_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.vxlan.ffi.SocketAddresses;
@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class WhereaboutsTest {
+class PeerLocationTest {
   private static final InetSocketAddress HOME = at("192.0.2.1", 7942);
   private static final InetSocketAddress ELSEWHERE = at("198.51.100.7", 40_000);
 
-  private Whereabouts where = new Whereabouts(HOME, 0);
+  private PeerLocation where = new PeerLocation(HOME, 0);
 
   private static InetSocketAddress at(String address, int port) {
     return new InetSocketAddress(InetAddress.ofLiteral(address), port);
@@ -42,7 +42,7 @@ class WhereaboutsTest {
     "fd00::1, fd00::2, 7943"
   })
   void theNewestAuthenticPacketMovesTheTunnel(String home, String address, int port) {
-    where = new Whereabouts(at(home, 7942), 0);
+    where = new PeerLocation(at(home, 7942), 0);
     heard(at(home, 7942), true, 0);
     assertThat(where.away()).isNull();
     heard(at(address, port), true, QUIET_NANOS);
@@ -51,8 +51,11 @@ class WhereaboutsTest {
 
   @Test
   void aRelayIsNotMistakenForARoamingPeer() {
-    for (Whereabouts each : List.of(Whereabouts.pinned(HOME), Whereabouts.returned(HOME, 0))) {
-      each.heard(at("192.0.2.99", 7942), 2 * Whereabouts.QUIET_NANOS);
+    for (PeerLocation each : List.of(PeerLocation.pinned(HOME), PeerLocation.returned(HOME, 0))) {
+      each.heard(
+          SocketAddresses.encode(Arena.ofAuto(), InetAddress.ofLiteral("192.0.2.99"), 7942),
+          true,
+          2 * PeerLocation.QUIET_NANOS);
       assertThat(each.away()).isNull();
     }
   }

@@ -7,114 +7,87 @@ import io.weft.overlay.agent.paths.proto.CandidateOffer;
 import io.weft.overlay.agent.paths.proto.CircuitSetup;
 import io.weft.overlay.agent.paths.proto.ProbeRequest;
 import io.weft.overlay.agent.replication.Cluster;
-import io.weft.overlay.path.PathStatus;
-import io.weft.overlay.path.SelectedPath;
-import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.UdpWish;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.desired.TunnelPath;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the candidates for one peer, and makes two selections: the path of this host's own tunnel,
- * and the direct hop for circuits that pass through the peer. A healthy tunnel has no session.
+ * Probes and ranks the candidates for one peer's {@link PathMachine}, and finds the best direct hop
+ * for circuits that pass through the peer.
  */
-final class PathSession {
+final class PathProber {
   private static final long LINGER_MILLIS = 15_000;
   private static final long OFFER_MILLIS = 30_000;
 
-  /** What a session needs from the rest of the host. */
-  interface Environment {
-    /** The best direct transport to a host, which is then kept alive for a while. */
-    @Nullable Neighbour hopTo(NodeId host, boolean urgent);
+  /** This many consecutive misses mean that UDP is blocked, and not just lossy. */
+  private static final int BLOCKED_MISSES = 12;
 
-    /** The outbound SPIs of the tunnel, in use or about to be; empty if there is none. */
-    List<Integer> spis(NodeId peer);
-
-    /** Whether there is reason to doubt that the advertised address is reachable. */
-    boolean isDoubtful(NodeId peer);
-
-    CircuitSetup nextSetup(List<Integer> spis);
-
-    void discoverAddresses();
-
-    void expectDetour(NodeId peer);
-
-    /** The session changed outside a call from its owner. */
-    void changed(NodeId peer);
+  /** What the peer has announced about its own sending direction. */
+  enum PeerPath {
+    DEFAULT,
+    DETOUR,
+    RETURNED
   }
 
-  /** The path in the plan. A relayed one is exactly what its last setup confirmed. */
-  private record InUse(Candidate candidate, Neighbour firstHop, List<Integer> spis) {}
+  /** The best usable candidate. A relayed one is exactly what its last setup confirmed. */
+  record Best(Candidate candidate, Neighbour firstHop, List<Integer> spis) {}
 
   private final Cluster cluster;
   private final HostContext context;
-  private final Environment environment;
+  private final PathMachines host;
   private final ProbeTransport transport;
   private final NodeId peer;
-  private final PeerAddress homeAddress;
+  private final PathMachine machine;
   private final Candidate home;
   private final CandidateSet candidates;
   private final Selection hop;
   private final Selection path;
   private final ProbeSchedule schedule;
-  private final HomeEvidence evidence;
-  private InUse inUse;
+  private final PathEvidence evidence;
+  private Best best;
   private long confirmedSequence;
-  private boolean peerDetours;
-  private boolean peerHasDetoured;
+  private PeerPath peerPath = PeerPath.DEFAULT;
   private boolean translated;
-  private boolean poor;
   private long neededUntilNanos = Long.MIN_VALUE;
   private long requestedUntilNanos = Long.MIN_VALUE;
   private long offerNanos = Long.MIN_VALUE;
 
-  PathSession(
-      Cluster cluster,
-      Environment environment,
-      ProbeTransport transport,
-      NodeId peer,
-      PeerAddress homeAddress) {
+  PathProber(Cluster cluster, PathMachines host, ProbeTransport transport, PathMachine machine) {
     this.cluster = cluster;
     context = cluster.context();
-    this.environment = environment;
+    this.host = host;
     this.transport = transport;
-    this.peer = peer;
-    this.homeAddress = homeAddress;
-    home = Candidate.udp(Candidate.Kind.HOME, homeAddress);
+    this.machine = machine;
+    peer = machine.peer;
+    home = Candidate.udp(Candidate.Kind.HOME, machine.home());
     candidates = new CandidateSet(cluster, peer, home);
     hop = new Selection(home);
     path = new Selection(home);
     schedule = new ProbeSchedule(context);
-    evidence = new HomeEvidence(context);
-    inUse = direct(home);
+    evidence = machine.evidence;
+    best = direct(home);
   }
 
-  private InUse direct(Candidate candidate) {
-    return new InUse(candidate, new Neighbour(peer, candidate.address), List.of());
-  }
-
-  PeerAddress homeAddress() {
-    return homeAddress;
+  private Best direct(Candidate candidate) {
+    PeerAddress address = candidate.isAdvertised() ? home.address : candidate.address;
+    return new Best(candidate, new Neighbour(peer, address), List.of());
   }
 
   ProbeSchedule schedule() {
     return schedule;
   }
 
-  /** Keeps the session for this host's sake. */
+  /** Keeps probing for this host's sake. */
   void need() {
     neededUntilNanos = context.inMillis(LINGER_MILLIS);
   }
 
-  /** Keeps the session for the peer's sake, which is not passed back to the peer. */
+  /** Keeps probing for the peer's sake, which is not passed back to the peer. */
   void requested() {
     requestedUntilNanos = context.inMillis(LINGER_MILLIS);
   }
 
   private boolean isNeeded() {
-    return context.now() < neededUntilNanos || (hasTunnel() && !isDefault());
+    return context.now() < neededUntilNanos || (hasTunnel() && !machine.isDefault());
   }
 
   boolean isExpired() {
@@ -122,54 +95,25 @@ final class PathSession {
   }
 
   private boolean hasTunnel() {
-    return !environment.spis(peer).isEmpty();
+    return !host.spis(peer).isEmpty();
   }
 
-  /** Whether this end cannot use the tunnel's default path. */
-  boolean detours() {
-    return inUse.candidate() != home
-        || cluster.directory().isAliased(peer)
-        || !cluster.routing().directAllowed(peer)
-        || needsNatMapping();
+  PeerPath peerPath() {
+    return peerPath;
   }
 
-  /**
-   * A restarted peer forgets its detour, but this host's NAT still calls for it. After this host's
-   * own restart, a translated probe shows the same: UDP passes, but raw ESP would not (INV-NET-4).
-   */
-  private boolean needsNatMapping() {
-    return (peerHasDetoured || (translated && usesRawEsp()))
-        && cluster.routing().behindNat(context.self)
-        && !cluster.routing().behindNat(peer);
-  }
-
-  private boolean usesRawEsp() {
-    HostRecord host = cluster.directory().host(peer);
-    UdpWish configured = context.options.alwaysUdp() ? UdpWish.ALWAYS : UdpWish.NONE;
-    return host != null
-        && host.usesRawEspWith(
-            context.options.address().ip(), context.options.driver(), configured);
-  }
-
-  boolean isDefault() {
-    return !detours() && !peerDetours;
+  /** Whether the peer sees this host's probes come from an unadvertised address. */
+  boolean isTranslated() {
+    return translated;
   }
 
   void peerDetours(boolean detour) {
-    peerHasDetoured |= detour;
     if (detour) {
-      environment.expectDetour(peer);
+      host.expectDetour(peer);
     }
-    if (detour != peerDetours) {
-      peerDetours = detour;
+    if (detour != (peerPath == PeerPath.DETOUR)) {
+      peerPath = detour ? PeerPath.DETOUR : PeerPath.RETURNED;
       schedule.burst();
-    }
-  }
-
-  void tunnelMeasured(PathStatus status) {
-    poor = status.poor();
-    if (evidence.update(status)) {
-      search();
     }
   }
 
@@ -187,15 +131,15 @@ final class PathSession {
   }
 
   void routesChanged() {
-    if (!isVerified() || !cluster.routing().directAllowed(inUse.firstHop().id())) {
+    if (!isVerified() || !cluster.routing().directAllowed(best.firstHop().id())) {
       schedule.burst();
     }
   }
 
   /** A restarted peer must hear of a detour before it uses its new keys. */
   void linkUp() {
-    if (!isDefault()) {
-      transport.offer(peer, detours(), false);
+    if (!machine.isDefault()) {
+      transport.offer(peer, machine.detours(), false);
     }
     searchIfIndirect();
   }
@@ -207,7 +151,7 @@ final class PathSession {
     peerDetours(offer.getDetour());
     if (!offer.getAnswer()) {
       requested();
-      transport.offer(peer, detours(), true);
+      transport.offer(peer, machine.detours(), true);
       schedule.soon();
     }
   }
@@ -218,12 +162,12 @@ final class PathSession {
     }
   }
 
-  /** Returns to the default path at both ends' agreement, without evidence that it works. */
+  /** Follows a peer of release 0.2, which can test IP protocol 50 only by returning to it. */
   void retryHome() {
-    path.select(context.now(), home, "retrying IP protocol 50");
-    inUse = direct(home);
-    peerDetours = false;
-    evidence.reset();
+    path.select(context.now(), home, "the peer is retrying IP protocol 50");
+    best = direct(home);
+    peerPath = peerPath == PeerPath.DETOUR ? PeerPath.RETURNED : peerPath;
+    evidence.update(null);
     need();
   }
 
@@ -238,19 +182,12 @@ final class PathSession {
       return;
     }
     boolean tunnel = hasTunnel();
-    boolean plausible =
-        tunnel
-            && inUse.candidate().tls
-            && cluster.links().directLink(peer) >= 0
-            && !environment.isDoubtful(peer);
-    if (evidence.retryDue(plausible)) {
-      transport.retryHome(peer);
-      retryHome();
-      schedule.skip();
-      return;
-    }
     boolean fine = hasCleanUdp() && (!tunnel || (path.current().isUdp() && !evidence.isSilent()));
-    candidates.refresh(List.of(hop.current(), path.current()), !fine || poor, tunnel);
+    candidates.refresh(
+        List.of(hop.current(), path.current()),
+        !fine || evidence.isPoor(),
+        tunnel,
+        tunnel && probesRawEsp());
     select();
     boolean punch =
         !hasCleanUdp()
@@ -264,16 +201,26 @@ final class PathSession {
     schedule.roundSent(fine, isChallenged());
   }
 
+  /** A firewall that drops UDP may still pass IP protocol 50. */
+  private boolean probesRawEsp() {
+    return !path.current().isUdp()
+        && machine.permitsRawEsp()
+        && (path.current().kind == Candidate.Kind.ESP
+            || (home.history.misses(context.now()) >= BLOCKED_MISSES
+                && cluster.links().directLink(peer) >= 0
+                && !host.isDoubtful(peer)));
+  }
+
   private boolean isChallenged() {
     return hop.isChallenged() || path.isChallenged();
   }
 
   private void punch() {
-    environment.discoverAddresses();
+    host.discoverAddresses();
     if (isNeeded()) {
       context.bus.publish(new Signal.NeedLink(peer));
     }
-    if (context.now() >= offerNanos && transport.offer(peer, detours(), !isNeeded())) {
+    if (context.now() >= offerNanos && transport.offer(peer, machine.detours(), !isNeeded())) {
       offerNanos = context.inMillis(OFFER_MILLIS);
     }
   }
@@ -282,7 +229,7 @@ final class PathSession {
     ProbeHistory.Sample sample = candidate.history.sent(context.now());
     Neighbour first =
         candidate.isRelayed()
-            ? environment.hopTo(candidate.relays.getFirst(), evidence.isSilent())
+            ? host.hopTo(candidate.relays.getFirst(), evidence.isSilent())
             : new Neighbour(peer, candidate.address);
     if (first == null) {
       return;
@@ -292,9 +239,9 @@ final class PathSession {
             .requestTo(candidate.relays, peer)
             .setMutual(mutual)
             .setUrgent(evidence.isSilent())
-            .setDetour(detours());
+            .setDetour(machine.detours());
     if (candidate.isRelayed() && candidate == path.current() && hasTunnel()) {
-      request.setSetup(environment.nextSetup(environment.spis(peer)));
+      request.setSetup(host.nextSetup(host.spis(peer)));
     }
     CircuitSetup setup = request.getSetup();
     transport.request(
@@ -304,7 +251,7 @@ final class PathSession {
           candidate.history.answered(sample, context.now());
           candidate.tls = response.getTls();
           if (!candidate.isUdp()) {
-            environment.expectDetour(peer);
+            host.expectDetour(peer);
           }
           if (candidate == home) {
             PeerAddress observed = ProbeTransport.decode(response.getObserved());
@@ -312,19 +259,19 @@ final class PathSession {
           }
           if (setup.getSequence() > confirmedSequence && candidate == path.current()) {
             confirmedSequence = setup.getSequence();
-            use(new InUse(candidate, first, setup.getSpiList()));
+            use(new Best(candidate, first, setup.getSpiList()));
           }
           evidence.peerResponded();
           peerDetours(response.getDetour());
           select();
-          environment.changed(peer);
+          host.changed(peer);
         });
   }
 
   private void select() {
     boolean challenged = isChallenged();
     Candidate before = path.current();
-    hop.update(context.now(), Candidate.filter(candidates.all(), c -> !c.isRelayed()));
+    hop.update(context.now(), Candidate.filter(candidates.all(), Candidate::isHop));
     path.update(context.now(), Candidate.filter(candidates.all(), this::isEligible));
     Candidate selected = path.current();
     if (!selected.isRelayed()) {
@@ -346,19 +293,15 @@ final class PathSession {
       return true;
     }
     // Where the default path has answered path probes before, their loss is evidence enough.
-    return hasTunnel()
-        && (!isDefault()
-            || home.history.samples() > 0
-            || environment.isDoubtful(peer)
-            || evidence.permitsFailoverTo(candidate));
+    return hasTunnel() && (home.history.samples() > 0 || machine.permitsFailoverTo(candidate));
   }
 
-  private void use(InUse next) {
-    if (next.candidate() != inUse.candidate()) {
+  private void use(Best next) {
+    if (next.candidate() != best.candidate()) {
       need();
       schedule.burst();
     }
-    inUse = next;
+    best = next;
   }
 
   Neighbour hop() {
@@ -367,29 +310,16 @@ final class PathSession {
 
   /** Whether the path in use is known to work. */
   boolean isVerified() {
-    return inUse.candidate().history.works(context.now());
+    return best.candidate().history.works(context.now());
   }
 
   /** Whether every relay on the path, if any, knows this SPI. */
   boolean forwards(int spi) {
-    return !inUse.candidate().isRelayed() || inUse.spis().contains(spi);
+    return !best.candidate().isRelayed() || best.spis().contains(spi);
   }
 
-  TunnelPath tunnelPath() {
-    // Without a link this drops the frames, which must not leave a confined region directly.
-    if (!cluster.routing().directAllowed(inUse.firstHop().id())) {
-      return new Neighbour(peer, null).hop();
-    }
-    return isDefault() ? TunnelPath.HOME : inUse.firstHop().hop();
-  }
-
-  SelectedPath selected() {
-    Candidate candidate = inUse.candidate();
-    return new SelectedPath(
-        homeAddress.ip(),
-        candidate.relays.stream().map(cluster.directory()::nameOf).toList(),
-        candidate == home ? null : inUse.firstHop().udp(),
-        candidate.tls);
+  Best best() {
+    return best;
   }
 
   String reason() {

@@ -8,17 +8,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a peer's packets are sent: home, which its signed record names, or to where its newest
- * authentic packet came from (RFC 7296, section 2.23). For one thread; any may ask for {@link
- * #away}. Times are those of {@link System#nanoTime}.
+ * Where the encryptor sends a peer's packets: to its advertised address (home), or to the source of
+ * its newest authentic packet (RFC 7296, section 2.23). Only {@link #away} is thread-safe.
  *
- * <p>ESP does not vouch for a packet's source, so whoever is quicker with a copy could draw the
- * tunnel away. Hence home comes first: anything from its address, by whatever port a NAT has given
- * it, brings the tunnel back, and that leaves only once home has fallen silent
- * (docs/internals/roaming.md).
+ * <p>ESP does not authenticate the source, so a raced copy could divert the tunnel. It therefore
+ * leaves home only once home is silent, and any packet from there brings it back.
  */
-public final class Whereabouts {
-  /** A peer in use is heard more often, so that copies of its packets move nothing. */
+public final class PeerLocation {
+  /** An active peer sends more often, so copies of its packets change nothing. */
   static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** Less than Linux's NAT keeps a mapping (30 s), several times the pause between probes. */
@@ -34,8 +31,8 @@ public final class Whereabouts {
   private long heardElsewhereNanos;
   private volatile @Nullable InetSocketAddress away;
 
-  /** Of a peer that is at home, and has been silent for a while. */
-  public Whereabouts(InetSocketAddress home, long nowNanos) {
+  /** For a peer that is at home, and has been silent for a while. */
+  public PeerLocation(InetSocketAddress home, long nowNanos) {
     Arena arena = Arena.ofAuto();
     this.home = SocketAddresses.encode(arena, home.getAddress(), home.getPort());
     elsewhere = arena.allocate(this.home.byteSize(), 8);
@@ -43,24 +40,25 @@ public final class Whereabouts {
   }
 
   /** A next hop that never roams. */
-  public static Whereabouts pinned(InetSocketAddress hop) {
-    Whereabouts where = new Whereabouts(hop, 0);
+  public static PeerLocation pinned(InetSocketAddress hop) {
+    PeerLocation where = new PeerLocation(hop, 0);
     where.pinned = true;
     return where;
   }
 
   /**
-   * For a tunnel back from a relay, whose last packets would otherwise draw both ends there again.
+   * For a tunnel back from a relay, whose last packets would otherwise divert both ends there
+   * again.
    */
-  public static Whereabouts returned(InetSocketAddress home, long nowNanos) {
-    return new Whereabouts(home, nowNanos + RETURN_NANOS);
+  public static PeerLocation returned(InetSocketAddress home, long nowNanos) {
+    return new PeerLocation(home, nowNanos + RETURN_NANOS);
   }
 
   /**
-   * Takes note of a packet under one of the peer's SPIs.
+   * Records a packet under one of the peer's SPIs.
    *
    * @param source its {@code struct sockaddr}
-   * @param newest whether it was authentic, and was sent after all that have come
+   * @param newest whether it was authentic, and was sent after all earlier arrivals
    */
   public void heard(MemorySegment source, boolean newest, long nowNanos) {
     if (SocketAddresses.sameAddress(source, home)) {
@@ -79,13 +77,6 @@ public final class Whereabouts {
         MemorySegment.copy(source, 0, elsewhere, 0, elsewhere.byteSize());
         away = SocketAddresses.decode(elsewhere);
       }
-    }
-  }
-
-  /** The same of an authentic packet, for one who has no haste. */
-  void heard(InetSocketAddress source, long nowNanos) {
-    try (Arena arena = Arena.ofConfined()) {
-      heard(SocketAddresses.encode(arena, source.getAddress(), source.getPort()), true, nowNanos);
     }
   }
 

@@ -1,0 +1,99 @@
+package io.weft.overlay.agent.paths;
+
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.path.PathStatus;
+import io.weft.vxlan.desired.Encapsulation;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Debounces what tunnel probes and gossip show about the path to one peer. */
+final class PathEvidence {
+  /** Longer than the tunnel probes need to notice that a restarted agent is back. */
+  private static final long SILENCE_MILLIS = 5_000;
+
+  /** Longer than a tunnel needs to come back after a partition. */
+  private static final long ESP_OUTAGE_MILLIS = 10_000;
+
+  private static final long UDP_OUTAGE_MILLIS = 30_000;
+
+  /** A peer that is moving also sends a few datagrams from another address. */
+  private static final long MIN_NAT_MILLIS = 10_000;
+
+  /** Keeps stray datagrams from adding up. */
+  private static final long MAX_NAT_MILLIS = 600_000;
+
+  private record Outage(boolean rawEsp, long deadlineNanos) {}
+
+  private record Translation(InetAddress source, long earliestNanos, long latestNanos) {}
+
+  private final HostContext context;
+  private @Nullable PathStatus tunnel;
+  private @Nullable Outage outage;
+  private @Nullable Translation translation;
+  private long outageReport;
+  private long silenceConfirmedNanos = Long.MAX_VALUE;
+
+  PathEvidence(HostContext context) {
+    this.context = context;
+  }
+
+  /** Takes the tunnel's status, or null to forget it. Returns whether it has just gone silent. */
+  boolean update(@Nullable PathStatus status) {
+    boolean before = isSilent();
+    tunnel = status;
+    if (!isSilent()) {
+      silenceConfirmedNanos = Long.MAX_VALUE;
+    }
+    return isSilent() && !before;
+  }
+
+  boolean isSilent() {
+    return tunnel != null && tunnel.silent();
+  }
+
+  boolean isPoor() {
+    return tunnel != null && tunnel.poor();
+  }
+
+  /** Notes that a path probe got a response, so the peer's agent is running. */
+  void peerResponded() {
+    if (isSilent()) {
+      silenceConfirmedNanos = Math.min(silenceConfirmedNanos, context.inMillis(SILENCE_MILLIS));
+    }
+  }
+
+  /** Whether the tunnel has stayed silent although the peer's agent is running. */
+  boolean isSilenceConfirmed() {
+    return context.now() >= silenceConfirmedNanos;
+  }
+
+  /** Whether consecutive reports have shown the tunnel down in one encapsulation for too long. */
+  boolean confirmsOutage(PathStatus down, long report) {
+    boolean rawEsp = down.peer().encapsulation() == Encapsulation.ESP;
+    if (outage == null || outage.rawEsp() != rawEsp || report != outageReport + 1) {
+      outage = new Outage(rawEsp, context.inMillis(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS));
+    }
+    outageReport = report;
+    if (context.now() < outage.deadlineNanos()) {
+      return false;
+    }
+    outage = null;
+    return true;
+  }
+
+  /** Whether gossip keeps coming from this unadvertised source (RFC 7296, section 2.23). */
+  boolean confirmsNat(InetAddress source) {
+    if (translation == null
+        || !translation.source().equals(source)
+        || context.now() > translation.latestNanos()) {
+      translation =
+          new Translation(
+              source, context.inMillis(MIN_NAT_MILLIS), context.inMillis(MAX_NAT_MILLIS));
+    }
+    return context.now() >= translation.earliestNanos();
+  }
+
+  void forgetNat() {
+    translation = null;
+  }
+}
