@@ -52,7 +52,7 @@ final class RemoteChange implements AutoCloseable {
   private RemoteChange(int size) {
     Blob blob = Blob.of(new byte[] {1});
     commit(new ClusterCommands.CreateGenesis("bench", blob, id(0), "h0", blob, 1_000));
-    commit(RaiseFeatureLevel.to(FeatureLevel.SUPPORTED, registry));
+    commit(ClusterCommands.RaiseFeatureLevel.to(FeatureLevel.SUPPORTED, registry));
     commit(NetworkCommands.CreateNetwork.named("bench"));
     LabelSelector shop = new LabelSelector(new TreeMap<>(Map.of("part-of", "shop")));
     Policy.Rule rule = Policy.Rule.of(shop, null, List.of());
