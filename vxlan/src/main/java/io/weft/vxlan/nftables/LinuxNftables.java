@@ -22,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * grace period.
  */
 public final class LinuxNftables implements Nftables, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LinuxNftables.class);
   private static final int NEWGEN = Table.SUBSYSTEM << 8 | 15;
   private static final int GETGEN = Table.SUBSYSTEM << 8 | 16;
   private static final int TABLE_OWNER = 2;
@@ -86,7 +84,9 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
     try {
       write(table, _ -> {});
     } catch (LibcException | NetlinkException e) {
-      LOG.debug("event=table-not-removed table=\"{}\" cause=\"{}\"", table, e.getMessage());
+      // Not a field: the encryptor process loads this class, and has no SLF4J.
+      LoggerFactory.getLogger(LinuxNftables.class)
+          .debug("event=table-not-removed table=\"{}\" cause=\"{}\"", table, e.getMessage());
     }
   }
 
